@@ -6,7 +6,7 @@
 #include "actors/net/http/tls_channel.hpp"
 #include "actors/runtime/services/thread_counts.hpp"
 #include "node/identity/credentials.hpp"
-#include "node/runtime/shim/host/files.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::api {
@@ -19,7 +19,7 @@ constexpr http::ServerLimits kubelet_limits{
 
 bool is_taken(const options::Endpoint& endpoint) {
   const auto ip = parse_ipv4(endpoint.host);
-  const shim::Fd probe(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const Fd probe(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (!ip || !probe) return false;
   const int on = 1;
   setsockopt(probe.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);

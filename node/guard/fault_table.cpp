@@ -11,6 +11,7 @@
 #include <algorithm>
 
 #include "node/guard/memory_folder.hpp"
+#include "schema/base/fd.hpp"
 
 namespace shoal::guard {
 namespace {
@@ -22,12 +23,10 @@ int open_in_cgroup(const char* cgroup, const char* file, int flags) {
 }
 
 bool cgroup_file_contains(const char* cgroup, const char* file, const char* wanted) {
-  const int fd = open_in_cgroup(cgroup, file, O_RDONLY);
-  if (fd < 0) return false;
+  const Fd fd(open_in_cgroup(cgroup, file, O_RDONLY));
+  if (!fd) return false;
   char text[256] = {};
-  const bool found = read(fd, text, sizeof text - 1) > 0 && strstr(text, wanted) != nullptr;
-  close(fd);
-  return found;
+  return read(fd.get(), text, sizeof text - 1) > 0 && strstr(text, wanted) != nullptr;
 }
 
 bool freeze_the_same(const Injection& a, const Injection& b) {
@@ -38,17 +37,12 @@ bool freeze_the_same(const Injection& a, const Injection& b) {
 
 bool set_frozen(const char* cgroup, bool frozen) {
   const char* value = frozen ? "FROZEN" : "THAWED";
-  int fd = open_in_cgroup(cgroup, "freezer.state", O_WRONLY);
-  if (fd < 0) {
+  Fd fd(open_in_cgroup(cgroup, "freezer.state", O_WRONLY));
+  if (!fd) {
     value = frozen ? "1" : "0";
-    fd = open_in_cgroup(cgroup, "cgroup.freeze", O_WRONLY);
+    fd.reset(open_in_cgroup(cgroup, "cgroup.freeze", O_WRONLY));
   }
-  if (fd < 0) return false;
-  const bool written = write(fd, value, strlen(value)) > 0;
-  const int error = errno;
-  close(fd);
-  errno = error;
-  return written;
+  return fd && write(fd.get(), value, strlen(value)) > 0;
 }
 
 bool Injection::stops(const ProcessId& process) const {

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "node/guard/page.hpp"
+#include "schema/base/fd.hpp"
 
 namespace shoal::guard {
 namespace {
@@ -17,10 +18,9 @@ constexpr useconds_t fence_tick_us = 50'000;
 constexpr unsigned reopen_every_ticks = 5;
 
 void write_setting(int folder, const char* file, std::string_view value) {
-  const int fd = openat(folder, file, O_WRONLY | O_CLOEXEC);
-  if (fd < 0) return;
-  [[maybe_unused]] const ssize_t written = write(fd, value.data(), value.size());
-  close(fd);
+  const Fd fd(openat(folder, file, O_WRONLY | O_CLOEXEC));
+  if (!fd) return;
+  [[maybe_unused]] const ssize_t written = write(fd.get(), value.data(), value.size());
 }
 
 // Calls `visit` with the name and a descriptor of each subfolder.
@@ -33,27 +33,24 @@ void each_subfolder(int folder, Visit visit) {
       at += entry->d_reclen;
       const std::string_view name = entry->d_name;
       if (entry->d_type != DT_DIR || name == "." || name == "..") continue;
-      const int inner = openat(folder, entry->d_name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-      if (inner < 0) continue;
-      visit(name, inner);
-      close(inner);
+      const Fd inner(openat(folder, entry->d_name, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+      if (inner) visit(name, inner.get());
     }
   }
 }
 
 size_t kill_members(int cgroup) {
-  const int fd = openat(cgroup, "cgroup.procs", O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return 0;
+  const Fd fd(openat(cgroup, "cgroup.procs", O_RDONLY | O_CLOEXEC));
+  if (!fd) return 0;
   size_t killed = 0;
   pid_t pid = 0;
   char text[1024];
-  for (ssize_t size; (size = read(fd, text, sizeof text)) > 0;) {
+  for (ssize_t size; (size = read(fd.get(), text, sizeof text)) > 0;) {
     for (const char c : std::string_view(text, size_t(size))) {
       if (c == '\n' && pid > 1) killed += kill(pid, SIGKILL) == 0;
       pid = c == '\n' ? 0 : pid * 10 + (c - '0');
     }
   }
-  close(fd);
   return killed;
 }
 
@@ -66,11 +63,10 @@ size_t kill_tree(int cgroup, int depth) {
 }
 
 void reopen_pod(int cgroup) {
-  const int fd = openat(cgroup, "pids.max", O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return;
+  const Fd fd(openat(cgroup, "pids.max", O_RDONLY | O_CLOEXEC));
+  if (!fd) return;
   char first = 0;
-  if (read(fd, &first, 1) == 1 && first == '0') write_setting(cgroup, "pids.max", "max");
-  close(fd);
+  if (read(fd.get(), &first, 1) == 1 && first == '0') write_setting(cgroup, "pids.max", "max");
 }
 
 // Tells shoald that no fence runs, which a guard that is stopped cannot do. Returns false if a
@@ -88,10 +84,10 @@ bool retire(LeaseTable& table) {
 size_t enforce_leases(const LeaseTable& table, bool reopen) {
   char path[lease_folder_bytes_max] = {};
   if (table.folder().copy(path, sizeof path - 1) == 0) return 0;
-  const int folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (folder < 0) return 0;
+  const Fd folder(open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!folder) return 0;
   size_t killed = 0;
-  each_subfolder(folder, [&](std::string_view pod, int cgroup) {
+  each_subfolder(folder.get(), [&](std::string_view pod, int cgroup) {
     if (const int64_t now = boot_now_ns(); table.deadline_of_cgroup(pod) <= now) {
       write_setting(cgroup, "pids.max", "0");
       write_setting(cgroup, "cgroup.kill", "1");  // exists only in cgroup v2
@@ -100,7 +96,6 @@ size_t enforce_leases(const LeaseTable& table, bool reopen) {
       reopen_pod(cgroup);
     }
   });
-  close(folder);
   return killed;
 }
 

@@ -31,6 +31,7 @@
 #include "node/guard/memory_folder.hpp"
 #include "node/guard/page.hpp"
 #include "node/guard/thread_usage.hpp"
+#include "schema/base/fd.hpp"
 
 namespace shoal::guard {
 namespace {
@@ -190,13 +191,12 @@ void Guard::record(int status, int64_t now) {
                      actor, static_cast<unsigned long long>(slot.message_id),
                      static_cast<long long>((now - since) / 1'000'000));
   }
-  int fd = open(crashes, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-  if (fd < 0) return;
-  if (lseek(fd, 0, SEEK_END) < off_t(crashes_bytes_max)) {
-    [[maybe_unused]] ssize_t reported = write(fd, text, size_t(size));
-    fdatasync(fd);
+  const Fd fd(open(crashes, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
+  if (!fd) return;
+  if (lseek(fd.get(), 0, SEEK_END) < off_t(crashes_bytes_max)) {
+    [[maybe_unused]] ssize_t reported = write(fd.get(), text, size_t(size));
+    fdatasync(fd.get());
   }
-  close(fd);
 }
 
 bool Guard::child_ended(int status, int& code) {

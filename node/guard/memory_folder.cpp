@@ -13,6 +13,8 @@
 
 #include <initializer_list>
 
+#include "schema/base/fd.hpp"
+
 namespace shoal::guard {
 namespace {
 
@@ -48,17 +50,14 @@ bool make_memory_folder(const char* guard_dir, char* path, size_t path_bytes) {
 
 void* map_until_reboot(const char* file, size_t bytes) {
   char boot_id[40] = {};
-  int fd = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return nullptr;
-  const bool known = read(fd, boot_id, sizeof boot_id - 1) > 0;
-  close(fd);
-  fd = known ? open(file, O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
-  if (fd < 0) return nullptr;
+  const Fd source(open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC));
+  if (!source || read(source.get(), boot_id, sizeof boot_id - 1) <= 0) return nullptr;
+  const Fd fd(open(file, O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  if (!fd) return nullptr;
   // Without allocated blocks, a write would raise SIGBUS when the disk is full.
-  void* memory = posix_fallocate(fd, 0, off_t(bytes)) == 0
-                     ? mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0)
+  void* memory = posix_fallocate(fd.get(), 0, off_t(bytes)) == 0
+                     ? mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, fd.get(), 0)
                      : MAP_FAILED;
-  close(fd);
   if (memory == MAP_FAILED) return nullptr;
   if (memcmp(memory, boot_id, sizeof boot_id) != 0) {
     memset(memory, 0, bytes);

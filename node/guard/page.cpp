@@ -7,6 +7,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "schema/base/fd.hpp"
+
 namespace shoal::guard {
 
 void Slot::begin(std::string_view path, uint64_t message, int64_t now_ns) {
@@ -19,18 +21,16 @@ void Slot::begin(std::string_view path, uint64_t message, int64_t now_ns) {
 }
 
 Page* map_page(const char* file, bool create) {
-  int fd = open(file, create ? O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC : O_RDWR | O_CLOEXEC, 0600);
-  if (fd < 0) return nullptr;
+  const Fd fd(
+      open(file, create ? O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC : O_RDWR | O_CLOEXEC, 0600));
+  if (!fd) return nullptr;
   // A hole in the file would raise SIGBUS when its file system is full.
-  if (create && (errno = posix_fallocate(fd, 0, sizeof(Page))) != 0) {
-    close(fd);
-    return nullptr;
-  }
+  if (create && (errno = posix_fallocate(fd.get(), 0, sizeof(Page))) != 0) return nullptr;
   // Accessing a mapped file beyond its end would raise SIGBUS.
-  bool whole = lseek(fd, 0, SEEK_END) >= off_t(sizeof(Page));
-  void* memory =
-      whole ? mmap(nullptr, sizeof(Page), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0) : MAP_FAILED;
-  close(fd);
+  bool whole = lseek(fd.get(), 0, SEEK_END) >= off_t(sizeof(Page));
+  void* memory = whole
+                     ? mmap(nullptr, sizeof(Page), PROT_READ | PROT_WRITE, MAP_SHARED, fd.get(), 0)
+                     : MAP_FAILED;
   if (memory == MAP_FAILED) return nullptr;
   Page* page = static_cast<Page*>(memory);
   if (create) {

@@ -8,6 +8,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "schema/base/fd.hpp"
+
 namespace shoal::guard {
 namespace {
 
@@ -19,10 +21,9 @@ struct StatLine {
 std::optional<StatLine> read_stat_line(pid_t pid) {
   char text[1024];
   snprintf(text, sizeof text, "/proc/%d/stat", pid);
-  const int fd = pid > 0 ? open(text, O_RDONLY | O_CLOEXEC) : -1;
-  if (fd < 0) return std::nullopt;
-  const ssize_t size = read(fd, text, sizeof text - 1);
-  close(fd);
+  const Fd fd(pid > 0 ? open(text, O_RDONLY | O_CLOEXEC) : -1);
+  if (!fd) return std::nullopt;
+  const ssize_t size = read(fd.get(), text, sizeof text - 1);
   text[size > 0 ? size : 0] = 0;
   char* at = strrchr(text, ')');  // the name of the program may contain any character
   if (at == nullptr || strlen(at) < 3 || at[2] == 'Z' || at[2] == 'X') return std::nullopt;
@@ -50,18 +51,14 @@ std::optional<ProcessState> state_of(const ProcessId& process) {
 
 // The descriptor stays with one process, so it is enough to check the start time afterwards.
 int open_process(const ProcessId& process) {
-  const int fd = process.pid > 0 ? int(syscall(SYS_pidfd_open, process.pid, 0)) : -1;
-  if (fd < 0 || state_of(process)) return fd;
-  close(fd);
-  return -1;
+  Fd fd(process.pid > 0 ? int(syscall(SYS_pidfd_open, process.pid, 0)) : -1);
+  return fd && state_of(process) ? fd.release() : -1;
 }
 
 bool send_signal(const ProcessId& process, int signal) {
-  const int fd = open_process(process);
-  if (fd < 0) return false;
-  const bool sent = syscall(SYS_pidfd_send_signal, fd, signal, nullptr, 0) == 0;
-  close(fd);
-  return sent;
+  const Fd fd(open_process(process));
+  if (!fd) return false;
+  return syscall(SYS_pidfd_send_signal, fd.get(), signal, nullptr, 0) == 0;
 }
 
 bool SignalTimer::set(int signal, int64_t deadline_ns) {

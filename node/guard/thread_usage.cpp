@@ -6,6 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "schema/base/fd.hpp"
+
 namespace shoal::guard {
 namespace {
 
@@ -14,11 +16,10 @@ constexpr int name_field = 2, faults_field = 10, user_ticks_field = 14, resident
 
 template <size_t size>
 bool read_proc_file(const char* path, char (&text)[size]) {
-  const int fd = open(path, O_RDONLY | O_CLOEXEC);
+  const Fd fd(open(path, O_RDONLY | O_CLOEXEC));
   size_t filled = 0;
-  for (ssize_t got; fd >= 0 && (got = read(fd, text + filled, size - 1 - filled)) > 0;)
+  for (ssize_t got; fd && (got = read(fd.get(), text + filled, size - 1 - filled)) > 0;)
     filled += size_t(got);
-  if (fd >= 0) close(fd);
   text[filled] = 0;
   return filled > 0;
 }

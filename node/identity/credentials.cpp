@@ -151,8 +151,8 @@ Result<tls::KeyPair> admin_certificate(const tls::Authority& authority, WallTime
 
 Status write_admin_kubeconfig(const std::string& trusted_pem, const tls::KeyPair& admin,
                               const options::Options& options, uint16_t api_port) {
-  return tls::write_private_file(options.data_dir + "/admin.kubeconfig",
-                                 kubeconfig_for(trusted_pem, admin, options, "", api_port));
+  return write_private_file(options.data_dir + "/admin.kubeconfig",
+                            kubeconfig_for(trusted_pem, admin, options, "", api_port));
 }
 
 Result<std::string> issue_kubeconfig(const tls::Authority& authority,

@@ -5,31 +5,15 @@
 #include <xxhash.h>
 
 #include <cerrno>
-#include <cstring>
 #include <filesystem>
+
+#include "schema/base/files.hpp"
 
 namespace shoal::archive {
 namespace {
 
 // One large sync at the end would delay the syncs of a Raft log on the same disk.
 constexpr uint64_t unsynced_bytes_max = 8u << 20;
-
-Status system_status(const std::string& path, int error) {
-  const auto code = error == ENOSPC || error == EDQUOT ? Code::too_many_requests
-                    : error == ENOENT                  ? Code::not_found
-                                                       : Code::internal;
-  return {code, path + ": " + std::strerror(error)};
-}
-
-Status sync_directory_of(const std::string& path) {
-  auto directory = std::filesystem::path(path).parent_path().string();
-  if (directory.empty()) directory = ".";
-  const int fd = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd < 0) return system_status(directory, errno);
-  const int failed = ::fsync(fd) != 0 ? errno : 0;
-  ::close(fd);
-  return failed ? system_status(directory, failed) : Status();
-}
 
 }  // namespace
 
@@ -53,54 +37,43 @@ uint64_t RunningChecksum::value() const {
 Status OutputFile::create(std::string path) {
   path_ = std::move(path);
   if (std::filesystem::exists(path_)) return {Code::conflict, path_ + " already exists"};
-  fd_ = ::open((path_ + ".part").c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  return fd_ < 0 ? system_status(path_ + ".part", errno) : Status();
+  fd_.reset(::open((path_ + ".part").c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  return fd_ ? Status() : file_status(path_ + ".part");
 }
 
 OutputFile::~OutputFile() {
-  if (fd_ < 0) return;
-  ::close(fd_);
-  if (!kept_) ::unlink((path_ + ".part").c_str());
+  if (fd_ && !kept_) ::unlink((path_ + ".part").c_str());
 }
 
 Status OutputFile::write(std::string_view bytes) {
   sum_.add(bytes);
   bytes_ += bytes.size();
-  while (!bytes.empty()) {
-    const auto written = ::write(fd_, bytes.data(), bytes.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) return system_status(path_ + ".part", errno);
-    bytes.remove_prefix(static_cast<size_t>(written));
-  }
+  if (!write_all(fd_.get(), bytes)) return file_status(path_ + ".part");
   if (bytes_ - synced_bytes_ < unsynced_bytes_max) return {};
   synced_bytes_ = bytes_;
-  return ::fdatasync(fd_) == 0 ? Status() : system_status(path_ + ".part", errno);
+  return ::fdatasync(fd_.get()) == 0 ? Status() : file_status(path_ + ".part");
 }
 
 Status OutputFile::commit() {
-  if (::fsync(fd_) != 0) return system_status(path_ + ".part", errno);
-  if (::rename((path_ + ".part").c_str(), path_.c_str()) != 0) return system_status(path_, errno);
+  if (::fsync(fd_.get()) != 0) return file_status(path_ + ".part");
+  SHOAL_TRY(rename_durably(path_ + ".part", path_));
   kept_ = true;
-  return sync_directory_of(path_);
+  return {};
 }
 
 Status InputFile::open(std::string path) {
   path_ = std::move(path);
-  fd_ = ::open(path_.c_str(), O_RDONLY | O_CLOEXEC);
-  return fd_ < 0 ? system_status(path_, errno) : Status();
-}
-
-InputFile::~InputFile() {
-  if (fd_ >= 0) ::close(fd_);
+  fd_.reset(::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
+  return fd_ ? Status() : file_status(path_);
 }
 
 Result<std::string> InputFile::read(size_t size) {
   std::string out(size, '\0');
   size_t have = 0;
   while (have < size) {
-    const auto got = ::read(fd_, out.data() + have, size - have);
+    const auto got = ::read(fd_.get(), out.data() + have, size - have);
     if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return system_status(path_, errno);
+    if (got < 0) return file_status(path_);
     if (got == 0)
       return Status(Code::bad_request,
                     path_ + ": cut short after " + std::to_string(bytes_ + have) + " bytes");
@@ -114,9 +87,9 @@ Result<std::string> InputFile::read(size_t size) {
 Result<bool> InputFile::at_end() {
   char byte;
   while (true) {
-    const auto got = ::read(fd_, &byte, 1);
+    const auto got = ::read(fd_.get(), &byte, 1);
     if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return system_status(path_, errno);
+    if (got < 0) return file_status(path_);
     return got == 0;
   }
 }

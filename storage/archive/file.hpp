@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "schema/base/fd.hpp"
 #include "schema/base/result.hpp"
 
 namespace shoal::archive {
@@ -36,7 +37,7 @@ class OutputFile {
 
  private:
   std::string path_;
-  int fd_ = -1;
+  Fd fd_;
   bool kept_ = false;
   uint64_t synced_bytes_ = 0;
   uint64_t bytes_ = 0;
@@ -46,7 +47,6 @@ class OutputFile {
 class InputFile {
  public:
   [[nodiscard]] Status open(std::string path);
-  ~InputFile();
   // Reads exactly `size` bytes. bad_request: the file ends before that.
   [[nodiscard]] Result<std::string> read(size_t size);
   [[nodiscard]] Result<bool> at_end();
@@ -55,7 +55,7 @@ class InputFile {
 
  private:
   std::string path_;
-  int fd_ = -1;
+  Fd fd_;
   uint64_t bytes_ = 0;
   RunningChecksum sum_;
 };

@@ -13,6 +13,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "schema/base/fd.hpp"
 #include "storage/log/transaction.hpp"
 
 namespace shoal::replica {
@@ -86,24 +87,22 @@ ApplyProgress after_applied(const ApplyProgress& progress, LogIndex index) {
 }
 
 void excuse_death(const std::string& page_file, bool excused) {
-  const int fd = ::open(page_file.c_str(), O_WRONLY | O_CLOEXEC);
-  if (fd < 0) return;  // this node applies no log
+  const Fd fd(::open(page_file.c_str(), O_WRONLY | O_CLOEXEC));
+  if (!fd) return;  // this node applies no log
   const uint8_t byte = excused;
-  [[maybe_unused]] const ssize_t written = pwrite(fd, &byte, 1, offsetof(Layout, excused));
-  ::close(fd);
+  [[maybe_unused]] const ssize_t written = pwrite(fd.get(), &byte, 1, offsetof(Layout, excused));
 }
 
 Result<std::unique_ptr<ApplyPage>> ApplyPage::open(const std::string& file, uint64_t program) {
-  const int fd = ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-  if (fd < 0) return failed(file);
+  const Fd fd(::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  if (!fd) return failed(file);
   // Extends the file with zeros. Accessing the mapping beyond the end of a shorter file would raise
   // SIGBUS.
-  void* memory = ftruncate(fd, sizeof(Layout)) == 0
-                     ? mmap(nullptr, sizeof(Layout), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0)
-                     : MAP_FAILED;
-  const auto status = memory == MAP_FAILED ? failed(file) : Status();
-  ::close(fd);
-  if (!status.ok()) return status;
+  void* memory =
+      ftruncate(fd.get(), sizeof(Layout)) == 0
+          ? mmap(nullptr, sizeof(Layout), PROT_READ | PROT_WRITE, MAP_SHARED, fd.get(), 0)
+          : MAP_FAILED;
+  if (memory == MAP_FAILED) return failed(file);
   return std::unique_ptr<ApplyPage>(
       std::make_unique<MappedPage>(static_cast<Layout*>(memory), program));
 }

@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "actors/cluster/admin/requests.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/base/files.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/machines/install/user_kubeconfig.hpp"
@@ -228,12 +229,11 @@ std::optional<std::string> stopped_node(const Arguments& arguments) {
   const auto cluster = ClusterAccess::find(arguments);
   const std::string data_dir = cluster.ok() ? cluster->data_dir() : arguments.get("data-dir");
   if (data_dir.empty()) return std::nullopt;
-  const int fd = open((data_dir + "/log/LOCK").c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return data_dir;
+  const Fd fd(open((data_dir + "/log/LOCK").c_str(), O_RDONLY | O_CLOEXEC));
+  if (!fd) return data_dir;
   struct flock lock = {};
   lock.l_type = F_WRLCK;
-  const bool locked = fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
-  close(fd);
+  const bool locked = fcntl(fd.get(), F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
   return locked ? std::nullopt : std::optional(data_dir);
 }
 

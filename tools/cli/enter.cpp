@@ -7,6 +7,7 @@
 #include <cstring>
 #include <thread>
 
+#include "schema/base/files.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/machines/local/cluster.hpp"
 #include "tools/machines/local/forward.hpp"
@@ -57,7 +58,7 @@ Status run_forward(const Arguments& arguments) {
   listeners.push_back(any);
   std::thread([name = record.plan.name] { keep_kubeconfig(name); }).detach();
   return local::forward(listeners, record.plan.network_namespace, [&] {
-    (void)local::write_private_file(local::forwarder_ready_file(record.plan), "");
+    (void)write_private_file(local::forwarder_ready_file(record.plan), "");
   });
 }
 

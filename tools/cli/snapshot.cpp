@@ -9,7 +9,7 @@
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/encrypted_backup.hpp"
 #include "actors/cluster/recovery/recovery.hpp"
-#include "actors/net/tls/pem_file.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/time.hpp"
 #include "schema/model/api/time.hpp"
@@ -73,7 +73,7 @@ Status run_new_key(const Arguments& arguments, const std::string& file) {
   if (std::filesystem::exists(public_file, error))
     return {Code::conflict, public_file + " already exists"};
   SHOAL_ASSIGN(const auto key, cluster::make_recovery_key(file));
-  SHOAL_TRY(tls::write_private_file(public_file, key.public_key().to_pem()));
+  SHOAL_TRY(write_private_file(public_file, key.public_key().to_pem()));
   const auto id = cluster::recovery_key_id(key.public_key());
   print(arguments.json()
             ? fmt::format("{{\"recovery_key\":\"{}\"}}\n", id)

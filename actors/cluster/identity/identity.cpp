@@ -7,6 +7,7 @@
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/sha256.hpp"
 #include "storage/log/directory/version_file.hpp"
@@ -36,14 +37,13 @@ Status make_private_directory(const std::string& path) {
 }
 
 Status write_secrets(const Files& files, const Secrets& secrets) {
-  SHOAL_TRY(tls::write_private_file(files.at("ca.crt"), secrets.ca_certificate_pem));
+  SHOAL_TRY(write_private_file(files.at("ca.crt"), secrets.ca_certificate_pem));
   if (secrets.data_key.empty()) return {};  // a witness or a worker does not get it
-  SHOAL_TRY(tls::write_private_file(files.at("ca.key"), secrets.ca_key_pem));
-  SHOAL_TRY(
-      tls::write_private_file(files.at("service-account.key"), secrets.service_account_key_pem));
+  SHOAL_TRY(write_private_file(files.at("ca.key"), secrets.ca_key_pem));
+  SHOAL_TRY(write_private_file(files.at("service-account.key"), secrets.service_account_key_pem));
   if (!secrets.rotated_keys.empty() || files.has("keys"))
     SHOAL_TRY(save_rotated_keys(files.directory, secrets.rotated_keys));
-  return tls::write_private_file(files.at("data.key"), secrets.data_key);
+  return write_private_file(files.at("data.key"), secrets.data_key);
 }
 
 Result<Secrets> read_secrets(const Files& files, const std::string& cluster, bool keyless) {
@@ -120,8 +120,8 @@ Status found(const EntryOptions& options, const Files& files, WallTime now) {
   SHOAL_TRY(check_first_start(options));
   SHOAL_ASSIGN(auto secrets, make_secrets(now));
   SHOAL_TRY(write_secrets(files, secrets));
-  SHOAL_TRY(tls::write_private_file(files.at("founder"), std::to_string(options.self.id.value)));
-  SHOAL_TRY(tls::write_private_file(files.at("cluster"), secrets.cluster));
+  SHOAL_TRY(write_private_file(files.at("founder"), std::to_string(options.self.id.value)));
+  SHOAL_TRY(write_private_file(files.at("cluster"), secrets.cluster));
   return log::claim_directory(options.data_dir, secrets.cluster);
 }
 
@@ -161,7 +161,7 @@ Status enter_by_answer(const EntryOptions& options, const Files& files, const Jo
   if (!answer.issuer.empty()) SHOAL_TRY(save_join_issuer(files.directory, answer.issuer));
   SHOAL_TRY(write_secrets(files, secrets));
   SHOAL_TRY(save_members(files.directory, answer.members));
-  SHOAL_TRY(tls::write_private_file(files.at("cluster"), secrets.cluster));
+  SHOAL_TRY(write_private_file(files.at("cluster"), secrets.cluster));
   return log::claim_directory(options.data_dir, secrets.cluster);
 }
 
@@ -320,7 +320,7 @@ Status place_identity(const EntryOptions& options) {
 }  // namespace
 
 Status save_members(const std::string& identity, const Members& members) {
-  return tls::write_private_file(identity + "/members", std::string(encode(members).view()));
+  return write_private_file(identity + "/members", std::string(encode(members).view()));
 }
 
 Status save_cluster_note(const std::string& data_dir, const NodeName& self,
@@ -340,7 +340,7 @@ Status save_cluster_note(const std::string& data_dir, const NodeName& self,
   }
   const auto before = tls::read_private_file(note);
   return before.ok() && *before == others + "\n" ? Status()
-                                                 : tls::write_private_file(note, others + "\n");
+                                                 : write_private_file(note, others + "\n");
 }
 
 Status save_address(const std::string& identity, const PeerAddress& listening) {
@@ -349,15 +349,15 @@ Status save_address(const std::string& identity, const PeerAddress& listening) {
                            (listening.host == "0.0.0.0" ? "127.0.0.1" : listening.host) + " " +
                            std::to_string(listening.port) + "\n";
   const auto before = tls::read_private_file(path);
-  return before.ok() && *before == text ? Status() : tls::write_private_file(path, text);
+  return before.ok() && *before == text ? Status() : write_private_file(path, text);
 }
 
 Status save_join_issuer(const std::string& identity, std::string_view issuer) {
-  return tls::write_private_file(identity + "/issuer", issuer);
+  return write_private_file(identity + "/issuer", issuer);
 }
 
 Status save_rotated_keys(const std::string& identity, std::string_view keys) {
-  return tls::write_private_file(identity + "/keys", keys);
+  return write_private_file(identity + "/keys", keys);
 }
 
 Result<Secrets> read_cluster_secrets(const std::string& identity) {
@@ -370,7 +370,7 @@ Status save_cluster_secrets(const std::string& identity, const Secrets& secrets)
   const Files files{identity};
   SHOAL_TRY(make_private_directory(identity));
   SHOAL_TRY(write_secrets(files, secrets));
-  return tls::write_private_file(files.at("cluster"), secrets.cluster);
+  return write_private_file(files.at("cluster"), secrets.cluster);
 }
 
 // A restored node needs the same keys as a node that joins, so both use the same message.

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "actors/net/tls/pem_file.hpp"
+#include "schema/base/files.hpp"
 
 namespace shoal::cluster {
 
@@ -25,7 +26,7 @@ inline std::string removal_note_of(const std::string& data_dir) {
 
 // Errors are ignored. Without the file, `shoal reset` still works, but needs --yes.
 inline void save_removal_note(const std::string& data_dir, const Status& why) {
-  (void)tls::write_private_file(removal_note_of(data_dir), why.message() + "\n");
+  (void)write_private_file(removal_note_of(data_dir), why.message() + "\n");
 }
 
 }  // namespace shoal::cluster

@@ -6,7 +6,7 @@
 #include "actors/cluster/identity/note_files.hpp"
 #include "actors/cluster/membership/member_changes.hpp"
 #include "actors/cluster/membership/tokens.hpp"
-#include "actors/net/tls/pem_file.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
@@ -142,8 +142,7 @@ void MembersActor::write_token_file() {
   if (std::filesystem::exists(path, error)) return;
   make_token(cluster_, join_token_life, JoinRole::node,
              reply_here<std::string>(write_timeout, [this, path](Result<std::string> text) {
-               auto status =
-                   text.ok() ? tls::write_private_file(path, *text + "\n") : text.status();
+               auto status = text.ok() ? write_private_file(path, *text + "\n") : text.status();
                if (status.ok()) return;
                token_asked_ = false;
                log_warning("join_token_not_written", {{"reason", status.message()}});

@@ -7,6 +7,7 @@
 #include "actors/cluster/keys/rotation.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/sha256.hpp"
 #include "storage/store/object_body.hpp"
 
@@ -41,7 +42,7 @@ Result<tls::PrivateKey> make_recovery_key(const std::string& file) {
   std::error_code error;
   if (std::filesystem::exists(file, error)) return Status(Code::conflict, file + " already exists");
   SHOAL_ASSIGN(auto key, tls::PrivateKey::generate());
-  SHOAL_TRY(tls::write_private_file(file, key.to_pem()));
+  SHOAL_TRY(write_private_file(file, key.to_pem()));
   return key;
 }
 

@@ -4,6 +4,7 @@
 
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/stopped_disk.hpp"
+#include "schema/base/files.hpp"
 #include "storage/archive/archive.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
@@ -120,8 +121,8 @@ Status set_aside(const std::string& data_dir, const std::string& kept_at) {
   if (!error && fs::exists(data_dir + "/identity/members"))
     fs::rename(data_dir + "/identity/members", kept_at + "/members", error);
   if (error) return {Code::internal, kept_at + ": " + error.message()};
-  SHOAL_TRY(log::sync_directory(kept_at));
-  return log::sync_directory(data_dir);
+  SHOAL_TRY(sync_directory(kept_at));
+  return sync_directory(data_dir);
 }
 
 }  // namespace

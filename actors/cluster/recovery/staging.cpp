@@ -8,7 +8,7 @@
 
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/stopped_disk.hpp"
-#include "actors/net/tls/pem_file.hpp"
+#include "schema/base/files.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
 
@@ -90,12 +90,12 @@ Status activate_new_epoch(const std::string& data_dir, MemberId member) {
   for (const char* outdated : {"/identity/members", "/join-token", "/rebuild", "/apply.page"})
     if (!error) fs::remove(data_dir + outdated, error);
   if (error) return {Code::internal, data_dir + ": " + error.message()};
-  SHOAL_TRY(tls::write_private_file(data_dir + "/identity/founder", std::to_string(member.value)));
+  SHOAL_TRY(write_private_file(data_dir + "/identity/founder", std::to_string(member.value)));
   for (const char* part : {"/state", "/log"})
     if (!error) fs::rename(folder + part, data_dir + part, error);
   if (error) return {Code::internal, data_dir + ": " + error.message()};
   fs::remove(folder, error);
-  return log::sync_directory(data_dir);
+  return sync_directory(data_dir);
 }
 
 }  // namespace shoal::cluster

@@ -1,7 +1,6 @@
 #include "actors/net/link/node_key.hpp"
 
 #include "actors/net/tls/authority.hpp"
-#include "actors/net/tls/pem_file.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
@@ -47,8 +46,8 @@ Result<NodeKey> load_or_make_node_key(const std::string& directory) {
   // deleted.
   if (!key.private_pem.empty()) return Status(Code::internal, cert_path + " is missing");
   SHOAL_ASSIGN(key, make_node_key());
-  SHOAL_TRY(tls::write_private_file(cert_path, key.certificate_pem));
-  SHOAL_TRY(tls::write_private_file(key_path, key.private_pem));
+  SHOAL_TRY(write_private_file(cert_path, key.certificate_pem));
+  SHOAL_TRY(write_private_file(key_path, key.private_pem));
   return key;
 }
 

@@ -9,6 +9,7 @@
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/base64.hpp"
+#include "schema/base/files.hpp"
 #include "schema/codec/pkix/x509.hpp"
 
 namespace shoal::tls {

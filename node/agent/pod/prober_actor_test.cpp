@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "actors/runtime/supervision/system.hpp"
-#include "node/runtime/shim/host/files.hpp"
+#include "schema/base/fd.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -43,8 +43,8 @@ class Probing : public testing::Test {
     return head;
   }
 
-  shim::Fd listener_{socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
-  std::vector<shim::Fd> connections_;
+  Fd listener_{socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+  std::vector<Fd> connections_;
   NetworkCheck check_{.protocol = NetworkCheck::Protocol::http, .host = "127.0.0.1", .path = "/"};
   std::atomic<int> abandoned_ = 0;
   Ref<ProberMail> prober_ = make_ref<ProberActor>();

@@ -15,8 +15,6 @@
 namespace shoal::agent {
 namespace {
 
-using shim::Fd;
-
 std::string path_of(const Fd& fd) {
   return "/proc/self/fd/" + std::to_string(fd.get());
 }
@@ -31,7 +29,7 @@ Fd open_beneath(const Fd& folder, const std::string& path, uint64_t links = RESO
 Fd open_sub_path(const runtime::Mount& mount) {
   const auto root = mount.host_path.substr(0, mount.host_path.size() - mount.sub_path.size());
   const Fd volume(open(root.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
-  struct stat facts {};
+  struct stat facts{};
   if (!volume || fstat(volume.get(), &facts) != 0) return {};
   std::filesystem::path walked = ".";
   Fd at = open_beneath(volume, walked);
@@ -48,7 +46,7 @@ Fd open_sub_path(const runtime::Mount& mount) {
 bool pin_at(const Fd& source, const std::string& target) {
   umount2(target.c_str(), MNT_DETACH);  // of the container's previous attempt
   std::remove(target.c_str());
-  struct stat facts {};
+  struct stat facts{};
   if (fstat(source.get(), &facts) != 0) return false;
   const int failed = S_ISDIR(facts.st_mode) ? mkdir(target.c_str(), 0700)
                                             : mknod(target.c_str(), S_IFREG | 0600, 0);

@@ -7,6 +7,8 @@
 #include <cstring>
 #include <filesystem>
 
+#include "schema/base/fd.hpp"
+
 namespace shoal::agent {
 namespace {
 
@@ -19,7 +21,7 @@ struct Walk {
 };
 
 bool belongs_to_group(const std::string& folder, gid_t group) {
-  struct stat facts {};
+  struct stat facts{};
   return stat(folder.c_str(), &facts) == 0 && facts.st_gid == group &&
          (facts.st_mode & 02770) == 02770;
 }
@@ -40,11 +42,11 @@ bool share_with_group(const std::string& path, const Walk& walk, int depth) {
     errno = ELOOP;
     return walk.skips_deep_files;
   }
-  const int fd = open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC);
-  if (fd < 0) return errno == ENOENT;
-  const std::string pinned = "/proc/self/fd/" + std::to_string(fd);
-  struct stat facts {};
-  bool ok = fstat(fd, &facts) == 0;
+  const Fd fd(open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  if (!fd) return errno == ENOENT;
+  const std::string pinned = "/proc/self/fd/" + std::to_string(fd.get());
+  struct stat facts{};
+  bool ok = fstat(fd.get(), &facts) == 0;
   const bool folder = S_ISDIR(facts.st_mode);
   if (folder) {
     std::error_code error;
@@ -58,7 +60,6 @@ bool share_with_group(const std::string& path, const Walk& walk, int depth) {
   if (ok && !is_shared && (folder || S_ISREG(facts.st_mode)))
     ok = chown(pinned.c_str(), uid_t(-1), walk.group) == 0 &&
          chmod(pinned.c_str(), (facts.st_mode & 01777) | needed) == 0;
-  close(fd);
   return ok;
 }
 
@@ -90,7 +91,7 @@ Status prepare_persistent_folder(const VolumePlan& plan,
   }
   SHOAL_TRY(check_folder_exists(path));
   const std::string root = path + "/.";
-  struct stat facts {};
+  struct stat facts{};
   if (stat(root.c_str(), &facts) != 0) return failure();
   if (!needs_walk(plan)) return {};
   const Walk walk{*plan.group, belongs_to_group(root, *plan.group), is_cancelled};

@@ -16,7 +16,6 @@
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
 #include "node/runtime/logs/pod_logs.hpp"
-#include "node/runtime/shim/host/files.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/random.hpp"
 
@@ -45,7 +44,7 @@ class Removal {
       has_moved_ = true;
       return note_progress();
     }
-    shim::Fd fd(openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+    Fd fd(openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
     if (DIR* folder = fd ? fdopendir(fd.get()) : nullptr) {
       const int own = fd.release();
       for (const dirent* entry; !paused_ && (entry = readdir(folder));)
@@ -92,20 +91,11 @@ Status write_file(const std::string& path, const VolumeFile& file,
   std::error_code error;
   std::string folder = fs::path(path).parent_path();
   if (!fs::exists(folder, error)) SHOAL_TRY(make_folder(folder, 0755));
-  int fd = open(path.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC | O_NOFOLLOW, 0600);
-  if (fd < 0) return refused(path);
-  size_t done = 0;
-  while (done < file.content.size()) {
-    ssize_t n = write(fd, file.content.data() + done, file.content.size() - done);
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) break;
-    done += static_cast<size_t>(n);
-  }
-  bool good =
-      done == file.content.size() && give_to(fd, file.owner, group) && fchmod(fd, file.mode) == 0;
-  Status status = good ? Status() : refused(path);
-  close(fd);
-  return status;
+  const Fd fd(open(path.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC | O_NOFOLLOW, 0600));
+  if (!fd) return refused(path);
+  const bool good = write_all(fd.get(), file.content) && give_to(fd.get(), file.owner, group) &&
+                    fchmod(fd.get(), file.mode) == 0;
+  return good ? Status() : refused(path);
 }
 
 std::string present_version(const std::string& folder) {

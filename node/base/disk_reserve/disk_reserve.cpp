@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <filesystem>
 
+#include "schema/base/fd.hpp"
+
 namespace shoal::node {
 namespace {
 
@@ -28,11 +30,9 @@ void release_disk_reserve(const std::string& data_dir) {
 
 void keep_disk_reserve(const std::string& data_dir) {
   if (free_bytes(data_dir) < 8 * disk_reserve_bytes) return;
-  const int file = ::open(path_of(data_dir).c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600);
-  if (file < 0) return;
-  const bool kept = ::posix_fallocate(file, 0, disk_reserve_bytes) == 0;
-  ::close(file);
-  if (!kept) (void)::unlink(path_of(data_dir).c_str());
+  const Fd file(::open(path_of(data_dir).c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600));
+  if (file && ::posix_fallocate(file.get(), 0, disk_reserve_bytes) != 0)
+    (void)::unlink(path_of(data_dir).c_str());
 }
 
 }  // namespace shoal::node

@@ -3,8 +3,8 @@
 #include <cstdlib>
 
 #include "actors/cluster/identity/note_files.hpp"
-#include "actors/net/tls/pem_file.hpp"
 #include "node/guard/decide.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::daemon {
@@ -26,7 +26,7 @@ void exit_failed_disk(const Status& status) {
 }
 
 void exit_to_rebuild(const std::string& data_dir, const std::string& why) {
-  const auto kept = tls::write_private_file(data_dir + rebuild_file, why + "\n");
+  const auto kept = write_private_file(data_dir + rebuild_file, why + "\n");
   log_error("replica_rebuilt",
             {{"reason", why}, {"kept_at", data_dir + "/damaged"}, {"failed", kept.message()}});
   exit_with(code_disk_failed);

@@ -79,13 +79,15 @@ Status PacketSocket::filter_connections(Address server) {
       BPF_STMT(BPF_RET | BPF_K, 0),
   };
   const sock_fprog program{std::size(code), code};
-  const int failed = setsockopt(socket_.fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program);
+  const int failed =
+      setsockopt(socket_.get(), SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program);
   return outcome(failed ? errno : 0, "filter the packets for the API address");
 }
 
 Status PacketSocket::open() {
   const auto link = link_address(interface_, ether_type_, {});
-  const bool bound = bind(socket_.fd, reinterpret_cast<const sockaddr*>(&link), sizeof link) == 0;
+  const bool bound =
+      bind(socket_.get(), reinterpret_cast<const sockaddr*>(&link), sizeof link) == 0;
   return outcome(bound ? 0 : errno, "open a packet socket for the API address");
 }
 
@@ -93,7 +95,7 @@ std::optional<PacketSocket::Received> PacketSocket::receive() {
   char buffer[1500];
   sockaddr_ll from{};
   socklen_t from_size = sizeof from;
-  const auto size = recvfrom(socket_.fd, buffer, sizeof buffer, 0,
+  const auto size = recvfrom(socket_.get(), buffer, sizeof buffer, 0,
                              reinterpret_cast<sockaddr*>(&from), &from_size);
   if (size < 0) return std::nullopt;
   Received received{std::string(buffer, size), {}, from.sll_pkttype == PACKET_OTHERHOST};
@@ -103,7 +105,7 @@ std::optional<PacketSocket::Received> PacketSocket::receive() {
 
 void PacketSocket::send(const Mac& to, std::string_view bytes) {
   const auto link = link_address(interface_, ether_type_, to);
-  sendto(socket_.fd, bytes.data(), bytes.size(), 0, reinterpret_cast<const sockaddr*>(&link),
+  sendto(socket_.get(), bytes.data(), bytes.size(), 0, reinterpret_cast<const sockaddr*>(&link),
          sizeof link);
 }
 
@@ -111,7 +113,7 @@ void PacketSocket::listen_for(const std::optional<Mac>& other) {
   const auto change = [&](int option, const Mac& mac) {
     packet_mreq request{int(interface_), PACKET_MR_UNICAST, uint16_t(mac.size())};
     std::ranges::copy(mac, request.mr_address);
-    setsockopt(socket_.fd, SOL_PACKET, option, &request, sizeof request);
+    setsockopt(socket_.get(), SOL_PACKET, option, &request, sizeof request);
   };
   if (other == other_) return;
   if (other) change(PACKET_ADD_MEMBERSHIP, *other);
@@ -120,10 +122,10 @@ void PacketSocket::listen_for(const std::optional<Mac>& other) {
 }
 
 void inject_packets(uint32_t destination, const std::vector<std::string>& packets) {
-  const OwnedFd raw(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_RAW));
+  const Fd raw(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_RAW));
   const sockaddr_in to{AF_INET, 0, {htonl(destination)}};
   for (const auto& packet : packets)
-    sendto(raw.fd, packet.data(), packet.size(), 0, reinterpret_cast<const sockaddr*>(&to),
+    sendto(raw.get(), packet.data(), packet.size(), 0, reinterpret_cast<const sockaddr*>(&to),
            sizeof to);
 }
 

@@ -31,7 +31,7 @@ class PacketSocket {
   // open or close a connection: those for `server.port`, and those for another machine.
   Status filter_connections(Address server);
   Status open();
-  int descriptor() const { return socket_.fd; }
+  int descriptor() const { return socket_.get(); }
 
   std::optional<Received> receive();  // nothing: no packet is waiting
   // Like the network, this may lose the packet.
@@ -42,7 +42,7 @@ class PacketSocket {
  private:
   const uint32_t interface_;
   const uint16_t ether_type_;
-  const OwnedFd socket_;
+  const Fd socket_;
   std::optional<Mac> other_;
 };
 

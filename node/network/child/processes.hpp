@@ -10,8 +10,6 @@
 
 namespace shoal::network {
 
-using shim::Fd;
-
 // Returns `unavailable` with the reason in errno.
 Status failure_to(const std::string& action);
 

@@ -75,9 +75,9 @@ void AccessLog::count(std::string_view line) {
 // lines.
 void AccessLog::append(std::string_view text) const {
   const auto open_file = [&] {
-    return shim::Fd(open(path_.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600));
+    return Fd(open(path_.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600));
   };
-  shim::Fd file = open_file();
+  Fd file = open_file();
   if (!file && shim::make_folders(path_.substr(0, path_.rfind('/')), 0700)) file = open_file();
   if (write(file.get(), text.data(), text.size()) > 0 &&
       lseek(file.get(), 0, SEEK_CUR) >= file_bytes_max_)

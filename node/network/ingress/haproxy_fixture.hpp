@@ -19,8 +19,6 @@
 
 namespace shoal::network {
 
-using shim::Fd;
-
 inline Address listen_on(const Fd& socket) {
   sockaddr_in at{AF_INET, 0, {htonl(INADDR_LOOPBACK)}};
   socklen_t size = sizeof at;

@@ -45,10 +45,10 @@ class PacketResponder final : public ArpResponder {
   }
 
   Status listen() {
-    if (socket_.fd < 0 ||
-        bind(socket_.fd, reinterpret_cast<const sockaddr*>(&link_), sizeof link_) != 0)
+    if (!socket_ ||
+        bind(socket_.get(), reinterpret_cast<const sockaddr*>(&link_), sizeof link_) != 0)
       return outcome(errno, "listen for ARP requests");
-    packets_.assign(socket_.fd);
+    packets_.assign(socket_.get());
     loop_.post([this] { receive_all(); });
     loop_.post([this] { probe_regularly(); });
     loop_.run_in_thread("arp");
@@ -113,7 +113,7 @@ class PacketResponder final : public ArpResponder {
   // Returns false if no packet was waiting.
   bool receive() {
     ether_arp packet{};
-    const auto size = recv(socket_.fd, &packet, sizeof packet, 0);
+    const auto size = recv(socket_.get(), &packet, sizeof packet, 0);
     if (size != sizeof packet || packet.arp_pro != htons(ETH_P_IP)) return size >= 0;
     std::lock_guard lock(mutex_);
     if (const auto machine = watched_.find(read_ip(packet.arp_spa)); machine != watched_.end()) {
@@ -143,8 +143,8 @@ class PacketResponder final : public ArpResponder {
     std::memcpy(packet.arp_tpa, &target, sizeof target);
     auto to = link_;
     std::memcpy(to.sll_addr, to_mac, ETH_ALEN);
-    const auto sent =
-        sendto(socket_.fd, &packet, sizeof packet, 0, reinterpret_cast<sockaddr*>(&to), sizeof to);
+    const auto sent = sendto(socket_.get(), &packet, sizeof packet, 0,
+                             reinterpret_cast<sockaddr*>(&to), sizeof to);
     return sent < 0 && errno != EAGAIN ? errno : 0;
   }
 
@@ -152,7 +152,7 @@ class PacketResponder final : public ArpResponder {
   const std::function<void()> on_change_;
   const std::string mac_;
   const sockaddr_ll link_;
-  const OwnedFd socket_{socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
+  const Fd socket_{socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
   std::mutex mutex_;
   std::set<uint32_t> addresses_, yielded_;
   std::map<uint32_t, WatchedMachine> watched_;

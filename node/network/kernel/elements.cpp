@@ -97,15 +97,14 @@ Status change_elements(const std::string& table, std::span<const ElementChange> 
   for (const auto& change : changes) batch += message_of(table, change);
   batch += message_of(NFNL_MSG_BATCH_END, 0, 0, [](auto*) {});
   const std::string action = "change elements of the table " + table;
-  const OwnedFd link(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER));
-  if (link.fd < 0 || send(link.fd, batch.data(), batch.size(), 0) < 0)
-    return outcome(errno, action);
+  const Fd link(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER));
+  if (!link || send(link.get(), batch.data(), batch.size(), 0) < 0) return outcome(errno, action);
   // The kernel applies the batch during send(), and answers only if it has failed.
   struct {
     nlmsghdr header;
     nlmsgerr body;
   } answer{};
-  if (recv(link.fd, &answer, sizeof answer, MSG_DONTWAIT) >= 0)
+  if (recv(link.get(), &answer, sizeof answer, MSG_DONTWAIT) >= 0)
     return outcome(-answer.body.error, action);
   return outcome(errno == EAGAIN ? 0 : errno, action);
 }

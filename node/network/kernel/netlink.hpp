@@ -9,20 +9,12 @@
 #include <memory>
 
 #include "node/network/kernel/kernel.hpp"
+#include "schema/base/fd.hpp"
 
 namespace shoal::network {
 
 // Marks the routes of shoal: `ip route show proto 115`. Routing daemons use other numbers.
 inline constexpr uint8_t route_protocol = 115;
-
-struct OwnedFd {
-  explicit OwnedFd(long opened) : fd(static_cast<int>(opened)) {}
-  OwnedFd(const OwnedFd&) = delete;
-  ~OwnedFd() {
-    if (fd >= 0) close(fd);
-  }
-  const int fd;
-};
 
 // Sends one request at a time.
 class Netlink {

@@ -27,9 +27,9 @@ Result<pid_t> start_tool(const std::vector<std::string>& command, const std::vec
   return pid;
 }
 
-std::string content_of(const OwnedFd& file, size_t bytes_max) {
-  std::string text(std::min<size_t>(lseek(file.fd, 0, SEEK_END), bytes_max), '\0');
-  text.resize(std::max<ssize_t>(0, pread(file.fd, text.data(), text.size(), 0)));
+std::string content_of(const Fd& file, size_t bytes_max) {
+  std::string text(std::min<size_t>(lseek(file.get(), 0, SEEK_END), bytes_max), '\0');
+  text.resize(std::max<ssize_t>(0, pread(file.get(), text.data(), text.size(), 0)));
   return text;
 }
 
@@ -49,14 +49,14 @@ std::string find_tool(const std::string& name) {
 // The input is complete before the tool starts, so a crash of shoald cannot make it apply a part.
 Result<std::string> run_tool(const std::vector<std::string>& command, const std::string& script) {
   const std::string name = command[0].substr(command[0].rfind('/') + 1);
-  const OwnedFd input(memfd_create("script", MFD_CLOEXEC)),
-      output(memfd_create("output", MFD_CLOEXEC)), errors(memfd_create("errors", MFD_CLOEXEC));
-  if (errors.fd < 0 || pwrite(input.fd, script.data(), script.size(), 0) != std::ssize(script))
+  const Fd input(memfd_create("script", MFD_CLOEXEC)), output(memfd_create("output", MFD_CLOEXEC)),
+      errors(memfd_create("errors", MFD_CLOEXEC));
+  if (!errors || pwrite(input.get(), script.data(), script.size(), 0) != std::ssize(script))
     return outcome(errno, "write a script for " + name);
-  SHOAL_ASSIGN(const pid_t pid, start_tool(command, {input.fd, output.fd, errors.fd}));
-  const OwnedFd process(syscall(SYS_pidfd_open, pid, 0));
-  pollfd ended{process.fd, POLLIN};
-  if (process.fd >= 0 && poll(&ended, 1, tool_timeout_ms) == 0) kill(pid, SIGKILL);
+  SHOAL_ASSIGN(const pid_t pid, start_tool(command, {input.get(), output.get(), errors.get()}));
+  const Fd process(int(syscall(SYS_pidfd_open, pid, 0)));
+  pollfd ended{process.get(), POLLIN};
+  if (process && poll(&ended, 1, tool_timeout_ms) == 0) kill(pid, SIGKILL);
   int status = -1;
   TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
   if (status == 0) return content_of(output, output_bytes_max);

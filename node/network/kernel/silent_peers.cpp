@@ -28,13 +28,14 @@ inet_diag_req_v2 diag_request(const inet_diag_sockid& id) {
 
 // Removes the peers that answer.
 void keep_silent_peers(PeerConnections& peers) {
-  std::list<OwnedFd> sockets;
+  std::list<Fd> sockets;
   std::vector<pollfd> probes;
   std::vector<uint32_t> probed;
   for (int round = 0; round < probe_rounds && !peers.empty(); ++round) {
     for (auto at = peers.begin(); at != peers.end();) {
       const int fd =
-          sockets.emplace_back(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)).fd;
+          sockets.emplace_back(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0))
+              .get();
       const sockaddr_in to{AF_INET, at->second[0].idiag_dport, {htonl(at->first)}};
       const int error =
           connect(fd, reinterpret_cast<const sockaddr*>(&to), sizeof to) == 0 ? 0 : errno;

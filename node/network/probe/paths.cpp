@@ -48,11 +48,11 @@ class Echoes {
  public:
   Echoes(uint32_t own_ip, uint32_t ceiling) : ceiling_(ceiling) {
     const int never_fragment = IP_PMTUDISC_PROBE, buffer_bytes = 4 << 20;
-    setsockopt(socket_.fd, IPPROTO_IP, IP_MTU_DISCOVER, &never_fragment, sizeof never_fragment);
+    setsockopt(socket_.get(), IPPROTO_IP, IP_MTU_DISCOVER, &never_fragment, sizeof never_fragment);
     for (const int buffer : {SO_RCVBUFFORCE, SO_SNDBUFFORCE})
-      setsockopt(socket_.fd, SOL_SOCKET, buffer, &buffer_bytes, sizeof buffer_bytes);
+      setsockopt(socket_.get(), SOL_SOCKET, buffer, &buffer_bytes, sizeof buffer_bytes);
     const auto own = socket_address(own_ip);
-    (void)bind(socket_.fd, reinterpret_cast<const sockaddr*>(&own), sizeof own);
+    (void)bind(socket_.get(), reinterpret_cast<const sockaddr*>(&own), sizeof own);
   }
 
   // The sequence number of a request is its size. Its payload consists of zeros.
@@ -64,14 +64,14 @@ class Echoes {
     std::string packet(size - sizeof(iphdr), '\0');
     std::memcpy(packet.data(), &header, sizeof header);
     const auto to = socket_address(ip);
-    sendto(socket_.fd, packet.data(), packet.size(), 0, reinterpret_cast<const sockaddr*>(&to),
+    sendto(socket_.get(), packet.data(), packet.size(), 0, reinterpret_cast<const sockaddr*>(&to),
            sizeof to);
   }
 
   void collect_answers() {
     const MonoTime deadline = system_clock().mono() + echo_wait;
     const auto is_open = [&](const auto& each) { return each.second.answered < ceiling_; };
-    pollfd readable{socket_.fd, POLLIN};
+    pollfd readable{socket_.get(), POLLIN};
     while (std::ranges::any_of(searches, is_open) && milliseconds_until(deadline) > 0)
       if (poll(&readable, 1, milliseconds_until(deadline)) > 0) receive();
   }
@@ -84,7 +84,7 @@ class Echoes {
       iphdr ip;
       icmphdr icmp;
     } reply{};
-    if (recv(socket_.fd, &reply, sizeof reply, 0) != sizeof reply) return;
+    if (recv(socket_.get(), &reply, sizeof reply, 0) != sizeof reply) return;
     const auto search = searches.find(ntohl(reply.ip.saddr));
     const uint32_t size = ntohs(reply.icmp.un.echo.sequence);
     if (reply.icmp.type == ICMP_ECHOREPLY && ntohs(reply.icmp.un.echo.id) == id_ &&
@@ -94,7 +94,7 @@ class Echoes {
 
   const uint32_t ceiling_;
   const uint16_t id_ = uint16_t(entropy());
-  const OwnedFd socket_{socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_ICMP)};
+  const Fd socket_{socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_ICMP)};
 };
 
 }  // namespace
@@ -126,11 +126,11 @@ PathMtus measure_mtus(const PathMtus& expected, uint32_t own_ip, uint32_t interf
 
 std::vector<int> try_connections(const std::vector<Address>& targets, Duration timeout) {
   const MonoTime deadline = system_clock().mono() + timeout;
-  std::deque<OwnedFd> sockets;
+  std::deque<Fd> sockets;
   std::vector<int> errors;
   for (const auto& target : targets) {
     const int fd =
-        sockets.emplace_back(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)).fd;
+        sockets.emplace_back(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)).get();
     const linger reset_at_close{1, 0};
     setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset_at_close, sizeof reset_at_close);
     const auto to = socket_address(target.ip, target.port);
@@ -139,10 +139,10 @@ std::vector<int> try_connections(const std::vector<Address>& targets, Duration t
   for (size_t i = 0; i < targets.size(); ++i) {
     if (errors[i] != EINPROGRESS) continue;
     errors[i] = ETIMEDOUT;
-    pollfd writable{sockets[i].fd, POLLOUT};
+    pollfd writable{sockets[i].get(), POLLOUT};
     socklen_t size = sizeof errors[i];
     if (TEMP_FAILURE_RETRY(poll(&writable, 1, milliseconds_until(deadline))) > 0)
-      getsockopt(sockets[i].fd, SOL_SOCKET, SO_ERROR, &errors[i], &size);
+      getsockopt(sockets[i].get(), SOL_SOCKET, SO_ERROR, &errors[i], &size);
   }
   return errors;
 }

@@ -27,14 +27,14 @@ int open_own_namespace() {
 // Moves the calling thread back to its present network namespace at the end of a scope.
 struct NamespaceReturn {
   ~NamespaceReturn() {
-    SHOAL_CHECK(own.fd < 0 || !left || setns(own.fd, CLONE_NEWNET) == 0, "cannot leave the probe");
+    SHOAL_CHECK(!own || !left || setns(own.get(), CLONE_NEWNET) == 0, "cannot leave the probe");
   }
   // With a negative `fd`, creates a namespace.
   Status leave_for(int fd) {
-    left = own.fd >= 0 && (fd < 0 ? unshare(CLONE_NEWNET) : setns(fd, CLONE_NEWNET)) == 0;
+    left = own && (fd < 0 ? unshare(CLONE_NEWNET) : setns(fd, CLONE_NEWNET)) == 0;
     return outcome(left ? 0 : errno, "enter the network namespace of the probe");
   }
-  const OwnedFd own{open_own_namespace()};
+  const Fd own{open_own_namespace()};
   bool left = false;
 };
 
@@ -112,11 +112,11 @@ class NamespacePod final : public ProbePod {
   explicit NamespacePod(uint32_t ip) : ip_(ip) {}
 
   Status attach() const {
-    SHOAL_TRY(add_node_side(namespace_.fd, ip_));
+    SHOAL_TRY(add_node_side(namespace_.get(), ip_));
     NamespaceReturn back;
-    SHOAL_TRY(back.leave_for(namespace_.fd));
+    SHOAL_TRY(back.leave_for(namespace_.get()));
     SHOAL_TRY(add_pod_side(ip_));
-    return answer_handshakes(listener_.fd);
+    return answer_handshakes(listener_.get());
   }
 
   bool is_connected() const override {
@@ -127,14 +127,14 @@ class NamespacePod final : public ProbePod {
   Result<std::vector<int>> connect(const std::vector<Address>& targets,
                                    Duration timeout) const override {
     NamespaceReturn back;
-    SHOAL_TRY(back.leave_for(namespace_.fd));
+    SHOAL_TRY(back.leave_for(namespace_.get()));
     return try_connections(targets, timeout);
   }
 
  private:
   const uint32_t ip_;
-  const OwnedFd namespace_{open_own_namespace()};
-  const OwnedFd listener_{socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+  const Fd namespace_{open_own_namespace()};
+  const Fd listener_{socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
 };
 
 }  // namespace

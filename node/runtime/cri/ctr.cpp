@@ -75,7 +75,7 @@ class CtrProcess {
   }
 
   Status finish() {
-    const shim::Fd process(int(syscall(SYS_pidfd_open, pid_, 0)));
+    const Fd process(int(syscall(SYS_pidfd_open, pid_, 0)));
     if (!process) return ctr_error("cannot wait for ctr");
     SHOAL_TRY(await(process.get(), POLLIN));
     int status = -1;
@@ -100,14 +100,14 @@ class CtrProcess {
 
   const CtrCall& call_;
   const MonoTime deadline_;
-  const shim::Fd errors_{memfd_create("ctr", MFD_CLOEXEC)};
+  const Fd errors_{memfd_create("ctr", MFD_CLOEXEC)};
   pid_t pid_ = 0;
 };
 
 Status send_content(const CtrProcess& ctr, int socket, const oci::TarFile& file) {
   SHOAL_TRY(ctr.send(socket, file.content));
   if (file.path.empty()) return {};
-  const shim::Fd source(open(file.path.c_str(), O_RDONLY | O_CLOEXEC));
+  const Fd source(open(file.path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!source) return ctr_error("cannot read " + file.path);
   std::string piece;
   for (uint64_t offset = 0; offset < file.path_bytes; offset += piece.size()) {
@@ -124,7 +124,7 @@ Status send_content(const CtrProcess& ctr, int socket, const oci::TarFile& file)
 // Every user can read the arguments of a process. The only other way to give ctr a password is to
 // type it into a terminal.
 struct Terminal {
-  shim::Fd keyboard, input;
+  Fd keyboard, input;
 };
 
 Result<Terminal> terminal_with(std::string password) {
@@ -155,7 +155,7 @@ Status ctr_import(const CtrCall& call, const oci::Loadable& image) {
   int ends[2];
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
     return ctr_error("cannot run ctr");
-  shim::Fd own(ends[0]), other(ends[1]);
+  Fd own(ends[0]), other(ends[1]);
   CtrProcess ctr(call);
   SHOAL_TRY(ctr.start({"images", "import", snapshotter_flag(call), "-"}, {.input = other.get()}));
   other.reset();
@@ -214,7 +214,7 @@ Status run_ctr(const CtrCall& call, const std::vector<std::string>& words, CtrFi
 }
 
 Result<std::string> ctr_output(const CtrCall& call, const std::vector<std::string>& words) {
-  const shim::Fd output(memfd_create("ctr", MFD_CLOEXEC));
+  const Fd output(memfd_create("ctr", MFD_CLOEXEC));
   if (!output) return ctr_error("cannot run ctr");
   SHOAL_TRY(run_ctr(call, words, {.output = output.get()}));
   const auto size = size_t(lseek(output.get(), 0, SEEK_END));

@@ -33,7 +33,7 @@ class Monitor {
   struct Watched {
     ContainerKey key;
     std::string log_path;
-    shim::Fd process;
+    Fd process;
     bool process_known = false;  // the runtime was asked for the pid
     bool asking = false;
     Wait wait;             // for the end of the process, or for the next query

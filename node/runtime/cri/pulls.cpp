@@ -44,7 +44,7 @@ void remove_folders(std::initializer_list<fs::path> folders) {
 std::optional<std::vector<std::string>> environment_behind(const std::string& path) {
   sockaddr_un address{.sun_family = AF_UNIX};
   path.copy(address.sun_path, sizeof address.sun_path - 1);
-  const shim::Fd link(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  const Fd link(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   ucred peer{};
   socklen_t size = sizeof peer;
   if (connect(link.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||

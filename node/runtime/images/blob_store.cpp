@@ -10,6 +10,7 @@
 #include <charconv>
 
 #include "node/runtime/shim/host/files.hpp"
+#include "schema/base/files.hpp"
 #include "schema/codec/oci/digest.hpp"
 #include "schema/kinds/images/image_constants.hpp"
 
@@ -45,7 +46,7 @@ uint64_t charge_of(const fs::path& file) {
 }
 
 Result<std::string> digest_of_file(const std::string& path) {
-  const shim::Fd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  const Fd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
   oci::Digester digester;
   std::string buffer(1 << 20, '\0');
   ssize_t count = -1;
@@ -58,19 +59,9 @@ Result<std::string> digest_of_file(const std::string& path) {
   return digester.finish();
 }
 
-bool sync_folder(const std::string& path) {
-  const shim::Fd folder(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  return folder && fsync(folder.get()) == 0;
-}
-
 // Syncs each piece. One sync of a gigabyte would delay the syncs of the Raft log.
 bool write_synced(int file, std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t count = TEMP_FAILURE_RETRY(write(file, bytes.data(), bytes.size()));
-    if (count < 0) return false;
-    bytes.remove_prefix(size_t(count));
-  }
-  return fdatasync(file) == 0;
+  return write_all(file, bytes) && fdatasync(file) == 0;
 }
 
 }  // namespace
@@ -112,7 +103,7 @@ Status BlobStore::create_part(const StoredBlob& stored, uint64_t owner_bytes_max
                         size_text(owner_bytes_max))};
   if (!shim::make_folders(owner, 0700)) return file_error(owner);
   SHOAL_TRY(check_disk(stored.blob.size));
-  if (!shim::Fd(open(part.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600))) return file_error(part);
+  if (!Fd(open(part.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600))) return file_error(part);
   return {};
 }
 
@@ -123,9 +114,8 @@ Status BlobStore::complete(const StoredBlob& stored) {
     unlink(part.c_str());
     return {Code::invalid, "the content of the blob " + stored.blob.digest + " is damaged"};
   }
-  const bool done = rename(part.c_str(), path(stored).c_str()) == 0 &&
-                    sync_folder(folder_ + "/" + stored.owner) && sync_folder(folder_) &&
-                    sync_folder(folder_ + "/..");
+  const bool done = rename_durably(part, path(stored)) && sync_directory(folder_) &&
+                    sync_directory(folder_ + "/..");
   return done ? Status() : file_error(part);
 }
 
@@ -136,7 +126,7 @@ Result<uint64_t> BlobStore::append(const StoredBlob& stored, uint64_t offset,
     return Status(Code::invalid, "the bytes lie beyond the end of the blob");
   if (offset == 0 && !bytes.empty()) SHOAL_TRY(create_part(stored, owner_bytes_max));
   const std::string part = part_path(stored);
-  const shim::Fd file(open(part.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC));
+  const Fd file(open(part.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC));
   // An upload and a copy from another node may write the same blob.
   if (file && TEMP_FAILURE_RETRY(flock(file.get(), LOCK_EX)) != 0) return file_error(part);
   if (has(stored) && utimensat(AT_FDCWD, path(stored).c_str(), nullptr, 0) == 0) return size;
@@ -154,7 +144,7 @@ Result<uint64_t> BlobStore::append(const StoredBlob& stored, uint64_t offset,
 
 Result<std::string> BlobStore::read(const StoredBlob& stored, uint64_t offset,
                                     size_t bytes_max) const {
-  const shim::Fd file(open(path(stored).c_str(), O_RDONLY | O_CLOEXEC));
+  const Fd file(open(path(stored).c_str(), O_RDONLY | O_CLOEXEC));
   if (!file || !has(stored) || offset > stored.blob.size)
     return Status(Code::not_found, "this node does not have the blob " + stored.blob.digest);
   std::string bytes(std::min<uint64_t>(bytes_max, stored.blob.size - offset), '\0');

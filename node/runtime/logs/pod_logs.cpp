@@ -61,7 +61,7 @@ Status link_container_log(const std::string& log_folder, const LoggingPod& pod,
   const std::string name = pod.name + "_" + pod.namespace_ + "_" + container + "-" + container_id;
   SHOAL_TRY(ensure_folder(folder));
   // Collectors check a new link only once, and ignore it for good if its file is missing.
-  if (!shim::Fd(open(log_file.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0640)))
+  if (!Fd(open(log_file.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0640)))
     return {Code::internal, shim::with_errno("cannot create " + log_file)};
   return ensure_link(folder + "/" + name.substr(0, file_name_bytes_max - end.size()) + end,
                      log_file);
@@ -87,7 +87,7 @@ void remove_pod_logs(const std::string& pod_dir) {
 }
 
 struct OpenLog {
-  shim::Fd fd;
+  Fd fd;
   uint64_t begin = 0;  // the offset of its first byte in the log
 };
 
@@ -121,7 +121,7 @@ Result<LogChunk> read_newest(std::shared_ptr<const OpenLog> file, uint64_t offse
 }
 
 Result<LogChunk> read_full(const LogFile& file, uint64_t offset) {
-  shim::Fd fd(open(file.path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+  Fd fd(open(file.path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
   if (!fd) return Status(Code::unavailable, "the log was rotated; try again");
   auto chunk = read_from(fd.get(), file.begin, offset);
   if (chunk.ok()) chunk->at_end = false;
@@ -136,7 +136,7 @@ Result<LogChunk> read_log_chunk(const std::string& path, uint64_t offset,
   for (int i = 0; i < rotations_met_max; ++i) {
     // The current file is opened before the others are listed. It begins where the last of them
     // ends, unless the log was rotated in between.
-    shim::Fd growing(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+    Fd growing(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
     auto full = full_log_files(path);
     if (!full.empty()) offset = std::max(offset, full.front().begin);
     for (const auto& file : full)

@@ -29,7 +29,7 @@ class OlderShim {
  private:
   // Serves one client until it disconnects or ends the pod.
   void serve() {
-    shim::Fd client(accept(listener_.get(), nullptr, nullptr));
+    Fd client(accept(listener_.get(), nullptr, nullptr));
     listener_.reset();
     shim::FrameReader reader;
     char buffer[4096];
@@ -56,7 +56,7 @@ class OlderShim {
   }
 
   SandboxStatus pod_;
-  shim::Fd listener_;
+  Fd listener_;
   bool ended_ = false;
   std::thread thread_;
 };

@@ -212,7 +212,7 @@ TEST_F(RealShims, a_shim_whose_start_blocks_delays_no_other_pod) {
   runtime_->serve(std::move(other));
   EXPECT_EQ(other_made.wait_for(20s), std::future_status::ready);
   std::filesystem::remove(errors);
-  const shim::Fd reader(::open((dir_ + "/fifo").c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  const Fd reader(::open((dir_ + "/fifo").c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
   EXPECT_TRUE(slow_made.get().ok());
 }
 

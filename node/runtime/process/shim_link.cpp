@@ -44,13 +44,13 @@ ShimLink::Answer outcome(shim::Response response) {
 
 bool ShimLink::connect(const std::string& folder) {
   // The path of a socket is limited to 107 bytes. Using the folder's descriptor avoids this limit.
-  shim::Fd dir(open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+  Fd dir(open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   if (!dir) return false;
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   snprintf(address.sun_path, sizeof address.sun_path, "/proc/self/fd/%d/%s", dir.get(),
            shim::socket_file);
-  shim::Fd fd(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  Fd fd(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   if (!fd || ::connect(fd.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0)
     return false;
   fd_ = std::move(fd);

@@ -46,7 +46,7 @@ class ShimLink {
   void take(const std::string& message, const Exited& exited);
 
   const Uid uid_;
-  shim::Fd fd_;
+  Fd fd_;
   shim::FrameReader in_;
   std::string out_;
   std::map<uint32_t, Pending> pending_;

@@ -57,7 +57,7 @@ Result<std::string> start_shim(const ProcessOptions& options, const std::string&
     words.push_back(hidden);
   }
   const std::string errors = folder + "/errors";
-  const shim::Fd output(open(errors.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  const Fd output(open(errors.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   // Containers can read the environment of their parent process, so it must be empty.
   const node::Spawn spawn{.command = words,
                           .files = {node::null_device, node::null_device, output.get()},

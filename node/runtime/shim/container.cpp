@@ -13,6 +13,7 @@
 
 #include "node/runtime/shim/host/log_files.hpp"
 #include "node/runtime/shim/protocol/protocol.hpp"
+#include "schema/base/files.hpp"
 
 namespace shoal::shim {
 namespace {
@@ -164,12 +165,8 @@ void Container::write_log(std::string_view text) {
     log_bytes_ = 0;
   }
   log_bytes_ += text.size();
-  while (!text.empty()) {
-    ssize_t n = write(log_.get(), text.data(), text.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) return;  // if the disk is full, output is lost, but the container keeps running
-    text.remove_prefix(size_t(n));
-  }
+  // If the disk is full, output is lost, but the container keeps running.
+  write_all(log_.get(), text);
 }
 
 void Container::pump(Fd& fd, runtime::LogSplitter& lines) {

@@ -47,18 +47,14 @@ struct NetlinkRequest {
 }  // namespace
 
 Netlink::Netlink() : fd_(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE)) {}
-Netlink::~Netlink() {
-  if (fd_ >= 0) close(fd_);
-}
-
 int Netlink::ask(void* message) {
   auto* head = static_cast<nlmsghdr*>(message);
   head->nlmsg_seq = ++sequence_;
-  if (fd_ < 0) return EBADF;
-  if (send(fd_, head, head->nlmsg_len, 0) < 0) return errno;
+  if (!fd_) return EBADF;
+  if (send(fd_.get(), head, head->nlmsg_len, 0) < 0) return errno;
   for (;;) {
     alignas(nlmsghdr) char answer[8192];
-    ssize_t size = recv(fd_, answer, sizeof answer, 0);
+    ssize_t size = recv(fd_.get(), answer, sizeof answer, 0);
     if (size < 0 && errno == EINTR) continue;
     if (size < 0) return errno;
     auto* got = reinterpret_cast<nlmsghdr*>(answer);

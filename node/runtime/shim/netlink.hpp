@@ -7,12 +7,13 @@
 #include <cstdint>
 #include <string>
 
+#include "schema/base/fd.hpp"
+
 namespace shoal::shim {
 
 class Netlink {
  public:
   Netlink();
-  ~Netlink();
   // Creates a veth pair: `name` in this network namespace, and eth0 in that of process `peer`.
   int make_veth(const std::string& name, pid_t peer, uint32_t mtu);
   int remove_link(const std::string& name);
@@ -25,7 +26,7 @@ class Netlink {
 
  private:
   int ask(void* message);
-  int fd_ = -1;
+  Fd fd_;
   uint32_t sequence_ = 0;
 };
 

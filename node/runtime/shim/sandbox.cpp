@@ -18,6 +18,7 @@
 
 #include "node/runtime/shim/host/files.hpp"
 #include "node/runtime/shim/netlink.hpp"
+#include "schema/base/fd.hpp"
 
 namespace shoal::shim {
 namespace {
@@ -50,7 +51,7 @@ uint32_t mtu_for_pods(const std::string& node_ip) {
   int mtu = 1500;
   ifaddrs* all = nullptr;
   if (getifaddrs(&all) != 0) return mtu;
-  const int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+  const Fd fd(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   for (const ifaddrs* at = all; at; at = at->ifa_next) {
     const auto* address = reinterpret_cast<const sockaddr_in*>(at->ifa_addr);
     if (!address || address->sin_family != AF_INET) continue;
@@ -58,9 +59,8 @@ uint32_t mtu_for_pods(const std::string& node_ip) {
       continue;
     ifreq request{};
     strncpy(request.ifr_name, at->ifa_name, IFNAMSIZ - 1);
-    if (ioctl(fd, SIOCGIFMTU, &request) == 0) mtu = std::min(mtu, request.ifr_mtu);
+    if (ioctl(fd.get(), SIOCGIFMTU, &request) == 0) mtu = std::min(mtu, request.ifr_mtu);
   }
-  close(fd);
   freeifaddrs(all);
   return mtu;
 }

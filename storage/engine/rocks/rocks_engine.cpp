@@ -17,6 +17,7 @@
 #include <filesystem>
 #include <mutex>
 
+#include "schema/base/files.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
 
 namespace shoal::engine {
@@ -442,16 +443,6 @@ rocksdb::ColumnFamilyOptions family_options(Durability durability,
   return options;
 }
 
-// Syncs a directory, so that the names in it are durable. RocksDB syncs its own directory, but not
-// the parent, which contains that directory's name.
-Status sync_directory(const std::filesystem::path& directory) {
-  const int fd =
-      ::open(directory.empty() ? "." : directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  const bool synced = fd >= 0 && ::fsync(fd) == 0;
-  if (fd >= 0) ::close(fd);
-  return synced ? Status() : Status(Code::internal, directory.string() + ": cannot be synced");
-}
-
 Status make_private(const std::string& directory) {
   std::error_code error;
   const bool made = std::filesystem::create_directories(directory, error);
@@ -460,6 +451,7 @@ Status make_private(const std::string& directory) {
             directory + ": " + error.message()};
   if (::chmod(directory.c_str(), 0700) != 0)
     return {Code::internal, directory + ": cannot be made private"};
+  // RocksDB syncs its own directory, but not the parent, which contains that directory's name.
   return made ? sync_directory(std::filesystem::path(directory).parent_path()) : Status();
 }
 
@@ -477,14 +469,12 @@ Status check_disk_space(const std::string& directory) {
 // RocksDB locks an open database with this file, but not when it opens one for reading. The check
 // uses a lock query, because closing the file would release a lock that this process holds itself.
 bool is_locked(const std::string& directory) {
-  const int fd = ::open((directory + "/LOCK").c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return false;
+  const Fd fd(::open((directory + "/LOCK").c_str(), O_RDONLY | O_CLOEXEC));
+  if (!fd) return false;
   struct flock wanted_lock{};
   wanted_lock.l_type = F_WRLCK;
   wanted_lock.l_whence = SEEK_SET;
-  const bool locked = ::fcntl(fd, F_GETLK, &wanted_lock) == 0 && wanted_lock.l_type != F_UNLCK;
-  ::close(fd);
-  return locked;
+  return ::fcntl(fd.get(), F_GETLK, &wanted_lock) == 0 && wanted_lock.l_type != F_UNLCK;
 }
 
 // Removes the files of a BulkLoad whose process died.

@@ -12,38 +12,12 @@
 #include <mutex>
 #include <system_error>
 
+#include "schema/base/files.hpp"
+
 namespace shoal::log {
 namespace {
 
 constexpr size_t version_bytes_max = 256;
-
-Status system_status(const std::string& what, int error) {
-  const bool full = error == ENOSPC || error == EDQUOT;
-  return {full ? Code::too_many_requests : Code::internal,
-          what + ": " + std::generic_category().message(error)};
-}
-
-// Closes the file descriptor in the destructor.
-struct File {
-  int fd;
-  explicit File(int descriptor) : fd(descriptor) {}
-  File(const File&) = delete;
-  ~File() {
-    if (fd >= 0) ::close(fd);
-  }
-};
-
-Status write_synced(const std::string& path, std::string_view text) {
-  File file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  if (file.fd < 0) return system_status(path, errno);
-  while (!text.empty()) {
-    const auto written = ::write(file.fd, text.data(), text.size());
-    if (written < 0) return system_status(path, errno);
-    text.remove_prefix(static_cast<size_t>(written));
-  }
-  if (::fsync(file.fd) != 0) return system_status(path, errno);
-  return {};
-}
 
 // Removes the first line from `text` and returns what follows `word` in it.
 std::optional<std::string_view> take_line(std::string_view& text, std::string_view word) {
@@ -91,14 +65,14 @@ Result<Version> parse_version(std::string_view text) {
 
 Result<std::optional<Version>> read_version(const std::string& data_directory) {
   const auto path = data_directory + "/VERSION";
-  File file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.fd < 0) {
+  const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file) {
     if (errno == ENOENT) return std::optional<Version>();
-    return system_status(path, errno);
+    return file_status(path);
   }
   std::array<char, version_bytes_max> buffer;
-  const auto size = ::read(file.fd, buffer.data(), buffer.size());
-  if (size < 0) return system_status(path, errno);
+  const auto size = ::read(file.get(), buffer.data(), buffer.size());
+  if (size < 0) return file_status(path);
   SHOAL_ASSIGN(auto version, parse_version({buffer.data(), static_cast<size_t>(size)}));
   return std::optional<Version>(std::move(version));
 }
@@ -106,18 +80,9 @@ Result<std::optional<Version>> read_version(const std::string& data_directory) {
 Status write_version(const std::string& data_directory, const Version& version) {
   std::error_code error;
   std::filesystem::create_directories(data_directory, error);
-  if (error) return system_status(data_directory, error.value());
-  if (::chmod(data_directory.c_str(), 0700) != 0) return system_status(data_directory, errno);
-  const auto path = data_directory + "/VERSION";
-  SHOAL_TRY(write_synced(path + ".new", print_version(version)));
-  if (::rename((path + ".new").c_str(), path.c_str()) != 0) return system_status(path, errno);
-  return sync_directory(data_directory);
-}
-
-Status sync_directory(const std::string& directory) {
-  File file(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (file.fd < 0 || ::fsync(file.fd) != 0) return system_status(directory, errno);
-  return {};
+  if (error) return file_status(data_directory, error.value());
+  if (::chmod(data_directory.c_str(), 0700) != 0) return file_status(data_directory);
+  return write_private_file(data_directory + "/VERSION", print_version(version));
 }
 
 Status claim_directory(const std::string& data_directory, const std::string& cluster) {

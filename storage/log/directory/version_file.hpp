@@ -38,7 +38,4 @@ std::string print_version(const Version& version);
 // not belong to a cluster yet.
 [[nodiscard]] Status note_level(const std::string& data_directory, uint32_t level);
 
-// Syncs a directory: files that were created in it or renamed into it are durable afterwards.
-[[nodiscard]] Status sync_directory(const std::string& directory);
-
 }  // namespace shoal::log

@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "schema/base/files.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/controller/controller_commands.hpp"
@@ -37,7 +38,7 @@ Result<std::vector<std::string>> connection_variables(const Arguments& arguments
     for (const auto& node : record->plan.nodes)
       servers += "," + https_url(access.host, node.forward_port);
   const std::string ca_file = access.ca_pem.empty() ? system_authorities : folder + "/ca.crt";
-  if (!access.ca_pem.empty()) SHOAL_TRY(local::write_private_file(ca_file, access.ca_pem));
+  if (!access.ca_pem.empty()) SHOAL_TRY(write_private_file(ca_file, access.ca_pem));
   // Behind a tunnel or the ports of a local cluster, the nodes' own addresses lead elsewhere.
   const bool tunnel =
       access.host.starts_with("127.") || access.host == "localhost" || access.host == "::1";
@@ -154,8 +155,8 @@ Status ControllerRegistration::issue_token() {
   const auto request = json::parse_or_null(*answer);
   const std::chrono::seconds granted(json::integer_at(
       json::at(request, "spec"), "expirationSeconds", program_token_lifetime.count()));
-  SHOAL_TRY(local::write_private_file(folder_ + "/token",
-                                      json::text_at(json::at(request, "status"), "token")));
+  SHOAL_TRY(
+      write_private_file(folder_ + "/token", json::text_at(json::at(request, "status"), "token")));
   renew_at_ = asked + granted / 2;
   return {};
 }

@@ -5,6 +5,7 @@
 
 #include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/rules/join_token.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/api_session.hpp"
@@ -191,11 +192,11 @@ Result<std::string> reachable_member(const std::string& text) {
   freeaddrinfo(found);
   address.sin_port = htons(port);
   const std::string member = fmt::format("{}:{}", print_ipv4(ntohl(address.sin_addr.s_addr)), port);
-  const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const Fd fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const timeval timeout = {10, 0};
-  setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
-  const int error = connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) ? errno : 0;
-  close(fd);
+  setsockopt(fd.get(), SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
+  const int error =
+      connect(fd.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) ? errno : 0;
   if (error == 0) return member;
   return Status(Code::unavailable,
                 fmt::format("cannot connect to {} ({}); check that a node runs there, and that no "

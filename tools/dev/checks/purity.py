@@ -22,7 +22,7 @@ EFFECTS = [
 # The seams themselves: the one place where the real thing is made.
 SEAMS = {"schema/base/system_clock.cpp": "the Clock the daemon is given",
          "schema/base/random.cpp": "the seed of the Random the daemon is given",
-         "schema/base/files.hpp": "reading files, for code that is not pure"}
+         "schema/base/files.hpp": "reading and writing files, for code that is not pure"}
 
 
 def decisions(tree):

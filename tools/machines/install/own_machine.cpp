@@ -85,23 +85,19 @@ Result<std::unique_ptr<OwnMachine>> OwnMachine::lock(ProgressCallback say) {
   if (geteuid() != 0) return Status(Code::forbidden, "this command needs root; run it with sudo");
   std::unique_ptr<OwnMachine> machine(new OwnMachine);
   machine->say_ = std::move(say);
-  machine->lock_fd_ = open(config_folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (machine->lock_fd_ < 0 || !exists("/usr/lib/shoal/clean_machine"))
+  machine->lock_fd_.reset(open(config_folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!machine->lock_fd_ || !exists("/usr/lib/shoal/clean_machine"))
     return Status(Code::not_found,
                   "the package shoal is not installed on this machine; run `apt-get install "
                   "./shoal.deb`, or use `shoal create`");
   signal(SIGPIPE, SIG_IGN);  // the work goes on if the connection of ssh ends
   bool said = false;
   SHOAL_TRY(retry(lock_patience, [&]() -> Status {
-    if (flock(machine->lock_fd_, LOCK_EX | LOCK_NB) == 0) return {};
+    if (flock(machine->lock_fd_.get(), LOCK_EX | LOCK_NB) == 0) return {};
     if (!std::exchange(said, true)) machine->say_("waiting for another init, join or reset");
     return {Code::unavailable, "another `shoal init`, `join` or `reset` is still running"};
   }));
   return machine;
-}
-
-OwnMachine::~OwnMachine() {
-  if (lock_fd_ >= 0) close(lock_fd_);
 }
 
 Settings OwnMachine::settings() const {
@@ -181,7 +177,7 @@ Status OwnMachine::start(const Settings& added, const NodeSetup& setup,
     if (systemd_cgroups) file = with_settings(file, {{"cgroup-driver", "systemd"}});
   }
   if (!value_of(added, "token-file").empty())
-    SHOAL_TRY(local::write_private_file(token_file, setup.token + "\n"));
+    SHOAL_TRY(write_private_file(token_file, setup.token + "\n"));
   SHOAL_TRY(write_config(config_file, file));
   if (must_recheck_containerd_) {
     SHOAL_ASSIGN(const auto report, ask_doctor(added, setup));
@@ -221,7 +217,7 @@ Status OwnMachine::set_up_node(const NodeSetup& setup, const std::function<Statu
       after == read_file(config_file) ? Status() : write_config(config_file, after);
   unlink(token_file);
   const Status marked =
-      cluster().empty() ? Status() : local::write_private_file(member_mark, cluster() + "\n");
+      cluster().empty() ? Status() : write_private_file(member_mark, cluster() + "\n");
   SHOAL_TRY(started);
   return written.ok() ? marked : written;
 }

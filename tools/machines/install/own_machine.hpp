@@ -5,6 +5,7 @@
 
 #include <memory>
 
+#include "schema/base/fd.hpp"
 #include "tools/machines/install/progress.hpp"
 #include "tools/machines/install/rules/machine_facts.hpp"
 #include "tools/machines/install/rules/settings.hpp"
@@ -37,7 +38,6 @@ class OwnMachine {
  public:
   // Waits until no other command changes this machine.
   static Result<std::unique_ptr<OwnMachine>> lock(ProgressCallback say);
-  ~OwnMachine();
   OwnMachine(const OwnMachine&) = delete;
 
   // Checks the machine, configures it, starts the service, and waits until `is_ready` no longer
@@ -66,7 +66,7 @@ class OwnMachine {
                const std::function<Status()>& is_ready);
 
   ProgressCallback say_;
-  int lock_fd_ = -1;
+  Fd lock_fd_;
   bool must_recheck_containerd_ = false;
 };
 

@@ -57,7 +57,7 @@ Status write_config(const std::string& path, const std::string& text) {
   std::filesystem::create_directories(target.parent_path(), error);
   struct stat before = {};
   const mode_t mode = stat(target.c_str(), &before) == 0 ? before.st_mode & 0777 : 0644;
-  SHOAL_TRY(local::write_private_file(target, text));
+  SHOAL_TRY(write_private_file(target, text));
   chmod(target.c_str(), mode);
   return {};
 }
@@ -75,9 +75,9 @@ Result<bool> prepare_containerd(const ProgressCallback& say) {
   std::error_code error;
   if (after != before) {
     say(fmt::format("changing {} for pods; `shoal reset` restores it", containerd_config));
-    SHOAL_TRY(local::write_private_file(folder + "/containerd.before", before));
-    SHOAL_TRY(local::write_private_file(folder + "/containerd.after", after));
-    SHOAL_TRY(local::write_private_file(folder + "/containerd.restart", ""));
+    SHOAL_TRY(write_private_file(folder + "/containerd.before", before));
+    SHOAL_TRY(write_private_file(folder + "/containerd.after", after));
+    SHOAL_TRY(write_private_file(folder + "/containerd.restart", ""));
     SHOAL_TRY(write_config(containerd_config, after));
   }
   const bool restart = std::filesystem::exists(folder + "/containerd.restart", error);

@@ -70,8 +70,8 @@ Status save_recovery_key(remote::Machine& first, const std::string& kubeconfig,
       std::filesystem::path(kubeconfig).replace_filename(cluster.context + ".recovery-key");
   // Older backups may still need an earlier key.
   if (const auto earlier = read_file(path); !earlier.empty() && earlier != key.out)
-    SHOAL_TRY(local::write_private_file(path + "." + sha256_hex(earlier).substr(0, 8), earlier));
-  SHOAL_TRY(local::write_private_file(path, key.out));
+    SHOAL_TRY(write_private_file(path + "." + sha256_hex(earlier).substr(0, 8), earlier));
+  SHOAL_TRY(write_private_file(path, key.out));
   cluster.recovery_key_file = path;
   return {};
 }

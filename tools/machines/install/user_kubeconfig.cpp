@@ -144,7 +144,7 @@ Status add_to_kubeconfig(const std::string& path, const std::string& issued,
   if (fs::create_directories(target.parent_path(), error))
     fs::permissions(target.parent_path(), fs::perms::owner_all, error);
   SHOAL_ASSIGN(const auto merged, merge_kubeconfig(read_file(target), issued, name));
-  return local::write_private_file(target, merged);
+  return write_private_file(target, merged);
 }
 
 }  // namespace shoal::install

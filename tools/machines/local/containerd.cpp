@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "schema/base/files.hpp"
 #include "tools/machines/local/record.hpp"
 
 namespace shoal::local {
@@ -118,9 +119,9 @@ Result<bool> join_containerd(const NodePlan& node) {
     return false;
   std::error_code error;
   const auto folder = std::filesystem::current_path(error);
-  const int mounts = open(fmt::format("/proc/{}/ns/mnt", keeper.pid).c_str(), O_RDONLY | O_CLOEXEC);
-  if (setns(mounts, CLONE_NEWNS) != 0) return errno_status("entering the mounts of containerd");
-  close(mounts);
+  const Fd mounts(open(fmt::format("/proc/{}/ns/mnt", keeper.pid).c_str(), O_RDONLY | O_CLOEXEC));
+  if (setns(mounts.get(), CLONE_NEWNS) != 0)
+    return errno_status("entering the mounts of containerd");
   std::filesystem::current_path(folder, error);
   return true;
 }

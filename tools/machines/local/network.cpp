@@ -12,6 +12,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "schema/base/fd.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/ipv4.hpp"
 #include "tools/machines/local/processes.hpp"
@@ -90,12 +91,9 @@ Status remove_networks(const ClusterPlan& plan) {
 }
 
 Status enter_network(const std::string& name) {
-  int fd = open(namespace_file(name).c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return errno_status("network namespace " + name);
-  int failed = setns(fd, CLONE_NEWNET);
-  Status status = failed ? errno_status("network namespace " + name) : Status();
-  close(fd);
-  return status;
+  const Fd fd(open(namespace_file(name).c_str(), O_RDONLY | O_CLOEXEC));
+  if (fd && setns(fd.get(), CLONE_NEWNET) == 0) return {};
+  return errno_status("network namespace " + name);
 }
 
 Status prepare_node_view() {

@@ -16,7 +16,6 @@
 #include <filesystem>
 #include <sstream>
 
-#include "actors/net/tls/pem_file.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/machines/local/launch.hpp"
@@ -52,16 +51,14 @@ ProcessId read_process(simdjson::dom::element json) {
 }
 
 bool can_listen(uint16_t port) {
-  int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const Fd fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   int one = 1;
-  setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof one);
+  setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &one, sizeof one);
   sockaddr_in address{};
   address.sin_family = AF_INET;
   address.sin_port = htons(port);
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  bool can = bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
-  close(fd);
-  return can;
+  return bind(fd.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
 }
 
 // A shoald that loses its guard becomes the next guard. The children of a guard have its name for a
@@ -160,15 +157,14 @@ ClustersLock::ClustersLock() {
     std::error_code error;
     fs::create_directories(clusters_folder(), error);
     chmod(clusters_folder().c_str(), 0700);
-    fd_ = open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    if (fd_ < 0 || flock(fd_, LOCK_EX) != 0) return;
+    fd_.reset(open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+    if (!fd_ || flock(fd_.get(), LOCK_EX) != 0) return;
     // The previous owner of the lock may have removed the file. Then other commands would lock a
     // new file, so open it again.
     struct stat held, named;
-    bool same = fstat(fd_, &held) == 0 && stat(file.c_str(), &named) == 0 &&
+    bool same = fstat(fd_.get(), &held) == 0 && stat(file.c_str(), &named) == 0 &&
                 held.st_ino == named.st_ino && held.st_dev == named.st_dev;
     if (same) return;
-    close(fd_);
   }
 }
 
@@ -181,22 +177,13 @@ void ClustersLock::remove_if_last() {
   rmdir(clusters_folder().c_str());
 }
 
-ClustersLock::~ClustersLock() {
-  if (fd_ >= 0) close(fd_);
-}
-
-IndexReservation::~IndexReservation() {
-  if (fd_ >= 0) close(fd_);
-}
-
 // Like a port, the name of an abstract socket belongs to the network namespace, and is released
 // when its process ends.
 bool IndexReservation::lock(int index) {
-  if (fd_ >= 0) close(fd_);
-  fd_ = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  fd_.reset(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   sockaddr_un address{.sun_family = AF_UNIX};
   fmt::format_to(address.sun_path + 1, "shoal-local-cluster-{}", index);
-  return bind(fd_, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
+  return bind(fd_.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
 }
 
 Result<int> IndexReservation::reserve(int nodes) {
@@ -215,10 +202,6 @@ Result<int> IndexReservation::reserve(int nodes) {
       Code::unavailable,
       fmt::format("{} local clusters are up, which is the limit; `shoal down --name` removes one",
                   clusters_max));
-}
-
-Status write_private_file(const std::string& path, const std::string& text) {
-  return tls::write_private_file(path, text);
 }
 
 std::string json_quoted(const std::string& text) {

@@ -3,6 +3,7 @@
 // folder for each cluster. The folder is below /var/lib/shoal-local for root, otherwise below
 // ~/.local/state/shoal.
 
+#include "schema/base/fd.hpp"
 #include "tools/machines/local/plan.hpp"
 #include "tools/machines/local/processes.hpp"
 
@@ -39,35 +40,27 @@ std::vector<std::string> cluster_names();                    // sorted
 class ClustersLock {
  public:
   ClustersLock();
-  ~ClustersLock();
-  ClustersLock(const ClustersLock&) = delete;
 
   // Removes the folder of all clusters, including the lock's file, if no cluster is left.
   void remove_if_last();
 
  private:
-  int fd_;
+  Fd fd_;
 };
 
 // Keeps other commands from choosing an index until the forwarder has opened its ports. Unlike
 // ClustersLock, it also works across users and state folders.
 class IndexReservation {
  public:
-  IndexReservation() = default;
-  ~IndexReservation();
-  IndexReservation(const IndexReservation&) = delete;
-
   // Returns an index that no known cluster uses and whose ports are free. The ports are checked
   // because clusters of other users are not known. Returns unavailable if no index is free.
   Result<int> reserve(int nodes);
 
  private:
   bool lock(int index);
-  int fd_ = -1;
+  Fd fd_;
 };
 
-// Replaces a file atomically. Only its owner can read it.
-Status write_private_file(const std::string& path, const std::string& text);
 std::string json_quoted(const std::string& text);
 
 }  // namespace shoal::local

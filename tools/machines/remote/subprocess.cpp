@@ -11,7 +11,7 @@
 #include <cstring>
 
 #include "node/base/spawn/spawn.hpp"
-#include "node/runtime/shim/host/files.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::remote {
@@ -27,7 +27,7 @@ Status system_error(const std::string& what) {
 
 // Collects what a program writes to one of its descriptors.
 struct Capture {
-  shim::Fd ours, theirs;
+  Fd ours, theirs;
   std::string text;
 
   Status open() {
@@ -51,7 +51,7 @@ struct Capture {
 };
 
 // Text comes from a file in memory, so a program that does not read it blocks nobody.
-Status open_input(const RunOptions& options, shim::Fd& input) {
+Status open_input(const RunOptions& options, Fd& input) {
   if (!options.input_file.empty()) {
     input.reset(open(options.input_file.c_str(), O_RDONLY | O_CLOEXEC));
     return input.get() < 0 ? system_error("cannot read " + options.input_file) : Status();
@@ -89,7 +89,7 @@ std::string Finished::complaint() const {
 }
 
 Result<Finished> run_program(const std::vector<std::string>& command, const RunOptions& options) {
-  shim::Fd input;
+  Fd input;
   Capture out, err;
   SHOAL_TRY(open_input(options, input));
   SHOAL_TRY(open_output(options.output_file, out));

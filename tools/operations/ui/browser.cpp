@@ -4,6 +4,7 @@
 
 #include <cstdlib>
 
+#include "schema/base/files.hpp"
 #include "tools/machines/local/processes.hpp"
 
 namespace shoal::ui {
@@ -23,15 +24,12 @@ BrowserLauncher::~BrowserLauncher() {
 Status BrowserLauncher::open(const std::string& link) {
   constexpr std::string_view suffix = ".html";
   std::string file = variable_or("TMPDIR", "/tmp") + "/shoal-ui-XXXXXX" + std::string(suffix);
-  const int fd = mkstemps(file.data(), suffix.size());  // with mode 0600
-  if (fd < 0) return local::errno_status("cannot create " + file);
+  const Fd fd(mkstemps(file.data(), suffix.size()));  // with mode 0600
+  if (!fd) return local::errno_status("cannot create " + file);
   file_ = file;
   const std::string page =
       R"(<!doctype html><meta http-equiv="refresh" content="0; url=)" + link + "\">\n";
-  const bool written = write(fd, page.data(), page.size()) == static_cast<ssize_t>(page.size());
-  const Status status = written ? Status() : local::errno_status("cannot write " + file);
-  close(fd);
-  SHOAL_TRY(status);
+  if (!write_all(fd.get(), page)) return local::errno_status("cannot write " + file);
   local::Launch browser;
   browser.command = {variable_or("BROWSER", "xdg-open"), file_};
   browser.log_file = "/dev/null";

@@ -10,26 +10,14 @@
 #include <cstring>
 #include <thread>
 
+#include "schema/base/fd.hpp"
+
 namespace shoal::envtest {
 namespace {
 
 constexpr size_t message_bytes_max = 16 * 1024;
 constexpr Duration try_again = std::chrono::milliseconds(5);
 constexpr std::string_view end_of_header = "\r\n\r\n";
-
-class Socket {
- public:
-  explicit Socket(int fd) : fd_(fd) {}
-  ~Socket() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-  Socket(const Socket&) = delete;
-  Socket& operator=(const Socket&) = delete;
-  int fd() const { return fd_; }
-
- private:
-  int fd_;
-};
 
 Result<sockaddr_in> socket_address(const HttpAddress& address) {
   sockaddr_in out{};
@@ -104,17 +92,17 @@ Result<HttpAddress> parse_http_address(std::string_view url) {
 
 Status serve_http(const HttpAddress& address, const Answers& answers) {
   SHOAL_ASSIGN(const auto bound, socket_address(address));
-  const Socket listener(new_socket());
+  const Fd listener(new_socket());
   const int on = 1;
-  setsockopt(listener.fd(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-  if (::bind(listener.fd(), reinterpret_cast<const sockaddr*>(&bound), sizeof bound) != 0 ||
-      ::listen(listener.fd(), SOMAXCONN) != 0)
+  setsockopt(listener.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  if (::bind(listener.get(), reinterpret_cast<const sockaddr*>(&bound), sizeof bound) != 0 ||
+      ::listen(listener.get(), SOMAXCONN) != 0)
     return {Code::unavailable, "cannot listen on " + address.ip + ":" +
                                    std::to_string(address.port) + ": " + std::strerror(errno)};
   for (;;) {
-    const Socket client(::accept4(listener.fd(), nullptr, nullptr, SOCK_CLOEXEC));
-    if (client.fd() >= 0)
-      answer(client.fd(), answers);
+    const Fd client(::accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
+    if (client)
+      answer(client.get(), answers);
     else
       std::this_thread::sleep_for(try_again);  // out of file descriptors, for example
   }
@@ -124,11 +112,11 @@ Result<std::string> get_http(const HttpAddress& address, std::string_view path, 
   SHOAL_ASSIGN(const auto server, socket_address(address));
   const auto until = std::chrono::steady_clock::now() + timeout;
   for (;;) {
-    const Socket socket(new_socket());
-    if (::connect(socket.fd(), reinterpret_cast<const sockaddr*>(&server), sizeof server) == 0) {
-      send_message(socket.fd(),
+    const Fd socket(new_socket());
+    if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&server), sizeof server) == 0) {
+      send_message(socket.get(),
                    "GET " + std::string(path) + " HTTP/1.0" + std::string(end_of_header));
-      const auto reply = read_message(socket.fd(), [](const std::string&) { return false; });
+      const auto reply = read_message(socket.get(), [](const std::string&) { return false; });
       const size_t body = reply.find(end_of_header);
       if (body == std::string::npos || reply.find(" 200 ") > reply.find('\r'))
         return Status(Code::not_found, "the server does not know " + std::string(path));

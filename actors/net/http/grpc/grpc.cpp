@@ -13,6 +13,7 @@
 #include <optional>
 
 #include "actors/runtime/tasks/waits.hpp"
+#include "schema/base/fd.hpp"
 
 namespace shoal::http {
 namespace {
@@ -38,18 +39,14 @@ class GrpcSocket {
  public:
   GrpcSocket(std::shared_ptr<IoLoop> loop, Duration timeout)
       : loop_(std::move(loop)), deadline_(loop_->now() + timeout) {}
-  ~GrpcSocket() {
-    if (fd_ >= 0) close(fd_);
-  }
-  GrpcSocket(const GrpcSocket&) = delete;
-  int fd() const { return fd_; }
+  int fd() const { return fd_.get(); }
 
   Task<Status> connect(std::string host, uint16_t port) {
     SHOAL_CO_ASSIGN(int error, begin_connect(host, port));
     if (error == EINPROGRESS) {
       SHOAL_CO_TRY(co_await wait(Readiness::writable));
       socklen_t size = sizeof error;
-      getsockopt(fd_, SOL_SOCKET, SO_ERROR, &error, &size);
+      getsockopt(fd_.get(), SOL_SOCKET, SO_ERROR, &error, &size);
     }
     co_return error == 0 ? Status() : Status(Code::not_found, std::strerror(error));
   }
@@ -57,7 +54,7 @@ class GrpcSocket {
   Task<Status> send_all(std::string text) const {
     std::string_view bytes = text;
     while (!bytes.empty()) {
-      const ssize_t sent = send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+      const ssize_t sent = send(fd_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
       if (sent < 0 && errno != EAGAIN && errno != EINTR) co_return connection_broke();
       if (sent > 0) bytes.remove_prefix(size_t(sent));
       if (sent < 0) SHOAL_CO_TRY(co_await wait(Readiness::writable));
@@ -70,7 +67,7 @@ class GrpcSocket {
     for (;;) {
       SHOAL_CO_TRY(co_await wait(Readiness::readable));
       std::string bytes(receive_bytes_max, '\0');
-      const ssize_t got = recv(fd_, bytes.data(), bytes.size(), 0);
+      const ssize_t got = recv(fd_.get(), bytes.data(), bytes.size(), 0);
       if (got > 0) co_return bytes.erase(size_t(got));
       if (got == 0 || (errno != EAGAIN && errno != EINTR)) co_return connection_broke();
     }
@@ -80,7 +77,7 @@ class GrpcSocket {
   static constexpr size_t receive_bytes_max = 16 << 10;
 
   Task<Status> wait(Readiness readiness) const {
-    const bool ready = co_await until_ready(loop_, fd_, readiness, deadline_);
+    const bool ready = co_await until_ready(loop_, fd_.get(), readiness, deadline_);
     if (ready && loop_->now() < deadline_) co_return Status();
     co_return Status(Code::timeout, "context deadline exceeded");
   }
@@ -104,13 +101,13 @@ class GrpcSocket {
   }
 
   int connect_to(const sockaddr* address, socklen_t address_size) {
-    fd_ = socket(address->sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    return fd_ >= 0 && ::connect(fd_, address, address_size) == 0 ? 0 : errno;
+    fd_.reset(socket(address->sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+    return fd_ && ::connect(fd_.get(), address, address_size) == 0 ? 0 : errno;
   }
 
   const std::shared_ptr<IoLoop> loop_;
   const MonoTime deadline_;
-  int fd_ = -1;
+  Fd fd_;
 };
 
 class GrpcExchange {

@@ -9,7 +9,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "node/runtime/shim/host/files.hpp"
+#include "schema/base/fd.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -35,7 +35,7 @@ struct DiskWalk {
     ++usage.inodes;
     if (!is_folder) return;
     if (depth == depth_max) return void(usage = {unmeasurable, unmeasurable});
-    shim::Fd fd(openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+    Fd fd(openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
     DIR* folder = fd ? fdopendir(fd.get()) : nullptr;
     if (!folder) return;
     fd.release();

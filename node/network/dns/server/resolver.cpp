@@ -10,6 +10,8 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <map>
 
+#include "schema/base/files.hpp"
+
 namespace shoal::dns {
 
 struct Resolver::Lookup {
@@ -28,13 +30,11 @@ class Resolver::Unbound : public std::enable_shared_from_this<Unbound> {
   Unbound(boost::asio::io_context& io, const std::string& configuration)
       : context_(ub_ctx_create(), ub_ctx_delete), results_(io) {
     // Only a file can describe several forward zones.
-    const int file = memfd_create("unbound.conf", MFD_CLOEXEC);
-    const bool configured =
-        context_ &&
-        write(file, configuration.data(), configuration.size()) == ssize_t(configuration.size()) &&
-        ub_ctx_config(context_.get(), ("/proc/self/fd/" + std::to_string(file)).c_str()) == 0 &&
-        ub_ctx_async(context_.get(), 1) == 0;
-    close(file);
+    const Fd file(memfd_create("unbound.conf", MFD_CLOEXEC));
+    const std::string path = "/proc/self/fd/" + std::to_string(file.get());
+    const bool configured = context_ && write_all(file.get(), configuration) &&
+                            ub_ctx_config(context_.get(), path.c_str()) == 0 &&
+                            ub_ctx_async(context_.get(), 1) == 0;
     if (!configured) throw std::runtime_error("Unbound has refused its configuration");
     results_.assign(ub_fd(context_.get()));
   }

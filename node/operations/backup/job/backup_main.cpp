@@ -67,12 +67,6 @@ uint64_t available_memory() {
                          : std::strtoull(&text[text.find(':', at) + 1], nullptr, 10) << 10;
 }
 
-Status move_file(const std::string& from, const std::string& to) {
-  if (std::rename(from.c_str(), to.c_str()) != 0)
-    return {Code::internal, to + ": " + std::strerror(errno)};
-  return log::sync_directory(fs::path(to).parent_path());
-}
-
 Result<cluster::LiveSnapshot> save_state(const Task& task, const std::string& file) {
   const std::string folder = backup_folder(task.data_dir);
   SHOAL_ASSIGN(const auto key, public_half(task.entries));
@@ -134,10 +128,10 @@ Status save(const Task& task) {
   const std::string unfinished = folder + std::string(unfinished_name);
   const std::string file = folder + untried.name();
   SHOAL_ASSIGN(const auto saved, save_state(task, unfinished));
-  SHOAL_TRY(move_file(unfinished, file));
+  SHOAL_TRY(rename_durably(unfinished, file));
   SHOAL_TRY(check_room_for_trial(task, saved.summary.bytes));
   const Status trial = restore_on_trial(task, file, saved.secrets);
-  if (trial.ok()) return move_file(file, folder + task.backup.name());
+  if (trial.ok()) return rename_durably(file, folder + task.backup.name());
   if (trial.code() == Code::bad_request) unlink(file.c_str());  // it is damaged
   return {trial.code(), "the trial restore has failed: " + trial.message()};
 }

@@ -10,6 +10,7 @@
 #include "actors/runtime/supervision/system.hpp"
 #include "node/operations/chaos/actors/injection_plan.hpp"
 #include "schema/base/actor_path.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/base/files.hpp"
 #include "storage/replica/apply_page.hpp"
 
@@ -26,11 +27,9 @@ constexpr std::string_view answering_actors[] = {"api", "chaos", "links", "peer-
 bool save_trigger(const std::string& file, const Trigger& trigger) {
   const std::string text = fmt::format("{}\n{}\n{}\n", trigger.at.time_since_epoch().count(),
                                        trigger.actor, trigger.message);
-  const int fd = open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  if (fd < 0) return false;
-  const bool written = write(fd, text.data(), text.size()) == static_cast<ssize_t>(text.size());
-  close(fd);
-  return written;
+  const Fd fd(open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  if (!fd) return false;
+  return write(fd.get(), text.data(), text.size()) == static_cast<ssize_t>(text.size());
 }
 
 std::optional<Trigger> load_trigger(const std::string& file) {

@@ -28,7 +28,7 @@ Status record_drops(ActiveFault& fault) {
 
 Status PacketFilter::inside(const std::function<Status()>& work) const {
   if (!network_) return work();
-  const shim::Fd own(open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC));
+  const Fd own(open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC));
   if (!own || setns(network_.get(), CLONE_NEWNET) != 0)
     return {Code::internal, shim::with_errno("cannot enter the network namespace of the pod")};
   // Other work uses this thread later, also after an exception.

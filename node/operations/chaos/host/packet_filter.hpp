@@ -12,7 +12,7 @@ namespace shoal::chaos {
 class PacketFilter {
  public:
   PacketFilter() = default;  // of the node
-  explicit PacketFilter(shim::Fd network) : network_(std::move(network)) {}
+  explicit PacketFilter(Fd network) : network_(std::move(network)) {}
 
   // Creates the table, unless it exists or the fault is over. `script` gets the time that is left.
   Status install(const ActiveFault& fault,
@@ -23,7 +23,7 @@ class PacketFilter {
 
  private:
   Status inside(const std::function<Status()>& work) const;
-  shim::Fd network_;
+  Fd network_;
 };
 
 }  // namespace shoal::chaos

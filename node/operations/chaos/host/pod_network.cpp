@@ -28,21 +28,21 @@ std::string network_file(pid_t pid) {
 }
 
 // Opens a link below /proc if it leads to this namespace.
-shim::Fd open_if_named(const std::string& path, const std::string& name) {
+Fd open_if_named(const std::string& path, const std::string& name) {
   if (link_target(path) != name) return {};
-  shim::Fd fd(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  Fd fd(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (link_target(fmt::format("/proc/self/fd/{}", fd.get())) != name) fd.reset();
   return fd;
 }
 
-shim::Fd open_through_members(const ActiveFault& fault) {
+Fd open_through_members(const ActiveFault& fault) {
   for (const auto& process : cgroup_members(memo_line(fault, 0)))
     if (auto fd = open_if_named(network_file(process.pid), memo_line(fault, 1))) return fd;
   return {};
 }
 
 // While no container runs, only the shim of the process runtime has the namespace open.
-shim::Fd open_through_shims(const ActiveFault& fault) {
+Fd open_through_shims(const ActiveFault& fault) {
   for (const auto& pid : shim::subfolders("/proc")) {
     if (shim::read_file("/proc/" + pid + "/comm") != "shoal-shim\n") continue;
     std::error_code error;
@@ -73,7 +73,7 @@ class PodNetwork final : public PodFault {
   }
 
   Status begin(ActiveFault& fault) override {
-    shim::Fd network = open_through_members(fault);
+    Fd network = open_through_members(fault);
     if (!network) return refuse_pod(fault, "has no running container");
     return filters_.try_emplace(fault.id, std::move(network))
         .first->second.install(

@@ -28,7 +28,7 @@ constexpr Duration process_wait_max = 2s;
 guard::ProcessId listener_of(const std::string& path) {
   sockaddr_un address{.sun_family = AF_UNIX};
   path.copy(address.sun_path, sizeof address.sun_path - 1);
-  const shim::Fd link(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  const Fd link(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   ucred peer{};
   socklen_t size = sizeof peer;
   if (connect(link.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||

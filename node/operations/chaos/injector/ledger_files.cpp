@@ -4,7 +4,6 @@
 
 #include <filesystem>
 
-#include "actors/net/tls/pem_file.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/codec/mail/mail.hpp"
@@ -54,7 +53,7 @@ Status LedgerFiles::write(const std::string& file, const Bytes& content) const {
             "faults need a writable tmpfs at /run or /dev/shm, because they must end even if the "
             "disk hangs"};
   ::mkdir(folder_.c_str(), 0700);
-  return tls::write_private_file(file, content.view());
+  return write_private_file(file, content.view());
 }
 
 Status LedgerFiles::save(const LedgerEntry& record) const {

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "node/operations/chaos/machine/machine_faults.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/base/files.hpp"
 #include "storage/engine/fault/faulty_disk.hpp"
 
@@ -18,10 +19,9 @@ bool fails_writes(const live::FaultSpec& spec) {
 // A failed write ends the process before the ledger is saved again, so the failures are counted in
 // a file, with one byte each.
 void count_failure(const std::string& file) {
-  const int fd = ::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-  if (fd < 0) return;
-  [[maybe_unused]] const auto written = ::write(fd, "x", 1);
-  ::close(fd);
+  const Fd fd(::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
+  if (!fd) return;
+  [[maybe_unused]] const auto written = ::write(fd.get(), "x", 1);
 }
 
 std::string count_of_writes(int64_t count) {

@@ -11,11 +11,6 @@
 
 namespace shoal::shim {
 
-void Fd::reset(int fd) {
-  if (fd_ >= 0) close(fd_);
-  fd_ = fd;
-}
-
 std::string read_file(const std::string& path, size_t max) {
   return shoal::read_file(path, max);
 }
@@ -31,16 +26,6 @@ std::string read_end(const std::string& path, size_t max) {
   return content;
 }
 
-static bool write_all(int fd, std::string_view content) {
-  while (!content.empty()) {
-    ssize_t n = write(fd, content.data(), content.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) return false;
-    content.remove_prefix(size_t(n));
-  }
-  return true;
-}
-
 bool write_file(const std::string& path, std::string_view content) {
   Fd file(open(path.c_str(), O_WRONLY | O_CLOEXEC));
   return file && write_all(file.get(), content);
@@ -48,16 +33,7 @@ bool write_file(const std::string& path, std::string_view content) {
 
 bool write_record(const std::string& folder, const std::string& name, std::string_view content,
                   bool synced) {
-  std::string path = folder + "/" + name, temporary = path + ".tmp";
-  {
-    Fd file(open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-    if (!file || !write_all(file.get(), content) || (synced && fsync(file.get()) != 0))
-      return false;
-  }
-  if (rename(temporary.c_str(), path.c_str()) != 0) return false;
-  if (!synced) return true;
-  Fd parent(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  return parent && fsync(parent.get()) == 0;
+  return write_private_file(folder + "/" + name, content, synced).ok();
 }
 
 bool make_folders(const std::string& path, unsigned mode) {

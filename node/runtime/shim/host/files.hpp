@@ -4,31 +4,9 @@
 #include <string>
 #include <string_view>
 
+#include "schema/base/fd.hpp"
+
 namespace shoal::shim {
-
-// Owns a file descriptor.
-class Fd {
- public:
-  Fd() = default;
-  explicit Fd(int fd) : fd_(fd) {}
-  Fd(Fd&& other) noexcept : fd_(other.release()) {}
-  Fd& operator=(Fd&& other) noexcept {
-    reset(other.release());
-    return *this;
-  }
-  ~Fd() { reset(); }
-  int get() const { return fd_; }
-  explicit operator bool() const { return fd_ >= 0; }
-  int release() {
-    int fd = fd_;
-    fd_ = -1;
-    return fd;
-  }
-  void reset(int fd = -1);
-
- private:
-  int fd_ = -1;
-};
 
 // Reads at most `max` bytes of a file. Returns an empty string if it cannot be read.
 std::string read_file(const std::string& path, size_t max = 1 << 20);

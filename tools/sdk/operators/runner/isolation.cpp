@@ -11,6 +11,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "schema/base/fd.hpp"
 #include "schema/base/files.hpp"
 #include "tools/machines/local/processes.hpp"
 
@@ -48,15 +49,12 @@ bool prepare_isolation() {
 
 Status isolate_thread() {
   if (unshare(CLONE_NEWNET) != 0) return local::errno_status("cannot create a network namespace");
-  const int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+  const Fd fd(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   ifreq request = {};
   std::strcpy(request.ifr_name, "lo");
   request.ifr_flags = IFF_UP;
-  const Status status = ioctl(fd, SIOCSIFFLAGS, &request) == 0
-                            ? Status()
-                            : local::errno_status("cannot start the loopback interface");
-  close(fd);
-  return status;
+  if (ioctl(fd.get(), SIOCSIFFLAGS, &request) == 0) return {};
+  return local::errno_status("cannot start the loopback interface");
 }
 
 std::vector<pid_t> family_of(pid_t pid) {

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "schema/base/fd.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/parse.hpp"
 #include "tools/machines/local/processes.hpp"
@@ -15,13 +16,11 @@ namespace shoal::operators {
 inline Result<std::unique_ptr<project::Process>> start_logged(std::vector<std::string> command,
                                                               std::vector<std::string> environment,
                                                               const std::string& log) {
-  const int fd = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-  if (fd < 0) return local::errno_status("cannot create " + log);
-  auto process = project::Process::start(
+  const Fd fd(::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
+  if (!fd) return local::errno_status("cannot create " + log);
+  return project::Process::start(
       {.command = std::move(command)},
-      {.environment = std::move(environment), .stdout_fd = fd, .stderr_fd = fd});
-  ::close(fd);
-  return process;
+      {.environment = std::move(environment), .stdout_fd = fd.get(), .stderr_fd = fd.get()});
 }
 
 // Returns a sentence with the last lines of a log, for an error message.
