@@ -7,7 +7,7 @@ from source_tree import fault
 LAYERS = ["schema", "storage", "actors", "node", "cluster-tests", "tools"]
 # cluster-tests and tools stand side by side: neither includes the other, except that fuzzers include all parsers.
 RANK = {"schema": 0, "storage": 1, "actors": 2, "node": 3, "cluster-tests": 4, "tools": 4}
-DEAR = re.compile(r"^[<\"](boost/|openssl/|simdjson|rocksdb/|caf/|yaml-cpp/|yaml\.h)")
+DEAR = re.compile(r"^[<\"](boost/|openssl/|simdjson|rocksdb/|caf/|yaml\.h)")
 
 
 def layer_of(path):

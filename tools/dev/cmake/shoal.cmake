@@ -61,7 +61,6 @@ shoal_external(unbound LIBS unbound)
 shoal_external(asio LIBS Threads::Threads DEFINES BOOST_ASIO_NO_DEPRECATED)
 shoal_external(options LIBS boost_program_options)
 shoal_external(simdjson LIBS simdjson)
-shoal_external(yaml LIBS yaml-cpp)
 # With a file name, because the module "yaml" would be taken for the library.
 shoal_external(libyaml LIBS -l:libyaml.so)
 shoal_external(fmt LIBS fmt)

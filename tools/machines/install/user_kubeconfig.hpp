@@ -22,7 +22,7 @@ Status check_kubeconfig(const std::string& path);
 Result<std::string> plain_kubeconfig(const std::string& issued);
 
 // Adds the same fields of `issued` to `present` as the current context `name`, or
-// replaces them. Everything else stays, except for comments. Pure.
+// replaces them. Everything else stays, except for comments and the order of keys. Pure.
 Result<std::string> merge_kubeconfig(const std::string& present, const std::string& issued,
                                      const std::string& name);
 Status add_to_kubeconfig(const std::string& path, const std::string& issued,
