@@ -39,9 +39,10 @@ Result<WorkerCertificate> IssuerActor::certify(const CertifyWorker& m) {
   made.version = sha256_hex(made.client_authorities + signer.certificate_pem + worker.host + " " +
                             std::to_string(now.time_since_epoch() / renewal_period));
   if (made.version == m.request.installed) return WorkerCertificate{.version = made.version};
-  if (!just_certified_.insert(m.worker).second)
+  const MonoTime mono = context().now();
+  std::erase_if(signings_, [&](const auto& each) { return each.second.used(mono) == 0s; });
+  if (!signings_[m.worker].once_per(mono, signing_gap))
     return Status(Code::too_many_requests, m.worker + " has just got a certificate");
-  context().later(signing_gap, [this, name = m.worker] { just_certified_.erase(name); }, "gap");
 
   SHOAL_ASSIGN(const auto key, tls::PublicKey::from_pem(m.request.public_key));
   SHOAL_ASSIGN(const auto authority,

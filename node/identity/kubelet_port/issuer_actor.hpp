@@ -4,13 +4,13 @@
 // the API, and nothing that outlives its membership.
 
 #include <map>
-#include <set>
 
 #include "actors/api/access/auth/external_tokens.hpp"
 #include "actors/cluster/context/cluster.hpp"
 #include "node/identity/cluster_keys.hpp"
 #include "node/identity/kubelet_port/ask_issuer.hpp"
 #include "schema/actor/actor.hpp"
+#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::identity {
 
@@ -46,7 +46,7 @@ class IssuerActor final : public Actor<IssuerActor, IssuerMail> {
 
   const IssuerSetup setup_;
   std::map<NodeName, Waiting> waiting_;
-  std::set<NodeName> just_certified_;
+  std::map<NodeName, RateLimiter> signings_;
 };
 
 // Returns the service for the target `credentials_target`.
