@@ -95,7 +95,7 @@ Status Machine::open_connection() {
     return {Code::internal, fmt::format("cannot create a folder in /tmp of this machine: {}",
                                         std::strerror(errno))};
   folder_ = folder;
-  lifeline_ = ends[1];
+  lifeline_.reset(ends[1]);
   auto command = ssh_command({"-oControlMaster=yes"});
   command.insert(command.begin(),
                  {"sh", "-c", R"(trap 'rm -rf "$0"' EXIT; trap : HUP INT TERM; "$@")", folder_});
@@ -149,7 +149,7 @@ Result<std::unique_ptr<Machine>> Machine::connect(const std::string& destination
 }
 
 Machine::~Machine() {
-  if (lifeline_ >= 0) close(lifeline_);
+  lifeline_.reset();
   if (connection_.valid()) {
     (void)run_program(ssh_command({"-Oexit"}));  // does not wait for a machine that is gone
     connection_.wait();

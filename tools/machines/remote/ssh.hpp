@@ -7,6 +7,7 @@
 #include <future>
 #include <memory>
 
+#include "schema/base/fd.hpp"
 #include "tools/machines/remote/subprocess.hpp"
 
 namespace shoal::remote {
@@ -49,7 +50,7 @@ class Machine {
   SshOptions options_;
   std::string address_;
   std::string folder_;  // private; holds the socket of the shared connection
-  int lifeline_ = -1;   // the connection ends when this pipe closes, also if this process is killed
+  Fd lifeline_;         // the connection ends when this pipe closes, also if this process is killed
   std::future<Result<Finished>> connection_;
   bool needs_sudo_ = false;
 };

@@ -66,7 +66,7 @@ Result<std::unique_ptr<Job>> Job::start(const std::string& program, const Task& 
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
     return cannot_run(program, std::strerror(errno));
   std::unique_ptr<Job> job(new Job());
-  job->socket_ = ends[0];
+  job->socket_.reset(ends[0]);
   // The limits of the settings make the task fit into the socket's buffer.
   const std::string line = print_task(task);
   const bool sent = send(ends[0], line.data(), line.size(), MSG_DONTWAIT) == std::ssize(line);
@@ -81,7 +81,7 @@ Result<std::unique_ptr<Job>> Job::start(const std::string& program, const Task& 
 
 // The wait is limited, because a process that waits for a broken disk cannot be killed.
 Job::~Job() {
-  close(socket_);
+  socket_.reset();
   if (pid_ == 0) return;
   kill(pid_, SIGKILL);
   for (int ms = 0; ms < kill_wait_ms && waitpid(pid_, nullptr, WNOHANG) == 0; ++ms) usleep(1000);
@@ -92,7 +92,7 @@ std::optional<Outcome> Job::outcome() {
   if (waitpid(pid_, &status, WNOHANG) == 0) return std::nullopt;
   pid_ = 0;
   char line[8 * error_bytes_max];
-  const ssize_t size = recv(socket_, line, sizeof line, MSG_DONTWAIT);
+  const ssize_t size = recv(socket_.get(), line, sizeof line, MSG_DONTWAIT);
   const json::Value value = json::parse_or_null({line, size_t(std::max<ssize_t>(size, 0))});
   if (value.is_object())
     return Outcome{json::at(value, "done") == json::Value(true), json::text_at(value, "error")};

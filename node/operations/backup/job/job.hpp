@@ -10,6 +10,7 @@
 
 #include "actors/cluster/backup/rules/backup.hpp"
 #include "actors/cluster/backup/rules/settings.hpp"
+#include "schema/base/fd.hpp"
 
 namespace shoal::backup {
 
@@ -59,7 +60,7 @@ class Job {
  private:
   Job() = default;
   pid_t pid_ = 0;
-  int socket_ = -1;
+  Fd socket_;
 };
 
 }  // namespace shoal::backup

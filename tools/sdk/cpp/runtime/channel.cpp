@@ -84,7 +84,6 @@ std::string refusal_in(std::string_view head, std::string_view body) {
 
 Channel::~Channel() {
   SSL_free(tls_);
-  ::close(socket_);
 }
 
 Result<std::unique_ptr<Channel>> Channel::open(std::string_view url, std::string_view controller,
@@ -117,7 +116,7 @@ Status Channel::start_tls(const std::string& host, const Credentials& credential
   SSL_CTX_set_mode(context.get(),
                    SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   tls_ = SSL_new(context.get());
-  if (!tls_ || !SSL_set_fd(tls_, socket_)) return broken("OpenSSL cannot be initialized");
+  if (!tls_ || !SSL_set_fd(tls_, socket_.get())) return broken("OpenSSL cannot be initialized");
   const std::string& name = credentials.server_name.empty() ? host : credentials.server_name;
   if (!X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(tls_), name.c_str()) &&
       (name.empty() || !SSL_set1_host(tls_, name.c_str()) ||
@@ -155,14 +154,15 @@ Status Channel::upgrade(const std::string& request) {
 }
 
 Result<size_t> Channel::read(char* buffer, size_t size) {
-  if (!tls_) return socket_result(::recv(socket_, buffer, size, MSG_DONTWAIT));
+  if (!tls_) return socket_result(::recv(socket_.get(), buffer, size, MSG_DONTWAIT));
   ERR_clear_error();
   return tls_result(SSL_read(tls_, buffer, static_cast<int>(size)));
 }
 
 Result<size_t> Channel::write(std::string_view bytes) {
   if (!tls_)
-    return socket_result(::send(socket_, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL));
+    return socket_result(
+        ::send(socket_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL));
   ERR_clear_error();
   return tls_result(SSL_write(tls_, bytes.data(), static_cast<int>(bytes.size())));
 }

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "schema/base/fd.hpp"
 #include "schema/base/result.hpp"
 
 struct ssl_st;
@@ -33,14 +34,14 @@ class Channel {
   // is an error.
   Result<size_t> read(char* buffer, size_t size);
   Result<size_t> write(std::string_view bytes);
-  int socket() const { return socket_; }
+  int socket() const { return socket_.get(); }
 
  private:
   Status start_tls(const std::string& host, const Credentials& credentials);
   Status upgrade(const std::string& request);
   Result<size_t> tls_result(int result);
 
-  int socket_;
+  Fd socket_;
   ssl_st* tls_ = nullptr;
 };
 

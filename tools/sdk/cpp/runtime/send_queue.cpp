@@ -21,11 +21,7 @@ constexpr size_t outbox_full_bytes = 1 << 20;
 SendQueue::SendQueue()
     : signal_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
       message_bytes_max_(external::message_bytes_max) {
-  SHOAL_CHECK(signal_ >= 0, "the program has no file descriptors left");
-}
-
-SendQueue::~SendQueue() {
-  ::close(signal_);
+  SHOAL_CHECK(signal_.get() >= 0, "the program has no file descriptors left");
 }
 
 bool SendQueue::send(const external::FromProgram& message) {
@@ -45,7 +41,7 @@ void SendQueue::answer(const external::FromProgram& message) {
 
 void SendQueue::append(std::string_view bytes) {
   if (closed_) return;
-  if (bytes_.empty()) eventfd_write(signal_, 1);
+  if (bytes_.empty()) eventfd_write(signal_.get(), 1);
   bytes_ += bytes;
 }
 
@@ -63,7 +59,7 @@ void SendQueue::close() {
 std::string SendQueue::take() {
   const std::lock_guard lock(mutex_);
   eventfd_t count = 0;
-  if (!bytes_.empty()) eventfd_read(signal_, &count);
+  if (!bytes_.empty()) eventfd_read(signal_.get(), &count);
   emptied_.notify_all();
   return std::exchange(bytes_, {});
 }

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "actors/controllers/external/external.capnp.hpp"
+#include "schema/base/fd.hpp"
 
 namespace shoal::sdk {
 
@@ -13,7 +14,6 @@ class SendQueue {
  public:
   SendQueue();
   SendQueue(const SendQueue&) = delete;
-  ~SendQueue();
 
   // Waits while the queue is full. Returns false, and sends nothing, if the message is larger than
   // shoald accepts. After close(), messages are dropped.
@@ -24,13 +24,13 @@ class SendQueue {
   void close();
 
   // A descriptor that is readable while take() has bytes.
-  int signal() const { return signal_; }
+  int signal() const { return signal_.get(); }
   std::string take();
 
  private:
   void append(std::string_view bytes);
 
-  const int signal_;
+  const Fd signal_;
   std::mutex mutex_;
   std::condition_variable emptied_;
   std::string bytes_;
