@@ -108,9 +108,13 @@ void AuditRecord::end(const Status& outcome, int http_if_ok, std::string_view re
   audit.add(std::move(event));
 }
 
-Access::Access(const Scope& scope, objects::View view, Seed seed)
-    : scope_(scope), view_(std::move(view)), caller_(caller_of(scope, view_)), random_(seed) {
-  if (!scope.built_in) authorizer_.emplace(view_);
+Access::Access(const Scope& scope, objects::View view, objects::View latest, Seed seed)
+    : scope_(scope),
+      view_(std::move(view)),
+      latest_(std::move(latest)),
+      caller_(caller_of(scope, latest_)),
+      random_(seed) {
+  if (!scope.built_in) authorizer_.emplace(latest_);
 }
 
 Status Access::check(const api::Attributes& wanted) const {

@@ -1,5 +1,5 @@
 #pragma once
-// Access checks and audits the requests of one controller at one view. A request has the same
+// Access checks and audits the requests of one controller. A request has the same
 // attributes as the HTTP request that a client would send for it. Other modules may use only
 // RequestTarget and AuditRecord.
 
@@ -50,11 +50,14 @@ struct AuditRecord {
 
 class Access {
  public:
-  // `scope` must outlive this object.
-  Access(const Scope& scope, objects::View view, Seed seed);
+  // `scope` must outlive this object. Objects are read from `view`, and permissions from `latest`.
+  Access(const Scope& scope, objects::View view, objects::View latest, Seed seed);
+  Access(const Scope& scope, const objects::View& view, Seed seed)
+      : Access(scope, view, view, seed) {}
 
   const Scope& scope() const { return scope_; }
   const objects::View& view() const { return view_; }
+  const objects::View& latest() const { return latest_; }
   const Result<api::Caller>& caller() const { return caller_; }
 
   // Checks the service account, the controller's namespaces and the roles.
@@ -72,7 +75,7 @@ class Access {
 
  private:
   const Scope& scope_;
-  const objects::View view_;
+  const objects::View view_, latest_;
   const Result<api::Caller> caller_;
   std::optional<api::Authorizer> authorizer_;  // not for built-in controllers
   Random random_;

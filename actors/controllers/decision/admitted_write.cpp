@@ -31,6 +31,15 @@ Result<api::PlannedWrite> plan_as_client(const api::WriteContext& context,
   return api::plan_remove(context, view, *target.kind, target.namespace_, target.name, options);
 }
 
+// A draft for an object that has changed since the reconcile's view cannot be committed. On that
+// view, it gets the precondition that says so.
+const objects::View& view_to_admit_on(const Access& access, const Draft& draft) {
+  if (draft.operation.verb == Action::create) return access.latest();
+  const std::string key = draft.target.key();
+  const auto before = access.view().snapshot().get(key), now = access.latest().snapshot().get(key);
+  return before && now && before->revision == now->revision ? access.latest() : access.view();
+}
+
 Status check_space(const Access& access, const Draft& draft, const api::PlannedWrite& planned) {
   const auto& shortage = access.scope().shortage;
   const auto& writes = planned.transaction.writes;
@@ -87,7 +96,8 @@ Result<api::PlannedWrite> admit_draft(const Access& access, api::WriteContext co
     context.options.set("propagationPolicy", "Background");
   else
     context.options.set("fieldManager", manager);
-  SHOAL_ASSIGN(api::PlannedWrite planned, plan_as_client(context, access.view(), draft));
+  SHOAL_ASSIGN(api::PlannedWrite planned,
+               plan_as_client(context, view_to_admit_on(access, draft), draft));
   if (removes) return planned;
   SHOAL_TRY(check_owners(access, draft, objects::metadata_of(*draft.target.kind, planned.object),
                          primary_uid));

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/api/rest/print.hpp"
+#include "actors/api/writes/admission/admission.hpp"
 #include "actors/api/writes/webhook/webhook_calls.hpp"
 #include "actors/controllers/decision/draft_builder.hpp"
 #include "actors/controllers/decision/fights.hpp"
@@ -205,6 +206,19 @@ class Committer {
   std::vector<std::pair<std::shared_ptr<const AuditRecord>, Status>> ended_;
 };
 
+bool updates_hosts(const Drafts& drafts) {
+  const auto of_draft = [](const Draft& draft) {
+    const objects::Operation& operation = draft.operation;
+    return operation.kind && api::has_hosts(*operation.kind) && operation.verb != Writing::create &&
+           operation.verb != Writing::remove;
+  };
+  const auto of_batch = [&](const Batch& batch) {
+    return std::ranges::any_of(batch.drafts, of_draft);
+  };
+  return std::ranges::any_of(drafts.units, of_batch) || of_batch(drafts.children) ||
+         (drafts.primary && of_draft(*drafts.primary));
+}
+
 Decided refused_decision(const Status& status, const Memory& memory) {
   Decided decided;
   decided.memory = memory;
@@ -226,17 +240,20 @@ void add_unit(Batch batch, objects::Plan& plan) {
 
 }  // namespace
 
-Decided decide(const Scope& scope, const objects::View& view, const std::string& namespace_,
-               const std::string& name, const external::Decision& decision,
-               api::WriteContext context, const Memory& memory) {
+Decided decide(const Scope& scope, const objects::View& view, const Latest& latest,
+               const std::string& namespace_, const std::string& name,
+               const external::Decision& decision, api::WriteContext context,
+               const Memory& memory) {
   const objects::ReadCheck decoded;
   // The ids of audit events must differ from the uids of new objects.
-  Access access(scope, view, context.seed.variant(2));
+  Access access(scope, view, latest.view, context.seed.variant(2));
   DraftBuilder builder(access, context.now, memory.settled);
   auto drafts = builder.draft(namespace_, name, decision);
   if (!drafts.ok()) return refused_decision(drafts.status(), memory);
 
   Decided decided;
+  decided.needs_current_view = !latest.is_current && updates_hosts(*drafts);
+  if (decided.needs_current_view) return decided;
   decided.memory = {memory.histories, std::move(builder.settled())};
   decided.reads = std::move(builder.reads());
   decided.plan.reports = std::move(drafts->reports);

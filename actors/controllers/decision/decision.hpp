@@ -59,6 +59,16 @@ struct Decided {
   controllers::RecordedReads reads;  // further objects that the result depends on
   std::vector<Fight> fights;         // all current ones of this primary object
   Memory memory;                     // for the next reconcile
+  bool needs_current_view = false;   // see Latest
+};
+
+// A program can hold a decision back, so its writes are authorized and admitted on a newer view
+// than that of its reads. As for a client, an update of an object with hosts needs a view with all
+// acknowledged writes (api::has_hosts()). If `needs_current_view` is set, drop the result, let the
+// replica catch up and call decide() again. Nothing was audited.
+struct Latest {
+  objects::View view;
+  bool is_current = false;
 };
 
 // `view` is the one that the Reader had. `context` provides the time, the seed, the webhooks and
@@ -66,9 +76,9 @@ struct Decided {
 // waiting afterwards, drop the result, ask the webhooks and call this again. Nothing was audited.
 // A malformed decision is reported like a refused write, in `admitted.settled`, with the code
 // bad_request or too_large. The caller handles `error`, `requeueAfterMs` and `actors`.
-Decided decide(const Scope& scope, const objects::View& view, const std::string& namespace_,
-               const std::string& name, const external::Decision& decision,
-               api::WriteContext context, const Memory& memory);
+Decided decide(const Scope& scope, const objects::View& view, const Latest& latest,
+               const std::string& namespace_, const std::string& name,
+               const external::Decision& decision, api::WriteContext context, const Memory& memory);
 
 // Returns the writes for the decision of a built-in controller as a plan for controllers::admit().
 // A part of the decision that is malformed becomes a warning. Fights are not detected.

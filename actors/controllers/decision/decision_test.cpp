@@ -205,7 +205,8 @@ class Story {
       decided.admitted = controllers::admit(context, log.view(), decided.plan);
     } else {
       confirm_repairs(memory_, committed_);
-      decided = decide(scope, log.view(), namespace_, name, decision, context, memory_);
+      decided = decide(scope, log.view(), {log.view(), true}, namespace_, name, decision, context,
+                       memory_);
     }
     if (std::exchange(loses_, false)) decided.admitted.proposals.clear();
     committed_ = !decided.admitted.proposals.empty();

@@ -4,8 +4,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "actors/controllers/decision/scope.hpp"
-#include "storage/objects/plan.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/store/resource_filter.hpp"
 
 namespace shoal::decision {
@@ -23,11 +22,5 @@ inline Revision last_change_of_permissions(const objects::View& view) {
         std::max(changed, view.snapshot().last_change(store::ResourceFilter::bit_of(resource)));
   return changed;
 }
-
-// Whether the account had a permission in `older` that it lacks in `newer`, and that a decision
-// about this primary object needs. `writes` is Decided::plan.
-bool is_revoked(const Scope& scope, const objects::View& older, const objects::View& newer,
-                const std::string& namespace_, const std::string& name,
-                const objects::Plan& writes);
 
 }  // namespace shoal::decision

@@ -3,18 +3,13 @@
 #include <xxhash.h>
 
 #include <algorithm>
-#include <set>
 
 #include "actors/api/access/auth/token_claims.hpp"
 #include "actors/api/access/authorization/authorizer.hpp"
 #include "actors/api/access/authorization/grants.hpp"
-#include "actors/controllers/decision/access.hpp"
-#include "actors/controllers/decision/permissions.hpp"
-#include "actors/controllers/framework/ownership.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "storage/objects/codec.hpp"
 
 namespace shoal::decision {
 namespace {
@@ -42,46 +37,6 @@ uint64_t hash_of_rule(const rbac::PolicyRule& rule, uint64_t hash) {
     for (const std::string& text : *list) add(text);
   }
   return hash;
-}
-
-// The hashes of the account's rules in a namespace, or outside of namespaces.
-std::set<uint64_t> rules_in(const Access& access, const std::string& namespace_) {
-  std::set<uint64_t> rules;
-  const auto grants = access.view().derived<api::Grants>();
-  for (const auto& grant : grants->everywhere(*access.caller())) {
-    const auto& binding = grants->binding(grant);
-    if (binding.rules && (binding.namespace_.empty() || binding.namespace_ == namespace_))
-      for (const rbac::PolicyRule& rule : *binding.rules) rules.insert(hash_of_rule(rule, 0));
-  }
-  return rules;
-}
-
-// The requests that may have been authorized for a write. An operation does not say whether it was
-// applied, or whether it changes the owners.
-std::vector<api::Attributes> requests_for(const objects::View& view,
-                                          const objects::Operation& operation) {
-  using Verb = objects::Operation::Verb;
-  const RequestTarget target{operation.kind, operation.namespace_, operation.name};
-  if (operation.verb == Verb::remove) return {target.request("delete")};
-  if (operation.verb == Verb::update_status)
-    return {target.request("update", "status"), target.request("patch", "status")};
-  std::vector<api::Attributes> all{target.request("patch")};
-  const auto& owners = objects::metadata_of(*target.kind, operation.object).ownerReferences;
-  if (operation.verb == Verb::create) {
-    all.push_back(target.request("create"));
-    all.push_back(RequestTarget{target.kind, target.namespace_, ""}.request("create"));
-  } else {
-    all.push_back(target.request("update"));
-    all.push_back(target.request("delete"));
-  }
-  for (const auto& owner : owners) {
-    if (!owner.blockOwnerDeletion.value_or(false)) continue;
-    if (const auto kind = controllers::kind_of_owner(view, owner))
-      all.push_back(
-          RequestTarget{kind, kind->namespaced ? target.namespace_ : "", owner.name}.request(
-              "update", "finalizers"));
-  }
-  return all;
 }
 
 }  // namespace
@@ -176,34 +131,6 @@ uint64_t permissions_of(const Scope& scope, const objects::View& view) {
     for (const rbac::PolicyRule& rule : *binding.rules) hash = hash_of_rule(rule, hash);
   }
   return hash;
-}
-
-bool is_revoked(const Scope& scope, const objects::View& older, const objects::View& newer,
-                const std::string& namespace_, const std::string& name,
-                const objects::Plan& writes) {
-  if (last_change_of_permissions(newer) <= older.revision() ||
-      permissions_of(scope, older) == permissions_of(scope, newer))
-    return false;
-  const Access before(scope, older, 0), now(scope, newer, 0);
-  if (!before.caller().ok() || !now.caller().ok() || before.caller()->uid != now.caller()->uid)
-    return true;
-  const auto is_lost = [&](const api::Attributes& wanted) {
-    return !now.check(wanted).ok() && before.check(wanted).ok();
-  };
-  if (const auto kind = find_kind(older, scope.spec.primary.apiVersion, scope.spec.primary.kind);
-      kind.ok() && is_lost(RequestTarget{*kind, namespace_, name}.request("get")))
-    return true;
-  std::set<std::string> granting;  // the namespaces in which it writes roles or bindings
-  for (const auto& unit : writes.units)
-    for (const auto& operation : unit.operations) {
-      if (std::ranges::any_of(requests_for(older, operation), is_lost)) return true;
-      if (operation.kind->group == "rbac.authorization.k8s.io")
-        granting.insert(operation.namespace_);
-    }
-  // Admission lets the account grant the permissions that it has, so each rule may be needed.
-  return std::ranges::any_of(granting, [&](const std::string& each) {
-    return !std::ranges::includes(rules_in(now, each), rules_in(before, each));
-  });
 }
 
 }  // namespace shoal::decision

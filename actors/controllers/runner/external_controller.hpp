@@ -27,6 +27,7 @@
 #include "actors/controllers/external/external.capnp.hpp"
 #include "schema/actor/actor_spec.hpp"
 #include "schema/kinds/external/controller.hpp"
+#include "storage/replica/handles.hpp"
 #include "storage/store/snapshot.hpp"
 
 namespace shoal::controllers {
@@ -96,6 +97,7 @@ struct ExternalOptions {
   // the others get their turn.
   std::vector<FailingObject> suspects = {};
   ExternalBounds bounds = {};
+  replica::CatchUp catch_up = {};
   // See decision::Scope.
   std::string account_uid = {};
   decision::Audit audit = {};

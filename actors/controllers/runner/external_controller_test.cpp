@@ -7,6 +7,7 @@
 #include "actors/controllers/testing/fake_program.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/quarantine_records.hpp"
+#include "storage/replica/applied_gate.hpp"
 
 namespace shoal::controllers::testing {
 namespace {
@@ -194,25 +195,73 @@ TEST(ExternalController, keeps_a_decision_whose_requests_are_still_allowed) {
   }
 }
 
-TEST(ExternalController, a_dropped_decision_keeps_the_failure_and_the_refusals) {
-  FakeProgram program;
-  program.behaviour = [&](const Call&) {
-    return program.calls["a"] == 1 ? Answer(applying("{{{")) : Answer();
-  };
+// Opens a reconcile, calls `meanwhile`, and only then lets the program decide.
+void decide_late(FakeProgram& program, const std::function<void()>& meanwhile,
+                 const external::Decision& decision) {
+  program.behaviour = [](const Call&) { return Answer(); };
   program.put_widget("a");
   program.connect();
-  program.world.run_for(2s);
-  const Call second = program.open.begin()->second;
-  ASSERT_EQ(second.request.refusals.size(), 1u);
-  program.put(R"({kind: ClusterRole, metadata: {name: site},
-                  rules: [{apiGroups: ["*"], resources: ["*"], verbs: [get, list]}]})");
   program.world.run_for(1s);
-  program.decide(second, FakeProgram::wanting("a", "1"));
-  program.world.run_for(3s);
-  EXPECT_EQ(value_in(program, "a"), "");
-  EXPECT_EQ(program.failing(), "a: InvalidDecision");
-  ASSERT_EQ(program.open.size(), 1u);
-  EXPECT_EQ(program.open.begin()->second.request.refusals, second.request.refusals);
+  meanwhile();
+  program.world.run_for(1s);
+  program.decide(Call(program.open.begin()->second), decision);
+  program.world.run_for(1s);
+}
+
+TEST(ExternalController, admission_policies_see_a_permission_that_was_revoked_meanwhile) {
+  for (const bool is_revoked : {false, true}) {
+    FakeProgram program;
+    program.put(R"yaml(
+kind: ValidatingAdmissionPolicy
+metadata: {name: guard}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+    - {operations: ["*"], apiGroups: [""], apiVersions: [v1], resources: [configmaps]}
+  validations: [{expression: "authorizer.group('').resource('nodes').check('get').allowed()"}]
+---
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: guard}
+spec: {policyName: guard, validationActions: [Deny]}
+)yaml");
+    const auto revoke = [&] {
+      if (!is_revoked) return;
+      program.put(R"({kind: ClusterRole, metadata: {name: site},
+          rules: [{apiGroups: ["*"], resources: [widgets, configmaps], verbs: ["*"]}]})");
+    };
+    decide_late(program, revoke, FakeProgram::wanting("a", "1"));
+    EXPECT_EQ(value_in(program, "a"), is_revoked ? "" : "1");
+  }
+}
+
+TEST(ExternalController, updates_an_ingress_only_with_current_knowledge_of_hosts) {
+  for (const std::string event : {"nothing", "the host is taken", "the node is cut off"}) {
+    replica::AppliedGate gate;
+    FakeProgram program;
+    program.put(R"(
+{kind: Node, metadata: {name: n1, labels: {shoal.dev/ingress: "true"}}}
+---
+kind: Ingress
+metadata: {name: old, creationTimestamp: "2000-01-01T00:00:00Z"}
+spec: {rules: [{host: own.test}]}
+)");
+    if (event == "the node is cut off")
+      program.options.catch_up = {{}, gate, program.world.clock()};  // its requests are refused
+    const auto take_host = [&] {
+      if (event != "the host is taken") return;
+      program.put(
+          "{kind: Ingress, metadata: {namespace: kube-system, name: new}, "
+          "spec: {rules: [{host: new.test}]}}");
+    };
+    decide_late(program, take_host,
+                applying(R"({"apiVersion":"networking.k8s.io/v1","kind":"Ingress",
+                    "metadata":{"name":"old"},"spec":{"rules":[{"host":"new.test"}]}})"));
+    const json::Value ingress = program.get("Ingress", "old");
+    EXPECT_EQ(json::text_at(json::list_at(json::at(ingress, "spec"), "rules")[0], "host"),
+              event == "nothing" ? "new.test" : "own.test")
+        << event;
+  }
 }
 
 TEST(ExternalController, asks_webhooks_about_one_batch_of_events_at_a_time) {

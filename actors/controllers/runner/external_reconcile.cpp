@@ -7,10 +7,10 @@
 
 #include "actors/api/writes/webhook/client/ask_all.hpp"
 #include "actors/controllers/decision/fights.hpp"
-#include "actors/controllers/decision/permissions.hpp"
 #include "actors/controllers/runner/external_state.hpp"
 #include "actors/controllers/runner/object_health.hpp"
 #include "actors/runtime/services/cpu.hpp"
+#include "schema/actor/actor.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/quarantine.hpp"
 #include "storage/objects/read_check.hpp"
@@ -20,7 +20,7 @@ namespace {
 
 constexpr int deadline_checks = 10;            // within answer_deadline
 constexpr Duration unanswered_recheck = 20ms;  // while the program has too much to receive
-constexpr Duration quarantined_recheck = 5s;
+constexpr Duration quarantined_recheck = 5s, catch_up_deadline = 10s;
 constexpr uint64_t requeue_after_ms_max = 365ull * 24 * 3600 * 1000;
 
 // Nothing is written but the Events, for which the controller needs a permission too.
@@ -220,8 +220,9 @@ void ExternalReconcile::admit_decision() {
   const objects::ReadCheck readable;
   decision::Memory memory = external_state_.memory_of(name_);
   decision::confirm_repairs(memory, request_.last.committed > 0 && request_.last.refused == 0);
-  auto decided = decision::decide(external_state_.scope, reader_->view(), name_.namespace_,
-                                  name_.name, *decision_, write_, memory);
+  auto decided = decision::decide(external_state_.scope, reader_->view(), {newest, caught_up_},
+                                  name_.namespace_, name_.name, *decision_, write_, memory);
+  if (decided.needs_current_view) return catch_up();
   if (write_.webhook_calls && write_.webhook_calls->is_waiting())
     return webhook::ask_all(shard_.setup->webhooks.webhook_dispatcher, write_.webhook_calls,
                             context_.reentry(), [weak = weak_from_this()] {
@@ -229,15 +230,23 @@ void ExternalReconcile::admit_decision() {
                                 self->run(&ExternalReconcile::admit_decision);
                             });
   if (!readable.ok()) return fail("ReadFailed", readable.status().message());
-  if (decision::is_revoked(external_state_.scope, reader_->view(), newest, name_.namespace_,
-                           name_.name, decided.plan)) {
-    result_->program.emplace();  // without a decision or a failure, the reconcile is skipped
-    result_->settled = request_.last;
-    result_->requeue_after = Duration::zero();
-    return answer();
-  }
   note_decided(std::move(decided));
   answer();
+}
+
+void ExternalReconcile::catch_up() {
+  const auto answered = [weak = weak_from_this()](const Result<Done>& current) {
+    const auto self = weak.lock();
+    if (!self) return;
+    if (!current.ok())
+      return self->fail("WriteRefused",
+                        "the owners of hosts cannot be checked, because this node "
+                        "may be behind: " +
+                            current.status().message());
+    self->caught_up_ = true;
+    self->run(&ExternalReconcile::admit_decision);
+  };
+  external_state_.options.catch_up(reply_here<Done>(context_, catch_up_deadline, answered));
 }
 
 void ExternalReconcile::note_decided(decision::Decided decided) {

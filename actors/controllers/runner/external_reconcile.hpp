@@ -33,6 +33,7 @@ class ExternalReconcile : public std::enable_shared_from_this<ExternalReconcile>
   void check_deadline();
   void accept();
   void admit_decision();
+  void catch_up();
   void note_decided(decision::Decided decided);
   bool is_quarantined(const objects::View& view) const;
   void fail(std::string_view reason, std::string_view message);
@@ -54,6 +55,7 @@ class ExternalReconcile : public std::enable_shared_from_this<ExternalReconcile>
   MonoTime asked_at_{}, progressed_at_{};
   std::optional<TimerId> deadline_timer_;
   std::shared_ptr<const external::Decision> decision_;
+  bool caught_up_ = false;  // after the decision has arrived
   api::WriteContext write_;
 };
 

@@ -153,6 +153,7 @@ void ControllerSessions::activate(const objects::View& view, const Controller& c
     options.account_uid = session->access().caller.uid;
   options.audit = setup_->audit;
   options.audit.source_ip = session->address();
+  options.catch_up = setup_->catch_up;
   options.shortage = setup_->shortage;
   options.send = [weak = std::weak_ptr(session)](external::ToProgram message) {
     if (const auto open = weak.lock()) send_to(*open, std::move(message));
