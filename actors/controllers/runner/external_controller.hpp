@@ -73,6 +73,7 @@ struct ExternalBounds {
   Duration answer_deadline = std::chrono::seconds(10);
   Duration answer_deadline_max = std::chrono::minutes(1);  // in total; it holds a snapshot
   size_t unanswered_bytes_max = 32u << 20;  // of objects in messages that await an answer
+  size_t decided_bytes_max = 32u << 20;     // of decisions that are not completely written yet
   size_t units_in_flight_max = 128;
   size_t bytes_in_flight_max = 4u << 20;  // of proposals without an outcome
   // After this many reconciles with writes in quick succession, an object is slowed down.

@@ -423,6 +423,28 @@ TEST(ExternalController, bounds_its_proposals_and_its_unanswered_messages) {
   EXPECT_EQ(proposals_and_calls({.unanswered_bytes_max = 1}), std::pair(1, 1));
 }
 
+TEST(ExternalController, bounds_the_decisions_that_wait_to_be_written) {
+  FakeProgram program;
+  program.options.bounds.decided_bytes_max = 35'000;
+  const auto large = [](const Call& call) {
+    return FakeProgram::wanting(call.name, std::string(10'000, 'x'));
+  };
+  program.behaviour = [](const Call&) { return Answer(); };
+  for (int i = 0; i < 10; ++i) program.put_widget("w" + std::to_string(i));
+  program.connect();
+  program.world.run_for(1s);
+  const auto open = program.open;
+  for (const auto& [id, call] : open) program.decide(call, large(call));
+  program.world.run_for(1s);
+  EXPECT_EQ(program.link->report().writes, 3u);
+  program.behaviour = large;
+  const auto repeated = program.open;
+  for (const auto& [id, call] : repeated) program.decide(call, large(call));
+  program.world.run_for(1min);
+  EXPECT_EQ(program.link->report().writes, 10u);
+  EXPECT_EQ(program.failing(), "");
+}
+
 TEST(ExternalController, refuses_a_second_open_read) {
   FakeProgram program;
   program.behaviour = [](const Call&) { return Answer(); };

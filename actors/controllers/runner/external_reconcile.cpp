@@ -55,6 +55,7 @@ ExternalReconcile::ExternalReconcile(Context& context, const ShardSetup& shard, 
 
 ExternalReconcile::~ExternalReconcile() {
   if (id_ != 0) external_state_.reconciles.abandon(id_);
+  if (result_) external_state_.reconciles.release(name_);  // otherwise, the shard does that
 }
 
 void ExternalReconcile::later(Duration delay, Step step, std::string_view name) {
@@ -230,6 +231,12 @@ void ExternalReconcile::admit_decision() {
                                 self->run(&ExternalReconcile::admit_decision);
                             });
   if (!readable.ok()) return fail("ReadFailed", readable.status().message());
+  size_t bytes = 0;
+  for (const Proposal& proposal : decided.admitted.proposals)
+    for (const log::Write& write : proposal.transaction.writes)
+      bytes += write.body ? write.body->size() : 0;
+  if (const Status held = external_state_.reconciles.hold(name_, bytes); !held.ok())
+    return fail("WriteRefused", held.message());
   note_decided(std::move(decided));
   answer();
 }

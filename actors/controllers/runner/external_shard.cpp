@@ -243,6 +243,7 @@ std::optional<objects::Report> ExternalShard::finish(const ObjectName& name,
                                                      WorkQueue::Done& done) {
   const ObjectHealth::Key key{name.namespace_, name.name};
   const ProgramResult& result = finished.result;
+  external_state_->reconciles.release(name);
   const auto actors = set_actors(name, finished);
   publish_later();
   if (result.gone) {

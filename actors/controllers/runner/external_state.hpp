@@ -22,7 +22,7 @@ class ExternalState {
   const std::string controller_key;
   ProgramSender to_program;
   const ExternalOptions options;  // without `send`, which `to_program` holds
-  OpenReconciles reconciles{to_program};
+  OpenReconciles reconciles{to_program, options.bounds.decided_bytes_max};
   ActorTable actors{to_program, options.bounds};
   CpuShare cpu;
 

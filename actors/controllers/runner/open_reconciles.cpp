@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "schema/codec/mail/mail.hpp"
+
 namespace shoal::controllers {
 namespace {
 
@@ -64,6 +66,25 @@ bool OpenReconciles::is_oldest(uint64_t id) const {
   return open_.empty() || open_.begin()->first >= id;
 }
 
+Status OpenReconciles::hold(const ObjectName& name, size_t bytes) {
+  const std::lock_guard lock(mutex_);
+  return hold_locked(name, bytes);
+}
+
+Status OpenReconciles::hold_locked(const ObjectName& name, size_t bytes) {
+  decided_bytes_.erase(name);
+  if (bytes == 0) return {};
+  size_t others = 0;
+  for (const auto& [other, held] : decided_bytes_) others += held;
+  if (others > 0 && others + bytes > decided_bytes_max_)
+    return {Code::too_many_requests,
+            fmt::format("the decisions that wait to be written have more than {} MiB; this "
+                        "reconcile will be repeated",
+                        decided_bytes_max_ >> 20)};
+  decided_bytes_[name] = bytes;
+  return {};
+}
+
 Status OpenReconciles::deliver(external::Read read) {
   const std::lock_guard lock(mutex_);
   const uint64_t id = read.reconcile;
@@ -82,10 +103,13 @@ Status OpenReconciles::deliver(external::Read read) {
 }
 
 void OpenReconciles::deliver(external::Decision decision) {
+  const size_t bytes = mail::encode(decision).bytes.size();
   const std::lock_guard lock(mutex_);
   const auto found = open_.find(decision.reconcile);
   if (found == open_.end()) return;
   set_bytes(found->second, 0);
+  if (const Status held = hold_locked(found->second.name, bytes); !held.ok())
+    decision = external::Decision{found->first, std::string(held.message()), 0, {}, {}};
   (void)found->second.workload.send(
       std::make_shared<const external::Decision>(std::move(decision)));
   for (auto later = open_.erase(found); later != open_.end(); ++later) ++later->second.progress;
@@ -96,6 +120,7 @@ std::vector<ObjectName> OpenReconciles::clear() {
   std::vector<ObjectName> names;
   for (const auto& [id, open] : open_) names.push_back(open.name);
   open_.clear();
+  decided_bytes_.clear();
   bytes_ = 0;
   return names;
 }

@@ -14,7 +14,8 @@ namespace shoal::controllers {
 
 class OpenReconciles {
  public:
-  explicit OpenReconciles(const ProgramSender& to_program) : to_program_(to_program) {}
+  OpenReconciles(const ProgramSender& to_program, size_t decided_bytes_max)
+      : to_program_(to_program), decided_bytes_max_(decided_bytes_max) {}
 
   // For workload actors. open() sends the message and returns its id, or 0 if the epoch has ended.
   uint64_t open(uint64_t epoch, const ObjectName& name, Ref<WorkloadMail> workload,
@@ -27,7 +28,12 @@ class OpenReconciles {
   size_t unanswered_bytes() const;
   bool is_oldest(uint64_t id) const;
 
-  // For the session.
+  // Counts the memory of an object's decision, and later of its proposals, until release(). Fails,
+  // and counts nothing, if other objects hold some and the total would exceed the bound.
+  Status hold(const ObjectName& name, size_t bytes);
+  void release(const ObjectName& name) { (void)hold(name, 0); }
+
+  // For the session. A decision that cannot be held is passed on as an error.
   Status deliver(external::Read read);
   void deliver(external::Decision decision);
 
@@ -45,12 +51,15 @@ class OpenReconciles {
     uint64_t progress = 0;
   };
   void set_bytes(Open& open, size_t bytes);
+  Status hold_locked(const ObjectName& name, size_t bytes);
 
   const ProgramSender& to_program_;
+  const size_t decided_bytes_max_;
   mutable std::mutex mutex_;
   std::map<uint64_t, Open> open_;
   uint64_t last_id_ = 0;
   size_t bytes_ = 0;
+  std::map<ObjectName, size_t> decided_bytes_;
 };
 
 }  // namespace shoal::controllers
