@@ -124,10 +124,8 @@ void TokenWebhook::check(const std::string& token, const std::string& client,
     std::lock_guard lock(mutex_);
     const TokenAnswer* known = find(hash);
     if (known) now = *known;
-    const auto earlier = known_.find(hash);
-    const bool was_valid = earlier != known_.end() && earlier->second.answer.caller;
-    http::SharedLimit* places = was_valid ? &renewals_ : &first_reviews_;
-    if (!known && client_ && places->take(client, 1)) {
+    if (!known && client_) {
+      if (under_way_.size() >= reviews_under_way_max) make_room();
       http::ClientRequest request;
       request.method = "POST";
       request.target = path_;
@@ -138,13 +136,18 @@ void TokenWebhook::check(const std::string& token, const std::string& client,
       request.timeout = review_timeout;
       request.response_max = review_bytes_max;
       request.repeatable = true;
-      (void)client_->send(std::move(request), [=, this](Result<http::Response> response) {
-        places->give_back(client, 1);
+      const uint64_t number = ++last_review_;
+      Review& review = under_way_[number];
+      // A token that was valid before does not count for an address that it may share with others.
+      const auto earlier = known_.find(hash);
+      review.client = earlier != known_.end() && earlier->second.answer.caller ? hash : client;
+      review.call = client_->send(std::move(request), [=, this](Result<http::Response> response) {
         const bool good = response.ok() && response->status / 100 == 2;
-        done(finish(hash, good            ? Result<std::string>(std::string(response->body.view()))
-                          : response.ok() ? Status(Code::unavailable,
-                                                   "status " + std::to_string(response->status))
-                                          : response.status()));
+        done(finish(number, hash,
+                    good ? Result<std::string>(std::string(response->body.view()))
+                    : response.ok()
+                        ? Status(Code::unavailable, "status " + std::to_string(response->status))
+                        : response.status()));
       });
       return;
     }
@@ -152,12 +155,25 @@ void TokenWebhook::check(const std::string& token, const std::string& client,
   done(std::move(now));
 }
 
-TokenAnswer TokenWebhook::finish(const std::string& hash, const Result<std::string>& review) {
+void TokenWebhook::make_room() {
+  std::map<std::string_view, size_t> counts;
+  size_t most = 0;
+  for (const auto& [number, review] : under_way_) most = std::max(most, ++counts[review.client]);
+  const auto oldest = std::ranges::find_if(
+      under_way_, [&](const auto& each) { return counts.at(each.second.client) == most; });
+  oldest->second.call->cancel();
+  under_way_.erase(oldest);
+}
+
+TokenAnswer TokenWebhook::finish(uint64_t number, const std::string& hash,
+                                 const Result<std::string>& review) {
   auto answer = review.ok() ? read_token_review(*review, setup_.audiences) : review.status();
   const MonoTime now = setup_.clock->mono();
   bool report = false;
   {
     std::lock_guard lock(mutex_);
+    const bool was_cancelled = under_way_.erase(number) == 0;
+    if (was_cancelled && !answer.ok()) return {.error = too_many_tokens};
     report = !answer.ok() && reports_.once_per(now, review_report_interval);
     // An error may be gone at the next request.
     if (answer.ok() && (answer->caller || answer->error.empty())) {

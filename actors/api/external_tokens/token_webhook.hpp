@@ -11,7 +11,6 @@
 
 #include "actors/api/access/auth/external_tokens.hpp"
 #include "actors/api/external_tokens/webhook_config.hpp"
-#include "actors/net/http/shared_limit.hpp"
 #include "schema/base/rate_limiter.hpp"
 #include "schema/base/time.hpp"
 
@@ -19,12 +18,15 @@ namespace shoal {
 class IoLoop;
 }
 namespace shoal::http {
+class Call;
 class Client;
-}
+}  // namespace shoal::http
 
 namespace shoal::api {
 
 inline constexpr size_t reviews_kept_max = 4096;
+// Anybody can make up tokens, so a new review is never refused. At this limit, the client with the
+// most reviews loses its oldest one instead.
 inline constexpr size_t reviews_under_way_max = 1024;
 // The minimum time between two calls of `on_failed`. Anybody can send tokens that cause failures.
 inline constexpr shoal::Duration review_report_interval = std::chrono::seconds(10);
@@ -51,18 +53,22 @@ class TokenWebhook {
     TokenAnswer answer;
     MonoTime until;
   };
+  struct Review {
+    std::string client;
+    std::shared_ptr<http::Call> call;
+  };
   TokenWebhook(Setup setup, std::string path, std::string authority,
                std::unique_ptr<http::Client> client);
   const TokenAnswer* find(const std::string& hash) const;
-  TokenAnswer finish(const std::string& hash, const Result<std::string>& review);
+  void make_room();
+  TokenAnswer finish(uint64_t number, const std::string& hash, const Result<std::string>& review);
 
   const Setup setup_;
   const std::string path_, authority_;
   std::mutex mutex_;
-  std::map<std::string, Known> known_;  // by hash of the token
-  // Concurrent reviews, counted by client. Anybody can make up tokens, so tokens that were valid
-  // before have a separate limit.
-  http::SharedLimit first_reviews_{reviews_under_way_max}, renewals_{reviews_under_way_max};
+  std::map<std::string, Known> known_;    // by hash of the token
+  std::map<uint64_t, Review> under_way_;  // by number, so the oldest comes first
+  uint64_t last_review_ = 0;
   RateLimiter reports_;
   std::unique_ptr<http::Client> client_;
 };

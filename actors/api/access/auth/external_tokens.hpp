@@ -17,8 +17,8 @@ class ExternalTokens {
   using Done = std::function<void(TokenAnswer)>;
 
   virtual ~ExternalTokens() = default;
-  // Calls `done` exactly once: before this function returns, or later on another thread. A single
-  // `client`, such as an IP address, gets only a share of the concurrent reviews.
+  // Calls `done` exactly once: before this function returns, or later on another thread. If too
+  // many checks are under way, the `client` with the most, such as an IP address, loses one.
   virtual void check(const std::string& token, const std::string& client, Done done) = 0;
   // Ends all checks that are under way. Afterwards, no token is accepted.
   virtual void close() = 0;
