@@ -167,7 +167,7 @@ std::vector<Frontend> gateway_frontends(const core::Service& service, const Loca
   const auto sources = allowed_sources_of(service);
   for (const auto& port : service.spec.ports) {
     const auto proxy = node.ingress.find(port.port);
-    if (proxy == node.ingress.end()) continue;
+    if (proxy == node.ingress.end() || protocol_name(port.protocol) != "tcp") continue;
     Frontend frontend;
     frontend.cluster_address = {*parse_ipv4(service.spec.clusterIP), uint16_t(port.port)};
     frontend.protocol = "tcp";

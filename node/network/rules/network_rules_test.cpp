@@ -52,7 +52,8 @@ TEST_F(NetworkRules, pass_the_address_of_a_gateway_only_to_the_proxy_of_this_nod
   stage_.run(R"(given
 kind: Service
 metadata: {name: gateway, labels: {shoal.dev/gateway: "true"}}
-spec: {clusterIP: 10.96.0.9, ports: [{name: a, port: 80}, {name: b, port: 81}]}
+spec: {clusterIP: 10.96.0.9, ports: [{name: a, port: 80}, {name: b, port: 81},
+                                     {name: c, port: 80, protocol: UDP}]}
 status: {loadBalancer: {ingress: [{ip: 192.0.2.1}]}})");
   auto& model = stage_.world().model();
   ServiceIndex index;

@@ -57,14 +57,6 @@ void raise_counter(AdmissionRequest& request, const std::string& counter) {
       log::precondition::Counter{counter, 1, std::numeric_limits<int64_t>::max()});
 }
 
-// The log can compare a counter only while it adds to it.
-void require_unchanged(AdmissionRequest& request, const std::string& counter) {
-  auto& preconditions = request.planned.transaction.preconditions;
-  preconditions.push_back(
-      log::precondition::Counter{counter, 1, request.view.snapshot().counter(counter) + 1});
-  preconditions.push_back(log::precondition::Counter{counter, -1});
-}
-
 // Decides which routes get hosts through a listener without a host name, and since when.
 struct OpenListener {
   routing::HostPrecedence since;

@@ -138,6 +138,27 @@ TEST_F(HostAdmission, warns_of_a_second_gateway_at_the_addresses_of_the_nodes) {
   EXPECT_EQ(warnings_for("shared", "").size(), 1u);
 }
 
+TEST_F(HostAdmission, keeps_a_port_of_an_external_ip_in_one_namespace) {
+  const auto expose = [&](const std::string& method, const std::string& namespace_,
+                          const std::string& name, int port) {
+    return call(
+        method,
+        "/api/v1/namespaces/" + namespace_ + "/services" + (method == "POST" ? "" : "/" + name),
+        fmt::format(R"({{"metadata":{{"name":"{}"}},"spec":{{"clusterIP":"None",
+                            "externalIPs":["192.0.2.1"],"ports":[{{"port":{}}}]}}}})",
+                    name, port));
+  };
+  write(expose("POST", "guest", "old", 81));
+  write(expose("POST", "victim", "web", 80));
+  write(expose("POST", "victim", "next", 80));
+  EXPECT_EQ(log_.write(expose("POST", "guest", "new", 80)).status, 403);
+  EXPECT_EQ(log_.write(expose("PATCH", "guest", "old", 80)).status, 403);
+  EXPECT_EQ(race(expose("PATCH", "guest", "old", 82), expose("PATCH", "victim", "web", 82)),
+            "403 after plan 2");
+  EXPECT_EQ(race(expose("POST", "guest", "new", 83), expose("POST", "victim", "new", 84)),
+            "201 after plan 2");
+}
+
 TEST_F(HostRaces, refuse_the_second_of_two_updates_that_take_a_host_together) {
   for (const auto& [namespace_, from] : {std::pair{"default", "Same"},
                                          {"default", "All"},

@@ -33,6 +33,7 @@ constexpr Plugin table[] = {
     {.name = "PodResizeValidator", .validate = check_resize},
     {.name = "LeaseBoundPods", .validate = check_lease_bound},
     {.name = "HostOwnership", .validate = check_host_ownership},
+    {.name = "ExternalIPOwnership", .validate = check_external_ip_ownership},
     {.name = "ClusterScopedOwners", .validate = check_cluster_scoped_owners},
     {.name = "ClusterSettings", .validate = check_cluster_settings},
     {.name = "BackupSettings", .validate = check_backup_settings},
@@ -110,6 +111,14 @@ Status refuse(const AdmissionRequest& request, std::string_view why, std::vector
   if (name.empty() && request.object && &request.object->type() == request.kind.structure)
     name = objects::metadata_of(request.kind, *request.object).generateName;
   return forbidden(resource_name(request.kind), name, why, std::move(causes));
+}
+
+// The log can compare a counter only while it adds to it.
+void require_unchanged(AdmissionRequest& request, const std::string& counter) {
+  auto& preconditions = request.planned.transaction.preconditions;
+  preconditions.push_back(
+      log::precondition::Counter{counter, 1, request.view.snapshot().counter(counter) + 1});
+  preconditions.push_back(log::precondition::Counter{counter, -1});
 }
 
 }  // namespace shoal::api

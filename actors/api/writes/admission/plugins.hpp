@@ -22,6 +22,9 @@ inline constexpr std::string_view mirror_annotation = "kubernetes.io/config.mirr
 // In the order in which they run: first all mutating, then all validating functions.
 std::span<const Plugin> plugins();
 
+// Adds the precondition that the counter still has the value that it has in the request's view.
+void require_unchanged(AdmissionRequest& request, const std::string& counter);
+
 // namespace_lifecycle.cpp
 Status check_namespace_lifecycle(AdmissionRequest& request);
 // limit_ranger.cpp
@@ -69,6 +72,7 @@ Status check_cluster_scoped_owners(AdmissionRequest& request);
 Status check_cluster_settings(AdmissionRequest& request);
 // external_ips.cpp
 Status deny_external_ips(AdmissionRequest& request);
+Status check_external_ip_ownership(AdmissionRequest& request);
 // backup_settings.cpp
 Status check_backup_settings(AdmissionRequest& request);
 // devices.cpp
