@@ -50,6 +50,14 @@ void StagedTransaction::touch(const NodeName& node) {
   put_record(join(record_key::placement, node), number(record_key::placement, node) + 1);
 }
 
+// A counter at zero has no record, so the counters of deleted objects take no space.
+void StagedTransaction::set_counter(const std::string& counter, uint64_t value) {
+  if (value == 0)
+    remove_record(join(record_key::counter, counter));
+  else
+    put_record(join(record_key::counter, counter), value);
+}
+
 // A counter stays between zero and the largest int64, whatever is added.
 bool StagedTransaction::add_to_counter(const std::string& counter, int64_t delta, int64_t limit) {
   constexpr auto most = static_cast<uint64_t>(std::numeric_limits<int64_t>::max());
@@ -62,7 +70,7 @@ bool StagedTransaction::add_to_counter(const std::string& counter, int64_t delta
     next = size > most - now ? most : now + size;
   if (delta > 0 && (limit < 0 || next > static_cast<uint64_t>(limit)))
     return refuse(Refusal::counter, now);
-  put_record(join(record_key::counter, counter), next);
+  set_counter(counter, next);
   return true;
 }
 
@@ -137,7 +145,7 @@ struct StagedTransaction::RecordStep {
     return staged.add_to_counter(r.counter, r.delta, std::numeric_limits<int64_t>::max());
   }
   bool operator()(const log::record::CounterSet& r) {
-    staged.put_record(join(record_key::counter, r.counter), static_cast<uint64_t>(r.value));
+    staged.set_counter(r.counter, static_cast<uint64_t>(r.value));
     return true;
   }
   bool operator()(const log::record::Claim& r) {

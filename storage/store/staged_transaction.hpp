@@ -46,6 +46,7 @@ class StagedTransaction {
   uint64_t number(std::string_view prefix, std::string_view name) const;
   bool refuse(Refusal refusal, uint64_t have = 0);
   void remove_record(const std::string& key);
+  void set_counter(const std::string& counter, uint64_t value);
   bool add_to_counter(const std::string& counter, int64_t delta, int64_t limit);
   void expire(const log::record::Expiry& expiry, const log::Transaction& transaction);
 

@@ -14,6 +14,7 @@
 #include "actors/routing/hosts.hpp"
 #include "actors/routing/reuse.hpp"
 #include "actors/routing/serving_nodes.hpp"
+#include "schema/base/sha256.hpp"
 #include "schema/kinds/networking/networking.hpp"
 
 namespace shoal::api {
@@ -51,6 +52,11 @@ void warn_of_shared_address(AdmissionRequest& request) {
 constexpr const char *gateway_updates = "hosts/gateways/", *route_updates = "hosts/routes/",
                      *guest_updates = "hosts/guests/";
 
+// Namespaces share 256 counters of each kind, so a deleted namespace leaves nothing behind.
+std::string counter_of(const char* kind, const std::string& namespace_) {
+  return kind + sha256_hex(namespace_).substr(0, 2);
+}
+
 // This is a precondition, so that it also applies to later updates in the same transaction.
 void raise_counter(AdmissionRequest& request, const std::string& counter) {
   request.planned.transaction.preconditions.push_back(
@@ -85,10 +91,10 @@ void exclude_route_updates(AdmissionRequest& request, const routing::Resource& b
     for (const auto& each : open_listeners(request.view, before)) added.erase(each);
   if (added.empty()) return;
   const std::string& namespace_ = after.metadata.namespace_;
-  require_unchanged(request, route_updates + namespace_);
+  require_unchanged(request, counter_of(route_updates, namespace_));
   if (std::ranges::any_of(added, &OpenListener::is_shared))
-    require_unchanged(request, guest_updates + namespace_);
-  raise_counter(request, gateway_updates + namespace_);
+    require_unchanged(request, counter_of(guest_updates, namespace_));
+  raise_counter(request, counter_of(gateway_updates, namespace_));
 }
 
 // A Gateway that does not exist yet needs no counter, because it will be newer than all hosts.
@@ -109,9 +115,9 @@ void exclude_gateway_updates(AdmissionRequest& request, const routing::Resource&
       parents.insert(namespace_);
   }
   for (const auto& namespace_ : parents) {
-    require_unchanged(request, gateway_updates + namespace_);
+    require_unchanged(request, counter_of(gateway_updates, namespace_));
     const bool is_guest = namespace_ != route.metadata.namespace_;
-    raise_counter(request, (is_guest ? guest_updates : route_updates) + namespace_);
+    raise_counter(request, counter_of(is_guest ? guest_updates : route_updates, namespace_));
   }
 }
 

@@ -174,6 +174,13 @@ TEST_F(HostRaces, refuse_the_second_of_two_updates_that_take_a_host_together) {
   }
 }
 
+TEST_F(HostRaces, use_a_fixed_set_of_counters) {
+  const store::Snapshot state = log_.store().snapshot();
+  int64_t raised = 0;
+  for (int i = 0; i < 256; ++i) raised += state.counter(fmt::format("hosts/gateways/{:02x}", i));
+  EXPECT_EQ(raised, 1);
+}
+
 TEST_F(HostRaces, notice_a_listener_that_opens_to_other_namespaces) {
   write(listen("b"));
   EXPECT_EQ(race(listen("b", "All"), route("guest", "*.test")), "403 after plan 2");
