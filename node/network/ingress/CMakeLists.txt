@@ -1,7 +1,7 @@
 # Serves Ingresses and Gateways with HAProxy.
 shoal_module(node_ingress
              LINKS node_sync node_child haproxy_config routing acme network_rules network_kernel cluster_rules
-                   http_server shim_host tls metrics logging
+                   http_server shim_host tls metrics logging api_settings
              EXTERNAL fmt
              TEST_LINKS controllers_testing)
 shoal_subfolders()

@@ -1,5 +1,6 @@
 #include "node/network/ingress/ingress_sync.hpp"
 
+#include "actors/api/writes/api_settings/api_settings.hpp"
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/controllers/load_balancer/load_balancer.hpp"
 #include "actors/routing/serving_nodes.hpp"
@@ -113,6 +114,9 @@ class IngressSync final : public node::Sync {
     if (const auto before = std::exchange(addresses_, addresses);
         before && before != addresses && before->by_service != addresses->by_service)
       proxy_->routes_changed();
+    if (const auto shared = api::api_settings_of(view).address;
+        std::exchange(api_address_, shared) != shared)
+      proxy_->routes_changed();
     const Revision secrets = std::max(last_change_of(view, "/secrets/"),
                                       last_change_of(view, objects::quarantines_prefix));
     if (table == wanted_.table && secrets == secrets_read_ &&
@@ -178,6 +182,7 @@ class IngressSync final : public node::Sync {
   Revision secrets_read_;  // the last change of any Secret or quarantine
   WallTime refreshed_{};
   std::shared_ptr<const controllers::LoadBalancerAddresses> addresses_;  // Gateways have some
+  std::optional<uint32_t> api_address_;
   HostCertificates certificates_;
   Haproxy::Wanted wanted_;
   std::unique_ptr<Haproxy> proxy_;
@@ -192,6 +197,7 @@ node::SyncSpec ingress_sync(IngressSetup setup) {
   std::vector<std::string_view> sources{services_prefix, slices_prefix, nodes_prefix, "/secrets/"};
   for (const auto prefix : routing::Table::sources) sources.push_back(prefix);
   sources.push_back(controllers::LoadBalancerAddresses::sources[0]);
+  sources.push_back("/configmaps/");  // for the API address
   const node::SyncWaker wake;
   return {.name = "ingress",
           .sources = sources,

@@ -158,7 +158,9 @@ end)
 
 // A PROXY header also replaces the destination, by which the maps find the Gateway.
 std::string connection_lines(const Settings& settings) {
-  std::string out = "  tcp-request connection set-var(sess.destination) dst\n";
+  std::string out =
+      "  tcp-request connection set-var(sess.destination) dst\n"
+      "  tcp-request connection set-var(sess.is_local) dst_is_local\n";
   if (settings.proxies.empty()) return out;
   for (const auto& range : settings.proxies) out += "  acl from_proxy src " + word(range) + "\n";
   return out + "  tcp-request connection expect-proxy layer4 if from_proxy\n";

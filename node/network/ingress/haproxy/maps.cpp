@@ -22,8 +22,10 @@ std::string map_file(std::string_view name, uint64_t generation) {
 
 // {0} stands for the number of a set of maps.
 constexpr std::string_view lookups_in_one_set =
-    "  http-request set-var-fmt(txn.key) %[var(txn.host)]/%[so_name]"
-    "%[var(sess.destination),map_ip(addresses-{0}.map)] if set{0}\n"
+    "  http-request set-var(txn.address) var(sess.destination),map_ip(addresses-{0}.map) "
+    "if set{0}\n"
+    "  http-request set-var-fmt(txn.key) %[var(txn.host)]/%[so_name]%[var(txn.address),word(1,|)] "
+    "if set{0}\n"
     "  http-request set-var(txn.sites) var(txn.key),map_str(hosts-{0}.map) if set{0}\n"
     "  http-request set-var(txn.sites) 'var(txn.key),regsub(\"^[^./]+\",*),"
     "map_str(hosts-{0}.map)' if set{0} !has_site\n"
@@ -42,6 +44,8 @@ constexpr std::string_view lookups_in_one_set =
 }  // namespace
 
 // A thread that has stalled during two changes may have read maps while they were being filled.
+// The node may translate the address of a Gateway before the maps have it, and after they have lost
+// it. Such an address must not lead to the shared routes.
 std::string lookup_lines() {
   return fmt::format(
       "  http-request set-var(txn.generation) str(serving),map_str_int({0})\n"
@@ -53,6 +57,8 @@ std::string lookup_lines() {
       "{1}{2}"
       "  http-request return status 503 content-type text/plain string 'The routes have changed' "
       "if {{ str(oldest),map_str_int({0}),sub(txn.generation) -m int gt 0 }}\n"
+      "  http-request return status 503 content-type text/plain string 'This address has no "
+      "routes' if !{{ var(sess.is_local) -m bool }} !{{ var(txn.address) -m found }}\n"
       "  http-request set-var(txn.rank) var(txn.choice),word(1,|),add(0)\n",
       generations_file, fmt::format(lookups_in_one_set, 0), fmt::format(lookups_in_one_set, 1));
 }

@@ -11,7 +11,7 @@ namespace shoal::haproxy {
 
 // Each line has a key, a space and a value. "|" separates the parts of a value.
 struct MapTexts {
-  std::string addresses;  // IP: for the address of a Gateway, the end of PORT in the next two
+  std::string addresses;  // IP of a Gateway or of the API: "|" and the end of PORT in the next two
   std::string hosts;      // HOST/PORT: the site, and another one for gRPC if that differs
   std::string suffixes;   // like `hosts`; the first key that ends the request's key wins
   std::string exact;      // SITE/PATH: the number of lines that rank higher, and the target
@@ -21,7 +21,7 @@ struct MapTexts {
   bool operator==(const MapTexts&) const = default;
 };
 
-// Returns lines for the frontend. They read sess.destination, txn.host and txn.path,
+// Returns lines for the frontend. They read sess.destination, sess.is_local, txn.host and txn.path,
 // and set txn.target, txn.rank and txn.group.
 std::string lookup_lines();
 

@@ -17,7 +17,7 @@ class MapWriter {
 
   MapTexts write() {
     for (const auto& [ip, service] : config_.addresses)
-      texts_.addresses += print_ipv4(ip) + " " + address_tag(service) + "\n";
+      texts_.addresses += print_ipv4(ip) + " |" + address_tag(service) + "\n";
     std::vector<std::string> values, suffixes;
     for (const Site& site : config_.sites) {
       values.push_back(add_site(site, false));
