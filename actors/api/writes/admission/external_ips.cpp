@@ -14,9 +14,6 @@
 namespace shoal::api {
 namespace {
 
-// Counts the writes that have added a port of an external IP to any Service.
-constexpr const char* external_port_additions = "external-ips";
-
 // Returns texts such as "192.0.2.1:80/TCP". Nodes ignore addresses of IPv6.
 std::set<std::string> external_ports_of(const core::Service& service) {
   std::set<std::string> all;
@@ -42,9 +39,13 @@ Status check_external_ip_ownership(AdmissionRequest& request) {
         return refuse(request, "a Service of another namespace uses " + each +
                                    "; choose another external IP or port");
   }
-  require_unchanged(request, external_port_additions);
-  request.planned.transaction.records.push_back(
-      log::record::CounterAdd{external_port_additions, 1});
+  // Of two concurrent writes that add the same port, the second one is planned again.
+  std::set<std::string> counters;
+  for (const auto& each : added) counters.insert(counter_of("external-ips/", each));
+  for (const auto& counter : counters) {
+    require_unchanged(request, counter);
+    request.planned.transaction.records.push_back(log::record::CounterAdd{counter, 1});
+  }
   return {};
 }
 

@@ -14,7 +14,6 @@
 #include "actors/routing/hosts.hpp"
 #include "actors/routing/reuse.hpp"
 #include "actors/routing/serving_nodes.hpp"
-#include "schema/base/sha256.hpp"
 #include "schema/kinds/networking/networking.hpp"
 
 namespace shoal::api {
@@ -51,11 +50,6 @@ void warn_of_shared_address(AdmissionRequest& request) {
 // the routes of other namespaces have their own counter, which only shared listeners depend on.
 constexpr const char *gateway_updates = "hosts/gateways/", *route_updates = "hosts/routes/",
                      *guest_updates = "hosts/guests/";
-
-// Namespaces share 256 counters of each kind, so a deleted namespace leaves nothing behind.
-std::string counter_of(const char* kind, const std::string& namespace_) {
-  return kind + sha256_hex(namespace_).substr(0, 2);
-}
 
 // This is a precondition, so that it also applies to later updates in the same transaction.
 void raise_counter(AdmissionRequest& request, const std::string& counter) {

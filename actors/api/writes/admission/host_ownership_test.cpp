@@ -156,7 +156,7 @@ TEST_F(HostAdmission, keeps_a_port_of_an_external_ip_in_one_namespace) {
   EXPECT_EQ(race(expose("PATCH", "guest", "old", 82), expose("PATCH", "victim", "web", 82)),
             "403 after plan 2");
   EXPECT_EQ(race(expose("POST", "guest", "new", 83), expose("POST", "victim", "new", 84)),
-            "201 after plan 2");
+            "201 after plan 1");
 }
 
 TEST_F(HostRaces, refuse_the_second_of_two_updates_that_take_a_host_together) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/base/sha256.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/meta.hpp"
 #include "storage/objects/codec.hpp"
@@ -111,6 +112,10 @@ Status refuse(const AdmissionRequest& request, std::string_view why, std::vector
   if (name.empty() && request.object && &request.object->type() == request.kind.structure)
     name = objects::metadata_of(request.kind, *request.object).generateName;
   return forbidden(resource_name(request.kind), name, why, std::move(causes));
+}
+
+std::string counter_of(std::string_view prefix, const std::string& name) {
+  return std::string(prefix) + sha256_hex(name).substr(0, 2);
 }
 
 // The log can compare a counter only while it adds to it.

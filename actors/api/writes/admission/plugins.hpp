@@ -22,6 +22,8 @@ inline constexpr std::string_view mirror_annotation = "kubernetes.io/config.mirr
 // In the order in which they run: first all mutating, then all validating functions.
 std::span<const Plugin> plugins();
 
+// Returns one of the 256 counters with this prefix. Names share them, so their number is bounded.
+std::string counter_of(std::string_view prefix, const std::string& name);
 // Adds the precondition that the counter still has the value that it has in the request's view.
 void require_unchanged(AdmissionRequest& request, const std::string& counter);
 
