@@ -64,10 +64,10 @@ def upstream_answer(address, queries, request, _, over_tcp):
     return len(response).to_bytes(2, "big") + response if over_tcp else response
 
 
-def ask(link, address):
+def ask(link, address, connect_s=0.3):
     """Returns the name of the server and the client address that it saw, or REFUSED or DROPPED."""
     try:
-        link.settimeout(0.3)
+        link.settimeout(connect_s)
         link.connect(address)
         link.settimeout(30 if link.type == socket.SOCK_STREAM else 0.5)
         link.send(b"?")
@@ -106,17 +106,17 @@ class WithPods(unittest.TestCase):
         with inside(self.cluster.networks[place]):
             return socket.socket(family, kind)
 
-    def call(self, place, host, port=80):
+    def call(self, place, host, port=80, connect_s=0.3):
         with self.open(place) as link:
-            return ask(link, (self.ips.get(host, host), port))
+            return ask(link, (self.ips.get(host, host), port), connect_s)
 
     def expect(self, place, host, port, result):
         """`result` is REFUSED, DROPPED, or the names of the server and of the client that it sees."""
         wanted = (result[0], self.ips.get(result[1], ""))
         until(f"{place} to {host}:{port} gives {wanted}", lambda: self.call(place, host, port) == wanted)
 
-    def servers(self, place, ip, port=80, tries=30):
-        return {self.call(place, ip, port)[0] for _ in range(tries)}
+    def servers(self, place, ip, port=80, tries=30, connect_s=0.3):
+        return {self.call(place, ip, port, connect_s)[0] for _ in range(tries)}
 
     def service(self, name, selector, **spec):
         return self.cluster.create(f"{CORE}/services", name, {"selector": selector, "ports": PORTS, **spec})["spec"]
@@ -417,7 +417,8 @@ class Network(WithPods, NameServerChecks):
         self.expect("c", ip, 80, ("a", "c"))
         for actor in ("routes", "services", "policies", "dns"):
             self.cluster.shoal("kill", f"n2/machine/{actor}")
-            self.assertEqual(self.servers("c", ip), {"a"})
+            # The node drops a packet that meets the replacement of a table, and TCP sends it again.
+            self.assertEqual(self.servers("c", ip, connect_s=30), {"a"})
         self.resolves(f"kept.{DOMAIN}", ip, place="c")
         with self.cluster.without_shoald("n2"):
             self.assertEqual(self.servers("c", ip), {"a"})

@@ -48,7 +48,11 @@ Items fixed_items(const LocalNode& node) {
                 fmt::format("{} {} vmap @local-services", remote, destination),
                 fmt::format("{} vmap @cluster-services", destination)});
   rules.insert(rules.end(), last_rules.begin(), last_rules.end());
-  rules.push_back("goto unassigned");
+  // A packet can be in this chain while the table is replaced, for example after a restart. The
+  // kernel then finds no element in any map of the old table, not even in this constant one. Such a
+  // packet must not be refused; the client sends it again, and the new table translates it.
+  rules.push_back("ip daddr & 0.0.0.0 vmap { 0.0.0.0 : goto unassigned }");
+  rules.push_back("drop");
   items.chain("services", std::move(rules));
   items.hook("prerouting", "type nat hook prerouting priority -110", {"jump services"});
   items.hook("output", "type nat hook output priority -110", {"jump services"});
