@@ -44,26 +44,6 @@ struct LogStream : agent::LogSink {
   }
 };
 
-void read_here(const agent::AgentRef& agent, const api::Call& call, WallTime now,
-               const std::shared_ptr<http::SharedLimit>& readers,
-               std::shared_ptr<http::Exchange> exchange) {
-  auto options = agent::log_options(call.query, now);
-  if (!options.ok()) return api::respond(*exchange, api::status_answer(options.status(), {}));
-  const auto stream = std::make_shared<LogStream>(std::move(exchange));
-  const std::string tenant = tenant_of_stream(call);
-  if (!readers->take(tenant, 1))
-    return stream->end({Code::unavailable, "too many readers of logs on this node"});
-  const Reply<Done> done([stream, readers, tenant](Result<Done> result) {
-    readers->give_back(tenant, 1);
-    stream->end(result.status());
-  });
-  const std::string container(api::query_value(call.query, "container"));
-  const agent::ReadLog ask{
-      call.target.namespace_, call.target.name, container, *options, stream, done};
-  if (agent.send(ask) != Delivery::accepted)
-    done.answer(Status(Code::too_many_requests, "this node's agent is busy; try again"));
-}
-
 runtime::StreamRequest stream_request(const api::PodSession& session, const Uid& uid) {
   using Type = api::PodSession::Type;
   using Verb = runtime::StreamRequest::Verb;
@@ -112,6 +92,26 @@ Result<http::ClientOptions> server_of(const objects::View& view, const cluster::
 
 }  // namespace
 
+void read_local_log(const agent::AgentRef& agent, const api::Call& call, WallTime now,
+                    const std::shared_ptr<http::SharedLimit>& readers,
+                    std::shared_ptr<http::Exchange> exchange) {
+  auto options = agent::log_options(call.query, now);
+  if (!options.ok()) return api::respond(*exchange, api::status_answer(options.status(), {}));
+  const auto stream = std::make_shared<LogStream>(std::move(exchange));
+  const std::string tenant = tenant_of_stream(call);
+  if (!readers->take(tenant, 1))
+    return stream->end({Code::unavailable, "too many readers of logs on this node"});
+  const Reply<Done> done([stream, readers, tenant](Result<Done> result) {
+    readers->give_back(tenant, 1);
+    stream->end(result.status());
+  });
+  const std::string container(api::query_value(call.query, "container"));
+  const agent::ReadLog ask{
+      call.target.namespace_, call.target.name, container, *options, stream, done};
+  if (agent.send(ask) != Delivery::accepted)
+    done.answer(Status(Code::too_many_requests, "this node's agent is busy; try again"));
+}
+
 std::string tenant_of_stream(const api::Call& call) {
   const bool is_replica =
       call.caller.in_group(api::group_masters) && call.caller.in_group(api::group_nodes);
@@ -137,7 +137,7 @@ Status PodStreams::stream_log(const api::Call& call,
   if (node.empty())  // there is no log yet
     exchange->respond({204, {}, {}});
   else if (const auto* agent = setup_.agents.find(node))
-    read_here(*agent, call, setup_.clock.wall(), log_readers_, std::move(exchange));
+    read_local_log(*agent, call, setup_.clock.wall(), log_readers_, std::move(exchange));
   else if (!view.get<core::Node>("", node))  // Kubernetes reports it under the request's resource
     return api::not_found({"", "pods", "Pod"}, node);
   else

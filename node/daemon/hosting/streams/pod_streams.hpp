@@ -25,6 +25,11 @@ std::string tenant_of_stream(const api::Call& call);
 // Adds a result of tenant_of_stream() to the path and query of a request for another node.
 std::string with_tenant(std::string target, const std::string& tenant);
 
+// Streams a log from an agent of this process. The stream holds one of `readers` until it ends.
+void read_local_log(const agent::AgentRef& agent, const api::Call& call, WallTime now,
+                    const std::shared_ptr<http::SharedLimit>& readers,
+                    std::shared_ptr<http::Exchange> exchange);
+
 // All of these must outlive the PodStreams.
 struct StreamsSetup {
   const options::Options& options;

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/api/server/responder.hpp"
+#include "actors/api/server/testing.hpp"
 #include "actors/api/streams/sessions.hpp"
 #include "actors/net/http/testing/test_server.hpp"
 #include "node/daemon/hosting/streams/pod_streams.hpp"
@@ -44,6 +45,28 @@ TEST(StreamTenant, is_the_caller_in_all_namespaces_and_on_all_nodes) {
   EXPECT_NE(tenant_in(forged, {.user = "system:node:w", .groups = {"system:nodes"}}), "x");
   for (const std::string& target : {log, forged})
     EXPECT_EQ(tenant_in(with_tenant(target, tenant), replica), tenant);
+}
+
+TEST(LogReaders, one_tenant_cannot_take_all_and_ended_ones_are_given_back) {
+  const agent::AgentRef agent(std::make_shared<Mailbox>());  // it never answers
+  const auto readers = std::make_shared<http::SharedLimit>(log_readers_max);
+  const auto open_all = [&](const std::string& user) {
+    api::Call call;
+    call.caller.user = user;
+    for (size_t count = 0;; ++count) {
+      const auto exchange = std::make_shared<api::testing::RecordingExchange>();
+      read_local_log(agent, call, WallTime(), readers, exchange);
+      if (exchange->status == 0) continue;
+      EXPECT_EQ(exchange->status, 503);
+      return count;
+    }
+  };
+  EXPECT_EQ(open_all("system:serviceaccount:a:one"), log_readers_max / 2 + 1);
+  EXPECT_EQ(open_all("system:serviceaccount:a:two"), 0u);
+  EXPECT_EQ(open_all("ann"), log_readers_max / 4);
+  agent.mailbox()->close();
+  agent.mailbox()->reopen();
+  EXPECT_EQ(open_all("ann"), log_readers_max / 2 + 1);
 }
 
 TEST(ToWorker, a_client_never_sees_a_redirect) {
