@@ -2,26 +2,55 @@
 # The actors that serve the programs of external controllers.
 
 using Mail = import "mail.capnp";
+using Api = import "apiserver.capnp";
+using Call = import "call.capnp";
 using External = import "external.capnp";
 $Mail.folder("node/api/sessions");
 $Mail.namespace("sessions");
-$Mail.includes(["node/api/sessions/session.hpp"]);
+$Mail.includes(["actors/controllers/runner/external_controller.hpp",
+                "node/api/sessions/rules/access.hpp"]);
 
 struct LeadsMail $Mail.mailbox {
   union {
-    changed @0 :Void;  # A Controller or the state of a session has changed. It may be lost.
+    changed @0 :Void;  # A Controller has changed. It may be lost.
     open @1 :OpenSession;  # A program has connected.
+    report @2 :SessionReport;  # Sent at each change, and repeated with each ping.
   }
 }
 
 struct OpenSession {
-  session @0 :Session;  # Its request is authorized, but not answered yet.
+  controller @0 :Text;  # The name of the Controller.
+  id @1 :UInt64;  # Identifies the session on this node.
+  access @2 :Access;  # The credentials of the program.
+  address @3 :Text;  # The address of the program, for the audit log.
+  exchange @4 :Api.Exchange;  # Its request is authorized, but not answered yet.
+}
+
+struct Access $Mail.cpp("sessions::Access") {
+  caller @0 :Call.Caller;  # The authenticated user.
+  token @1 :Text $Mail.secret;  # Empty unless this cluster has signed it.
+  until @2 :Mail.WallTime;  # The session ends at this time.
+}
+
+struct SessionReport {
+  controller @0 :Text;  # The name of the Controller.
+  id @1 :UInt64;  # The id of the session.
+  state @2 :SessionState;  # Its current state.
+}
+
+struct SessionState {
+  replica @0 :Text;  # Empty until the program has sent its name.
+  hello @1 :External.Hello $Mail.shared;  # Not set until the program was welcomed.
+  silent @2 :Bool;  # The program has not answered for some seconds.
+  end @3 :External.Goodbye $Mail.optional;  # The first reason to end the session.
 }
 
 struct SessionMail $Mail.mailbox {
   union {
-    changed @0 :Void;  # The session has input or room for output, or has ended. It may be lost.
+    changed @0 :Void;  # The connection has input or room for output, or is closed. It may be lost.
     send @1 :SendToProgram;  # Write a message to the connection.
+    setLink @2 :SetLink;  # Sent at each change, and repeated every second.
+    end @3 :EndSession;  # If it is lost, the connection is closed without a goodbye.
   }
 }
 
@@ -29,5 +58,13 @@ struct SendToProgram {
   message @0 :External.ToProgram;  # It is dropped if the session has ended.
 }
 
-struct Session $Mail.handle("std::shared_ptr<sessions::Session>") { id @0 :UInt64; }
-# A connection, and the state that the two actors share about it.
+struct SetLink {
+  link @0 :Link;  # Receives the messages of the program. Null: the program is a standby.
+}
+
+struct EndSession {
+  why @0 :External.Goodbye;  # The program gets this as its last message.
+}
+
+struct Link $Mail.handle("std::shared_ptr<controllers::ProgramLink>") { id @0 :UInt64; }
+# The way to the actors of a controller.

@@ -19,11 +19,6 @@ constexpr Duration report_close_within = 300ms;
 constexpr Duration between_activations_min = 250ms;
 constexpr Duration supervisor_deadline = 1min;
 
-void send_to(Session& session, external::ToProgram message) {
-  if (session.actor().send(SendToProgram{std::move(message)}) == Delivery::refused_full)
-    session.end({"NodeBusy", "too many messages wait for the session", true});
-}
-
 std::vector<controllers::FailingObject> suspects_in(const external::ControllerStatus& status) {
   std::vector<controllers::FailingObject> suspects;
   for (const auto& each : status.failing)
@@ -45,10 +40,9 @@ ControllerSessions::ControllerSessions(Context& context, std::shared_ptr<const S
 ControllerSessions::~ControllerSessions() {
   if (active_) {
     active_->link->close();
-    active_->session->set_link(nullptr);
     setup_->controllers_supervisor.send_unbounded(StopChild{name_, {}});
   }
-  for (const Program& program : programs_) program.session->exchange().abort();
+  for (const Program& program : programs_) program.opened.exchange->abort();
 }
 
 api::Time ControllerSessions::time_now() const {
@@ -64,12 +58,27 @@ external::ControllerReplica ControllerSessions::listed(const Program& program) c
   return entry;
 }
 
-void ControllerSessions::add(std::shared_ptr<Session> session) {
-  programs_.push_back({std::move(session), time_now()});
+void ControllerSessions::add(OpenSession opened, Ref<SessionMail> actor) {
+  programs_.push_back({std::move(opened), std::move(actor), time_now()});
+}
+
+bool ControllerSessions::has(uint64_t id) const {
+  return std::ranges::find(programs_, id, &Program::id) != programs_.end();
+}
+
+// Reports may arrive out of order, so none takes back a hello or an end.
+bool ControllerSessions::note(const SessionReport& report) {
+  const auto program = std::ranges::find(programs_, report.id, &Program::id);
+  if (program == programs_.end() || program->state.end) return false;
+  SessionState& state = program->state;
+  const bool has_begun = report.state.hello && !state.hello;
+  if (report.state.hello || !state.hello) state = report.state;
+  state.end = report.state.end;
+  return has_begun || state.end.has_value();
 }
 
 void ControllerSessions::end_all(const external::Goodbye& why) {
-  for (const Program& program : programs_) program.session->end(why);
+  for (Program& program : programs_) program.end(why);
 }
 
 bool ControllerSessions::has_candidate() const {
@@ -87,22 +96,23 @@ void ControllerSessions::update(const objects::View& view) {
 
 void ControllerSessions::update_program(Program& program, const objects::View& view,
                                         bool check_now) {
-  Session& session = *program.session;
+  http::Exchange& exchange = *program.opened.exchange;
   const MonoTime now = context_.now();
-  if (!program.closed_at && session.exchange().closed()) program.closed_at = now;
+  if (!program.closed_at && exchange.closed()) program.closed_at = now;
   if (program.closed_at && now - *program.closed_at >= report_close_within)
-    session.end({"Disconnected", "the program has exited or closed the connection", true});
+    program.end({"Disconnected", "the program has exited or closed the connection", true});
   if (!program.ended_at && (check_now || now >= program.next_check)) {
     program.next_check = now + check_access_every;
-    if (auto why = check_access(session.access(), name_, view, *setup_->controllers->tokens,
+    if (auto why = check_access(program.opened.access, name_, view, *setup_->controllers->tokens,
                                 true_clock_of(context_.clock()).wall()))
-      session.end(std::move(*why));
+      program.end(std::move(*why));
+    const bool is_active = active_ && active_->id == program.id();
+    (void)program.actor.send(SetLink{is_active ? active_->link : nullptr});
   }
-  program.state = session.state();
-  if (program.ended_at && now - *program.ended_at >= setup_->bounds.goodbye_time)
-    session.exchange().abort();
+  if (program.ended_at && now - *program.ended_at >= setup_->bounds.goodbye_time) exchange.abort();
   if (program.ended_at || !program.state.end) return;
   program.ended_at = now;
+  program.actor.send_unbounded(EndSession{*program.state.end});
   auto& end = ended_.emplace_back();
   end.replica = program.state.replica;
   end.node = setup_->node();
@@ -117,13 +127,13 @@ void ControllerSessions::update_program(Program& program, const objects::View& v
 }
 
 void ControllerSessions::check_active(const objects::View& view, const Controller& controller) {
-  Program& active = *std::ranges::find(programs_, active_->session, &Program::session);
+  Program& active = *std::ranges::find(programs_, active_->id, &Program::id);
   const auto is_elsewhere = [&](const external::ControllerReplica& standby) {
     return standby.node != setup_->node() && is_fit(view.snapshot(), standby.node);
   };
   if (active.state.silent && controller &&
       (has_candidate() || std::ranges::any_of(controller->status.standbys, is_elsewhere))) {
-    active.session->end({"Silent", "the program has not answered; a standby takes over", true});
+    active.end({"Silent", "the program has not answered; a standby takes over", true});
     update_program(active, view, false);
   }
   if (const auto& end = active.state.end)
@@ -133,7 +143,7 @@ void ControllerSessions::check_active(const objects::View& view, const Controlle
       may_host(view.snapshot(), shard_, setup_->node()))
     return;
   deactivate(false);
-  send_to(*active.session, external::StandBy{});
+  active.actor.send_unbounded(SendToProgram{external::StandBy{}});
 }
 
 void ControllerSessions::activate(const objects::View& view, const Controller& controller) {
@@ -144,42 +154,47 @@ void ControllerSessions::activate(const objects::View& view, const Controller& c
   const auto chosen = std::ranges::find_if(programs_, &Program::is_candidate);
   if (chosen == programs_.end()) return;
   next_activation_ = context_.now() + between_activations_min;
-  const auto session = chosen->session;
+  const OpenSession& opened = chosen->opened;
   controllers::ExternalOptions options;
   options.name = name_;
   options.spec = controller->spec;
   const auto& account = controller->spec.serviceAccount;
-  if (session->access().caller.user == api::account_user(account.namespace_, account.name))
-    options.account_uid = session->access().caller.uid;
+  if (opened.access.caller.user == api::account_user(account.namespace_, account.name))
+    options.account_uid = opened.access.caller.uid;
   options.audit = setup_->audit;
-  options.audit.source_ip = session->address();
+  options.audit.source_ip = opened.address;
   options.catch_up = setup_->catch_up;
   options.shortage = setup_->shortage;
-  options.send = [weak = std::weak_ptr(session)](external::ToProgram message) {
-    if (const auto open = weak.lock()) send_to(*open, std::move(message));
+  options.send = [actor = chosen->actor, leads = setup_->leads_actor, name = name_,
+                  id = opened.id](external::ToProgram message) {
+    if (actor.send(SendToProgram{std::move(message)}) != Delivery::refused_full) return;
+    SessionState busy;
+    busy.end = external::Goodbye{"NodeBusy", "too many messages wait for the session", true};
+    (void)leads.send(SessionReport{name, id, std::move(busy)});
   };
   options.may_host = [shard = shard_, node = setup_->node()](const store::Snapshot& state) {
     return may_host(state, shard, node);
   };
   options.suspects = last_report_ ? last_report_->failing : suspects_in(controller->status);
   const auto link = std::make_shared<controllers::ProgramLink>(std::move(options));
-  active_ = Active{session,
+  active_ = Active{opened.id,
+                   chosen->actor,
                    link,
                    controller->metadata.uid,
                    controller->metadata.generation,
                    listed(*chosen),
                    describe_mismatch(controller->spec, chosen->state.hello->description)};
   active_->replica.since = time_now();
-  session->set_link(link);
+  chosen->actor.send_unbounded(SetLink{link});
   log_info("controller_replica_active",
            {{"controller", name_}, {"replica", active_->replica.replica}});
   // The start fails if actors of an earlier incarnation of the LeadsActor are still there.
   const auto started = [this, link](const Result<Done>& result) {
     --awaited_;
     if (result.ok() || !active_ || active_->link != link) return;
-    const auto active = active_->session;
+    const auto actor = active_->actor;
     deactivate(false);
-    send_to(*active, external::StandBy{});
+    actor.send_unbounded(SendToProgram{external::StandBy{}});
   };
   ++awaited_;
   setup_->controllers_supervisor.send_unbounded(
@@ -189,7 +204,7 @@ void ControllerSessions::activate(const objects::View& view, const Controller& c
 
 void ControllerSessions::deactivate(bool blames_program) {
   const Active previous = *std::exchange(active_, std::nullopt);
-  previous.session->set_link(nullptr);
+  (void)previous.actor.send(SetLink{});
   const auto before = previous.link->report();
   const auto after = previous.link->close();
   // A program that never got the shard knows nothing about the objects.

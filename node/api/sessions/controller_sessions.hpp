@@ -21,7 +21,10 @@ class ControllerSessions {
   ControllerSessions(const ControllerSessions&) = delete;
   ControllerSessions& operator=(const ControllerSessions&) = delete;
 
-  void add(std::shared_ptr<Session> session);
+  void add(OpenSession opened, Ref<SessionMail> actor);
+  bool has(uint64_t id) const;
+  // Returns true if update() should be called at once, because the session has begun or ended.
+  bool note(const SessionReport& report);
   void end_all(const external::Goodbye& why);
   // Checks the sessions, activates or deactivates a program, and writes the status.
   void update(const objects::View& view);
@@ -32,15 +35,22 @@ class ControllerSessions {
  private:
   using Controller = objects::Typed<external::Controller>;
   struct Program {
-    std::shared_ptr<Session> session;
+    OpenSession opened;
+    Ref<SessionMail> actor;
     api::Time since;
-    SessionState state = {};
+    SessionState state = {};  // as last reported, or with the reason for which this actor ends it
     MonoTime next_check = MonoTime::min();  // of its permission
     std::optional<MonoTime> closed_at = {}, ended_at = {};
     bool is_candidate() const { return state.hello && !state.silent && !state.end; }
+    uint64_t id() const { return opened.id; }
+    // update_program() tells the session.
+    void end(external::Goodbye why) {
+      if (!state.end) state.end = std::move(why);
+    }
   };
   struct Active {
-    std::shared_ptr<Session> session;
+    uint64_t id = 0;  // of the session
+    Ref<SessionMail> actor;
     std::shared_ptr<controllers::ProgramLink> link;
     Uid uid;  // of the Controller
     int64_t generation = 0;

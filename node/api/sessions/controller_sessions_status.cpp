@@ -59,7 +59,7 @@ LocalSessions ControllerSessions::local_sessions(const objects::View& view) cons
     }
   }
   for (const Program& program : programs_)
-    if (program.is_candidate() && !(active_ && active_->session == program.session))
+    if (program.is_candidate() && !(active_ && active_->id == program.id()))
       local.standbys.push_back(listed(program));
   return local;
 }

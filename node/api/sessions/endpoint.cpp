@@ -39,10 +39,9 @@ class SessionEndpoint final : public api::Extensions {
         call.caller, request.peer ? "" : api::bearer_token(request.headers.find("authorization")),
         request.peer ? request.peer->not_after : WallTime::max(), *setup_->controllers->tokens,
         true_clock_of(clock_).wall());
-    auto session = std::make_shared<Session>(
-        Session::Setup{call.target.name, std::move(access), request.remote_address, exchange},
-        Notifier(setup_->leads_actor, Changed{}));
-    if (setup_->leads_actor.send(OpenSession{std::move(session)}) == Delivery::accepted) return {};
+    OpenSession open{call.target.name, ++setup_->totals->opened, std::move(access),
+                     request.remote_address, exchange};
+    if (setup_->leads_actor.send(std::move(open)) == Delivery::accepted) return {};
     return {Code::too_many_requests, "this node has too many new sessions; try again"};
   }
 

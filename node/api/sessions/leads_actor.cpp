@@ -16,6 +16,7 @@ constexpr Duration sweep_period_min = 200ms, sweep_period_max = 2s;
 // notices that it cannot catch up with the leader. Ticks do not count a pause of this process.
 constexpr uint32_t confirm_after_ticks = 10, behind_after_ticks = 50;
 constexpr Duration confirm_deadline = 2s;
+constexpr size_t session_letters_max = 65536;
 
 }  // namespace
 
@@ -69,19 +70,24 @@ Status LeadsActor::check_room(const std::string& controller) const {
 }
 
 void LeadsActor::on(const OpenSession& m) {
-  const auto session = m.session;
-  if (!session->claim()) return;
-  if (const Status room = check_room(session->controller()); !room.ok())
-    return api::respond(session->exchange(), api::status_answer(room, {}));
-  sessions_of(session->controller()).add(session);
-  const std::string id = session->controller() + "/" + std::to_string(++setup_->totals->opened);
-  auto spec = worker<SessionActor>(id, session->actor(), setup_, session);
+  const auto known = controllers_.find(m.controller);
+  if (known != controllers_.end() && known->second.has(m.id)) return;  // a repeated message
+  if (const Status room = check_room(m.controller); !room.ok())
+    return api::respond(*m.exchange, api::status_answer(room, {}));
+  const auto actor = make_ref<SessionActor>(session_letters_max);
+  sessions_of(m.controller).add(m, actor);
+  auto spec = worker<SessionActor>(m.controller + "/" + std::to_string(m.id), actor, setup_, m);
   spec.restart(Restart::temporary).on(Scheduler::requests);
-  const Reply<Done> started([session](const Result<Done>& result) {
-    if (!result.ok()) session->exchange().abort();
+  const Reply<Done> started([exchange = m.exchange](const Result<Done>& result) {
+    if (!result.ok()) exchange->abort();
   });
   setup_->supervisor.send_unbounded(StartChild{std::move(spec), started});
   tick_after(tick_period);
+}
+
+void LeadsActor::on(const SessionReport& m) {
+  const auto known = controllers_.find(m.controller);
+  if (known != controllers_.end() && known->second.note(m)) update();
 }
 
 void LeadsActor::update() {

@@ -18,6 +18,7 @@ class LeadsActor final : public Actor<LeadsActor, LeadsMail> {
   Status start() override;
   void on(const Changed&);
   void on(const OpenSession& m);
+  void on(const SessionReport& m);
 
  private:
   void update();

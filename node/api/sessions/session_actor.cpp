@@ -1,5 +1,8 @@
 #include "node/api/sessions/session_actor.hpp"
 
+#include <mutex>
+
+#include "actors/controllers/external/framing.hpp"
 #include "actors/controllers/runner/external_controller.hpp"
 #include "node/api/sessions/rules/shard_holder.hpp"
 #include "schema/codec/mail/mail.hpp"
@@ -9,52 +12,116 @@ namespace {
 
 // A session may buffer this much even if the node is at its limit.
 constexpr size_t buffered_bytes_min = 1u << 20;
+constexpr size_t waiting_input_max = 256u << 10;
 
 }  // namespace
 
+// The bytes that the I/O thread has read. They are not sent as messages, because a stream must not
+// lose any. The socket is not read while many of them are waiting. Thread safe.
+class SessionActor::Input {
+ public:
+  explicit Input(std::shared_ptr<http::Exchange> exchange) : exchange_(std::move(exchange)) {}
+
+  // Returns true if no other bytes were waiting.
+  bool add(std::string_view bytes) {
+    const std::lock_guard lock(mutex_);
+    if (discards_) return false;
+    const bool is_first = bytes_.empty();
+    bytes_ += bytes;
+    if (bytes_.size() >= waiting_input_max) exchange_->hold_input(true);
+    return is_first;
+  }
+  std::string take() {
+    const std::lock_guard lock(mutex_);
+    exchange_->hold_input(false);
+    return std::exchange(bytes_, {});
+  }
+  // The program may read its goodbye only when it has written the rest of a message.
+  void discard_all() {
+    const std::lock_guard lock(mutex_);
+    discards_ = true;
+    bytes_ = std::string();
+    exchange_->hold_input(false);
+  }
+
+ private:
+  const std::shared_ptr<http::Exchange> exchange_;
+  std::mutex mutex_;
+  std::string bytes_;
+  bool discards_ = false;
+};
+
 SessionActor::SessionActor(Context& context, std::shared_ptr<const SessionsSetup> setup,
-                           std::shared_ptr<Session> session)
-    : Actor(context), setup_(std::move(setup)), session_(std::move(session)) {}
+                           OpenSession opened)
+    : Actor(context),
+      setup_(std::move(setup)),
+      opened_(std::move(opened)),
+      exchange_(*opened_.exchange),
+      input_(std::make_shared<Input>(opened_.exchange)) {}
 
 SessionActor::~SessionActor() {
   setup_->totals->buffered_bytes -= counted_bytes_;
-  session_->end({"SessionFailed", "the actor of the session has ended", true});
-  session_->exchange().abort();
+  if (!state_.end)
+    state_.end = external::Goodbye{"SessionFailed", "the actor of the session has ended", true};
+  report();
+  exchange_.abort();
 }
 
 Status SessionActor::start() {
-  session_->upgrade();
+  const auto notify = [actor = self()] { (void)actor.send(Changed{}); };
+  exchange_.on_input([weak = std::weak_ptr(input_), notify](std::string_view bytes) {
+    if (const auto input = weak.lock(); input && input->add(bytes)) notify();
+  });
+  exchange_.on_drained(notify);
+  exchange_.on_close(notify);
+  exchange_.start(
+      101, {{"connection", "Upgrade"}, {"upgrade", std::string(external::upgrade_protocol)}});
   context().later(setup_->bounds.ping_every, [this] { ping(); }, "ping");
   return {};
 }
 
 void SessionActor::on(const Changed&) {
   // The input is read after this check, so the last bytes of the program are not lost.
-  const bool closed = session_->exchange().closed();
+  const bool closed = exchange_.closed();
   read();
   if (closed) {
-    session_->end({"Disconnected", "the program has exited or closed the connection", true});
+    end({"Disconnected", "the program has exited or closed the connection", true});
     return context().stop();
   }
-  if (session_->has_ended()) say_goodbye();
+  if (state_.end) say_goodbye();
   flush();
 }
 
 void SessionActor::on(const SendToProgram& m) {
-  if (!session_->has_ended()) send(m.message);
+  if (!state_.end) send(m.message);
+}
+
+void SessionActor::report() {
+  (void)setup_->leads_actor.send(SessionReport{opened_.controller, opened_.id, state_});
+}
+
+// Only the first reason is kept.
+void SessionActor::end(external::Goodbye why) {
+  if (state_.end) return;
+  state_.end = std::move(why);
+  link_ = nullptr;
+  input_->discard_all();
+  report();
+  (void)self().send(Changed{});  // to say goodbye
 }
 
 void SessionActor::ping() {
   const SessionBounds& bounds = setup_->bounds;
   context().later(bounds.ping_every, [this] { ping(); }, "ping");
   on(Changed{});
-  if (session_->has_ended()) return;
+  if (state_.end) return report();
   if (unanswered_ >= bounds.ends_after_pings) {
     const auto seconds = std::to_string(unanswered_ * bounds.ping_every / std::chrono::seconds(1));
-    return session_->end({"Silent", "the program has sent nothing for " + seconds + " s", true});
+    return end({"Silent", "the program has sent nothing for " + seconds + " s", true});
   }
-  if (unanswered_++ == bounds.silent_after_pings) session_->set_silent(true);
-  if (welcomed_) send(++pings_);
+  if (unanswered_++ == bounds.silent_after_pings) state_.silent = true;
+  report();
+  if (state_.hello) send(++pings_);
 }
 
 bool SessionActor::may_read() {
@@ -76,18 +143,17 @@ bool SessionActor::may_read() {
 }
 
 void SessionActor::read() {
-  if (session_->has_ended()) return void(session_->take_input());
-  if (!may_read()) return;
-  const std::string bytes = session_->take_input();
+  if (state_.end || !may_read()) return;
+  const std::string bytes = input_->take();
   period_bytes_ += bytes.size();
   reader_.feed(bytes);
-  while (!session_->has_ended()) {
+  while (!state_.end) {
     auto next = reader_.next();
     if (auto* message = std::get_if<external::FromProgram>(&next)) {
       handle(std::move(*message));
     } else if (auto* refusal = std::get_if<external::Goodbye>(&next)) {
-      session_->set_replica(reader_.replica());
-      session_->end(std::move(*refusal));
+      state_.replica = reader_.replica();
+      end(std::move(*refusal));
     } else {
       break;
     }
@@ -97,19 +163,20 @@ void SessionActor::read() {
 
 void SessionActor::handle(external::FromProgram message) {
   ++period_messages_;
-  if (std::exchange(unanswered_, 0) > setup_->bounds.silent_after_pings)
-    session_->set_silent(false);
+  unanswered_ = 0;
+  if (std::exchange(state_.silent, false)) report();
   if (auto* hello = std::get_if<external::Hello>(&message)) {
-    welcomed_ = true;
     send(external::Welcome{external::protocol_version, setup_->node(),
                            other_servers(setup_->controllers->view().snapshot(), setup_->node()),
                            uint32_t{external::message_bytes_max}});
-    return session_->set_hello(std::move(*hello));
+    hello->description.definition = std::string();  // it is large, and nothing here needs it
+    state_.replica = hello->replica;
+    state_.hello = std::make_shared<const external::Hello>(std::move(*hello));
+    return report();
   }
-  const auto link = session_->link();
-  if (!link) return;  // a pong, or an answer from the time when the program was active
-  if (const Status status = link->deliver(std::move(message)); !status.ok())
-    session_->end({"BadMessage", external::printable(status.message()), false});
+  if (!link_) return;  // a pong, or an answer from the time when the program was active
+  if (const Status status = link_->deliver(std::move(message)); !status.ok())
+    end({"BadMessage", external::printable(status.message()), false});
 }
 
 void SessionActor::send(const external::ToProgram& message) {
@@ -118,12 +185,11 @@ void SessionActor::send(const external::ToProgram& message) {
 }
 
 void SessionActor::flush() {
-  while (!output_.empty() && session_->exchange().write(output_.front())) {
+  while (!output_.empty() && exchange_.write(output_.front())) {
     output_bytes_ -= output_.front().size();
     output_.pop_front();
   }
-  if (said_goodbye_ && output_.empty() && session_->state().end->retry)
-    session_->exchange().finish();
+  if (said_goodbye_ && output_.empty() && state_.end->retry) exchange_.finish();
   count_buffers();
 }
 
@@ -136,9 +202,9 @@ void SessionActor::count_buffers() {
   if (bytes < before) return;
   // A single message may be larger than the limit; the controller's actors bound its size.
   if (bytes > bounds.buffered_bytes_max && output_.size() > 1)
-    session_->end({"SlowReader", "the program does not read its messages", true});
+    end({"SlowReader", "the program does not read its messages", true});
   else if (total > bounds.node_buffered_bytes_max && bytes > buffered_bytes_min)
-    session_->end({"NodeBusy", "the sessions of this node buffer too many bytes", true});
+    end({"NodeBusy", "the sessions of this node buffer too many bytes", true});
 }
 
 // A program that has broken the protocol may still be writing. Closing the connection would then
@@ -148,8 +214,7 @@ void SessionActor::say_goodbye() {
   reader_ = {};
   output_.clear();
   output_bytes_ = 0;
-  (void)session_->take_input();
-  send(*session_->state().end);
+  send(*state_.end);
 }
 
 }  // namespace shoal::sessions

@@ -1,8 +1,9 @@
 #pragma once
 // SessionActor serves the connection of one program. It decodes the input and passes it to the
-// controller's actors, writes their messages, and pings the program. It runs on the scheduler of
-// API requests, so a program that sends a lot cannot delay controllers. It is not restarted: its
-// end closes the connection, and the program opens a new session.
+// controller's actors, writes their messages, and pings the program. It owns the SessionState, and
+// reports it to the LeadsActor. It runs on the scheduler of API requests, so a program that sends a
+// lot cannot delay controllers. It is not restarted: its end closes the connection, and the program
+// opens a new session.
 
 #include <deque>
 
@@ -14,14 +15,19 @@ namespace shoal::sessions {
 
 class SessionActor final : public Actor<SessionActor, SessionMail> {
  public:
-  SessionActor(Context& context, std::shared_ptr<const SessionsSetup> setup,
-               std::shared_ptr<Session> session);
+  SessionActor(Context& context, std::shared_ptr<const SessionsSetup> setup, OpenSession opened);
   ~SessionActor() override;
   Status start() override;
   void on(const Changed&);
   void on(const SendToProgram& m);
+  void on(const SetLink& m) { link_ = m.link; }
+  void on(const EndSession& m) { end(m.why); }
 
  private:
+  class Input;
+
+  void report();
+  void end(external::Goodbye why);
   void ping();
   void read();
   bool may_read();
@@ -32,7 +38,11 @@ class SessionActor final : public Actor<SessionActor, SessionMail> {
   void say_goodbye();
 
   const std::shared_ptr<const SessionsSetup> setup_;
-  const std::shared_ptr<Session> session_;
+  const OpenSession opened_;
+  http::Exchange& exchange_;
+  const std::shared_ptr<Input> input_;
+  SessionState state_;
+  std::shared_ptr<controllers::ProgramLink> link_;  // null while the program is a standby
   external::SessionReader reader_;
   std::deque<Bytes> output_;  // messages for which the connection has no room yet
   size_t output_bytes_ = 0;
@@ -42,7 +52,7 @@ class SessionActor final : public Actor<SessionActor, SessionMail> {
   bool paused_ = false;  // until the period ends
   uint64_t pings_ = 0;
   uint32_t unanswered_ = 0;  // pings since the last message
-  bool welcomed_ = false, said_goodbye_ = false;
+  bool said_goodbye_ = false;
 };
 
 }  // namespace shoal::sessions

@@ -107,6 +107,16 @@ TEST_F(Sessions, a_silent_program_loses_the_lead_sooner_if_there_is_a_standby) {
   EXPECT_EQ(holder(), "-");
 }
 
+TEST_F(Sessions, a_late_report_does_not_take_back_the_hello) {
+  Program& program = connect("a");
+  set_holder("n2");
+  pass(600ms);  // until shortly after a ping, which repeats the report
+  EXPECT_FALSE(program.leads());
+  (void)setup_->leads_actor.send(SessionReport{"maps", 1, {}});
+  pass(500ms);
+  EXPECT_EQ(status().standbys.size(), 1u);
+}
+
 TEST_F(Sessions, a_session_without_a_hello_ends) {
   Program& program = connect("");
   pass(11s);
