@@ -345,6 +345,16 @@ class Ingress(WithBackend):
             until("the Service works", lambda: socket.socket().connect_ex((ip, 81)) == 0)
         self.assertEqual(self.ask("unknown.example")[0], 404)
 
+    def test_an_address_that_haproxy_does_not_know_is_closed(self):
+        """The address of a Gateway is in this state until HAProxy's maps have it."""
+        host, address = self.publish("shared"), "198.51.100.77"
+        self.expect(200, host)
+        self.cluster.create(f"{CORE}/services", "early", {"ports": [{"port": 80}], "externalIPs": [address]},
+                            labels={"shoal.dev/gateway": "true"})
+        self.cluster.run("switch", "ip", "route", "add", address, "via", self.cluster.ips["n1"])
+        self.cluster.ips["early"] = address
+        until("the address is closed", lambda: self.ask(host, node="early") == (503, b"This address has no routes"))
+
     def test_a_large_upload_beside_many_idle_connections(self):
         host = self.publish("full")
         self.expect(200, host)
