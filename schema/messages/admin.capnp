@@ -79,6 +79,7 @@ struct CreateToken {
   role @0 :Cluster.JoinRole;  # What a machine may become with the token.
   lifetimeS @1 :Int64;  # How long it is valid, in seconds: at most 365 days.
   reply @2 :Mail.Reply(CreatedToken);  # Answered when the token is committed.
+  pin @3 :Text;  # If set, the token admits only the key with this pin, in hexadecimal.
 }
 
 struct CreatedToken {

@@ -40,6 +40,7 @@ struct StoredToken $Mail.cpp("cluster::StoredToken") {
   issuer @2 :Text;
   # The hash of the join key at the time of creation. The token ends when that key changes.
   role @3 :JoinRole;  # The role that this token permits.
+  pin @4 :Text;  # If set, the token admits only the key with this pin, in hexadecimal.
 }
 
 enum JoinRole $Mail.cpp("cluster::JoinRole") {

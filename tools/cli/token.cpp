@@ -33,7 +33,9 @@ Status run_token_create(const Arguments& arguments) {
   const auto parsed = cluster::parse_join_role(role);
   if (!parsed) return {Code::bad_request, "--role is node, worker or witness, not '" + role + "'"};
   SHOAL_ASSIGN(const int64_t seconds, arguments.seconds("ttl"));
-  SHOAL_ASSIGN(const auto made, ask_tokens(arguments, cluster::CreateToken{*parsed, seconds}));
+  cluster::CreateToken request{*parsed, seconds};
+  request.pin = arguments.get("pin");
+  SHOAL_ASSIGN(const auto made, ask_tokens(arguments, request));
   if (arguments.json()) {
     print_secret(fmt::format("{{\"token\":{},{},\"join\":{}}}\n", local::json_quoted(made.token),
                              token_members(made.listed), local::json_quoted(made.join)));
@@ -79,23 +81,25 @@ Status run_token(const Arguments& arguments) {
 }  // namespace
 
 Command token_command() {
-  return {"token",
-          "(create [--role R] [--ttl DURATION] | list | revoke ID) [-o json]",
-          "Creates, lists and revokes the tokens with which machines join",
-          "A token works through every member, for any number of machines. It ends when it\n"
-          "expires, when you revoke it, or when keys are rotated. Machines that have joined stay.\n"
-          "create prints the token only once, because the cluster stores only its hash.\n\n"
-          "The role limits what a machine may become:\n"
-          "  node      anything\n"
-          "  worker    a worker: it runs pods, but gets no keys, no replica and no vote\n"
-          "  witness   a witness: it may vote, but never gets the keys\n\n"
-          "  shoal token create > join-token\n"
-          "  shoal token create --role witness --ttl 10m\n"
-          "  shoal token revoke k3x9a1bc\n",
-          with_cluster_options({{"role", "R", "for create: node, worker or witness", "node"},
-                                {"ttl", "DURATION", "for create: the lifetime, up to 365d", "24h"},
-                                node_option()}),
-          run_token};
+  return {
+      "token",
+      "(create [--role R] [--ttl DURATION] | list | revoke ID) [-o json]",
+      "Creates, lists and revokes the tokens with which machines join",
+      "A token works through every member, for any number of machines. It ends when it\n"
+      "expires, when you revoke it, or when keys are rotated. Machines that have joined stay.\n"
+      "create prints the token only once, because the cluster stores only its hash.\n\n"
+      "The role limits what a machine may become:\n"
+      "  node      anything\n"
+      "  worker    a worker: it runs pods, but gets no keys, no replica and no vote\n"
+      "  witness   a witness: it may vote, but never gets the keys\n\n"
+      "  shoal token create > join-token\n"
+      "  shoal token create --role witness --ttl 10m\n"
+      "  shoal token revoke k3x9a1bc\n",
+      with_cluster_options({{"role", "R", "for create: node, worker or witness", "node"},
+                            {"ttl", "DURATION", "for create: the lifetime, up to 365d", "24h"},
+                            {"pin", "SHA256", "for create: admit only the node key with this hash"},
+                            node_option()}),
+      run_token};
 }
 
 }  // namespace shoal::cli

@@ -56,8 +56,13 @@ void store_token(const ClusterContextPtr& cluster, const NewToken& token, T answ
 Status start_token_request(const ClusterContextPtr& cluster, const CreateToken& request) {
   if (request.lifetime_s < 1 || request.lifetime_s > join_token_life_max / std::chrono::seconds(1))
     return {Code::bad_request, "the lifetime of a token must be between 1s and 365d"};
-  SHOAL_ASSIGN(const auto token,
+  if (!request.pin.empty() &&
+      (request.pin.size() != 2 * pin_bytes ||
+       request.pin.find_first_not_of("0123456789abcdef") != std::string::npos))
+    return {Code::bad_request, "the pin of a key has 64 lower-case hexadecimal digits"};
+  SHOAL_ASSIGN(auto token,
                new_token(*cluster, std::chrono::seconds(request.lifetime_s), request.role));
+  token.stored.pin = request.pin;
   const Member& self = cluster->setup.self;
   const CreatedToken created{print_token(token.secret),
                              {token.secret.id, token.stored.role, token.stored.expires},

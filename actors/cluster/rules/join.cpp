@@ -4,6 +4,7 @@
 
 #include "actors/cluster/rules/cluster.capnp.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
+#include "schema/base/text.hpp"
 #include "schema/codec/mail/mail.hpp"
 #include "storage/store/object_body.hpp"
 
@@ -61,6 +62,9 @@ Result<JoinRole> allowed_role(const store::Snapshot& snapshot, const Member* own
   }
   SHOAL_ASSIGN(const auto token, valid_token(snapshot, request.token_id, validity));
   if (token.hash != secret_hash) return token_refused();
+  if (!token.pin.empty() && token.pin != to_hex(request.member.pin))
+    return Status(Code::forbidden,
+                  "the join token is for another machine: this one lacks the key that it names");
   return own ? join_role_of(*own) : token.role;
 }
 

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/cluster/rules/worker_roles.hpp"
+#include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/networking/networking.hpp"
 #include "storage/objects/codec.hpp"
@@ -78,6 +79,16 @@ TEST(Join, the_role_of_the_token_bounds_a_new_machine) {
   EXPECT_EQ(cluster.join_as_each("a", "worker"), "worker worker Forbidden");
   EXPECT_EQ(cluster.join_as_each("a", "witness"), "Forbidden Forbidden witness");
   EXPECT_EQ(cluster.join_as_each("a", ""), "Unauthorized Unauthorized Unauthorized");
+}
+
+TEST(Join, a_token_with_a_pin_admits_only_that_key) {
+  JoinedCluster cluster;
+  Member machine = machine_as("a", JoinRole::node);
+  ASSERT_TRUE(cluster.apply(
+      plan_token("bound", {"hash", token_end, "issuer", JoinRole::node, to_hex(machine.pin)})));
+  EXPECT_EQ(cluster.join(machine, "bound"), "node");
+  machine.pin[0] ^= 1;
+  EXPECT_EQ(cluster.join(machine, "bound"), "Forbidden");
 }
 
 TEST(Join, only_a_key_that_no_member_has_counts_as_removed) {

@@ -45,6 +45,7 @@ struct StoredToken {
   WallTime expires{};
   std::string issuer;
   JoinRole role = JoinRole::node;
+  std::string pin = {};  // if set, the token admits only the key with this pin; hexadecimal
 };
 std::string token_key(std::string_view id);
 Bytes encode(const StoredToken& token);

@@ -1,7 +1,6 @@
 #include "tools/machines/install/creation.hpp"
 
 #include <fmt/format.h>
-#include <netdb.h>
 
 #include <algorithm>
 #include <atomic>
@@ -47,30 +46,18 @@ std::string error_of(const remote::Finished& finished) {
   return text.substr(last == text.npos ? 1 : last + 1 + prefix.size());
 }
 
-// Asks the resolver of the workstation, because the machine could lie about its addresses.
-std::vector<uint32_t> resolved_addresses(const remote::Machine& machine) {
-  const auto host = machine.host();
-  addrinfo hints = {}, *found = nullptr;
-  hints.ai_family = AF_INET;
-  if (!host.ok() || getaddrinfo(host->c_str(), nullptr, &hints, &found) != 0) return {};
-  std::vector<uint32_t> addresses;
-  for (const addrinfo* each = found; each; each = each->ai_next)
-    addresses.push_back(ntohl(reinterpret_cast<sockaddr_in*>(each->ai_addr)->sin_addr.s_addr));
-  freeaddrinfo(found);
-  return addresses;
-}
-
+// The status shows no role for a member that is down, so the saved records are read too.
 Result<std::vector<ListedMember>> list_members(remote::Machine& first) {
+  SHOAL_ASSIGN(const auto saved, saved_members_of(first));
   std::vector<ListedMember> members;
   SHOAL_TRY(retry(status_patience, [&]() -> Status {
     SHOAL_ASSIGN(const auto status, first.attempt("shoal status -o json"));
     const json::Value tree = json::parse_or_null(status.out);
     for (const auto& node : json::list_at(tree, "nodes")) {
-      std::string api = json::text_at(node, "api");
-      api.erase(0, api.rfind('/') + 1);
-      members.push_back({json::text_at(node, "name"),
-                         parse_ipv4(api.substr(0, api.find(':'))).value_or(0),
-                         json::text_at(node, "role") == "Worker"});
+      const std::string name = json::text_at(node, "name"), role = json::text_at(node, "role");
+      const bool is_down = role == "Dead" || role == "Unknown";
+      members.push_back({name, is_down ? saved.contains(name) && saved.at(name).has_replica()
+                                       : role != "Worker" && role != "Witness"});
     }
     if (!members.empty()) return {};
     return {Code::unavailable, "cannot list the members of the cluster: " + status.complaint()};
@@ -282,16 +269,17 @@ class Creation {
     init.insert(init.end(), request_.init_words.begin(), request_.init_words.end());
     SHOAL_ASSIGN(const auto founded, start_node(0, init, settings_, request_.init_input));
     cluster_.id = json::text_at(founded, "cluster");
-    tokens_[TokenRole::node] = {json::text_at(founded, "tokenId"), json::text_at(founded, "token")};
+    tokens_[TokenChoice{TokenRole::node}] = {json::text_at(founded, "tokenId"),
+                                             json::text_at(founded, "token")};
     const Status joined = join_nodes(founded);
-    for (const auto& [role, token] : tokens_)
+    for (const auto& [choice, token] : tokens_)
       (void)machines_.front()->run(shell_line({"shoal", "token", "revoke", token.id}));
     return joined;
   }
 
-  Result<std::vector<TokenRole>> choose_tokens() {
+  Result<std::vector<TokenChoice>> choose_tokens() {
     if (restores()) return former_roles_;
-    std::vector<TokenRole> roles(machines_.size(), TokenRole::none);
+    std::vector<TokenChoice> roles(machines_.size());
     if (std::all_of(facts_.begin() + 1, facts_.end(),
                     [](auto& each) { return !each.cluster.empty(); }))
       return roles;
@@ -303,22 +291,25 @@ class Creation {
     if (!request_.add) SHOAL_TRY(check_intent(facts_));
     SHOAL_TRY(in_parallel([&](size_t i) -> Status {
       if (i == 0) return {};
-      SHOAL_ASSIGN(roles[i], choose_token(facts_[i], i >= machines_.size() - request_.workers,
-                                          members, resolved_addresses(*machines_[i])));
+      SHOAL_ASSIGN(roles[i].role, choose_token(facts_[i], i >= machines_.size() - request_.workers,
+                                               facts_, members));
       return {};
     }));
     return roles;
   }
 
-  Result<std::string> token_for(TokenRole role) {
-    if (!tokens_.contains(role)) {
+  Result<std::string> token_for(const TokenChoice& choice) {
+    if (!tokens_.contains(choice)) {
+      const char* role = choice.role == TokenRole::node      ? "node"
+                         : choice.role == TokenRole::witness ? "witness"
+                                                             : "worker";
       SHOAL_ASSIGN(const auto printed, machines_.front()->run(fmt::format(
-                                           "shoal token create --role {} --ttl 1h -o json",
-                                           role == TokenRole::witness ? "witness" : "worker")));
+                                           "shoal token create --role {}{} --ttl 1h -o json", role,
+                                           choice.pin.empty() ? "" : " --pin " + choice.pin)));
       SHOAL_ASSIGN(const auto made, json::parse(printed));
-      tokens_[role] = {json::text_at(made, "id"), json::text_at(made, "token")};
+      tokens_[choice] = {json::text_at(made, "id"), json::text_at(made, "token")};
     }
-    return tokens_[role].text;
+    return tokens_[choice].text;
   }
 
   Status join_nodes(const json::Value& founded) {
@@ -330,7 +321,7 @@ class Creation {
     for (size_t i = 1; i < machines_.size(); ++i) {
       std::vector<std::string> join = {"shoal", "join", json::text_at(founded, "join")};
       std::string token;
-      if (roles[i] != TokenRole::none) {
+      if (roles[i].role != TokenRole::none) {
         say_(about(i, "joining"));
         join.push_back("--token-file=-");
         SHOAL_ASSIGN(token, token_for(roles[i]));
@@ -366,11 +357,11 @@ class Creation {
   std::vector<std::unique_ptr<remote::Machine>> machines_;
   std::vector<MachineFacts> facts_;
   std::vector<std::string> addresses_;
-  std::vector<TokenRole> former_roles_;  // only if restores()
+  std::vector<TokenChoice> former_roles_;  // only if restores()
   struct Token {
     std::string id, text;
   };
-  std::map<TokenRole, Token> tokens_;  // revoked at the end
+  std::map<TokenChoice, Token> tokens_;  // revoked at the end
   CreatedCluster cluster_;
 };
 

@@ -1,6 +1,7 @@
 #pragma once
 // The steps of create_cluster() that have source files of their own. For this folder only.
 
+#include "actors/cluster/rules/member.hpp"
 #include "tools/machines/install/creation.hpp"
 #include "tools/machines/install/progress.hpp"
 #include "tools/machines/install/rules/machine_checks.hpp"
@@ -24,16 +25,25 @@ Result<remote::Package> find_package(const std::optional<remote::Package>& given
 Status write_user_credentials(remote::Machine& first, const CreateRequest& request,
                               const ProgressCallback& say, CreatedCluster& cluster);
 
+// Returns the replicas and witnesses that the node has saved in its file identity/members.
+Result<cluster::Members> saved_members_of(remote::Machine& machine);
+
 // The following functions restore the machines of a cluster from a backup. Their pods, volumes,
 // images and settings stay.
 
 // Checks the machines, and does a trial restore of `request.backup`. Stops no node.
 Status check_restoration(remote::Machine& first, FactsList all_facts, const CreateRequest& request);
 
-// Returns the token that each machine needs to get its role back. Only the first machine is asked,
-// because a worker could claim to have a replica. It keeps the answer until finish_restoration(),
-// so that an interrupted command can be repeated.
-Result<std::vector<TokenRole>> former_roles(remote::Machine& first, FactsList all_facts);
+struct TokenChoice {
+  TokenRole role = TokenRole::none;
+  std::string pin = {};  // if set, the token admits only this key; hexadecimal
+  auto operator<=>(const TokenChoice&) const = default;
+};
+
+// Returns the token that each machine needs to get its role back. A worker could claim the name of
+// a replica or a witness, so their tokens admit only their keys. The first machine knows these, and
+// keeps them until finish_restoration(), so that an interrupted command can be repeated.
+Result<std::vector<TokenChoice>> former_roles(remote::Machine& first, FactsList all_facts);
 
 // Stops the node, and moves its log and its state to DATA/before-restore-TIME.
 Status set_state_aside(remote::Machine& machine);

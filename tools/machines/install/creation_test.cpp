@@ -27,10 +27,11 @@ case $last in
   *'shoal init'*) echo '{"join":"10.0.0.97:7443","token":"node","tokenId":"1"}' ;;
   *'shoal status'*) cat status ;;
   *'token create --role worker'*) echo '{"token":"worker","id":"2"}' ;;
-  *'token create --role witness'*) echo '{"token":"witness","id":"3"}' ;;
+  *'token create --role node --pin 6262'*) echo '{"token":"node-b","id":"3"}' ;;
+  *'token create --role witness --pin 6464'*) echo '{"token":"witness-d","id":"4"}' ;;
   *'backup restore'*'PWD/restore-trial'*) ! grep shoal: refusal >&2 ;;
   *'backup restore'*) printf 'restore ' >> steps ;;
-  *'cp identity/members'*) base64 -w 0 members ;;
+  *'-e identity/members ] ||'*) [ ! -e members ] || base64 -w 0 members ;;
   *before-restore*) printf 'stop ' >> steps ;;
   *'token revoke'*) printf 'revoke ' >> steps ;;
   *'shoal join'*) printf '%s ' "$host=$(cat)" >> steps; echo '{"worker":true}' ;;
@@ -88,6 +89,18 @@ struct CreationTest : ::testing::Test {
     }
     write("status", R"({"nodes":[)" + nodes.substr(1) + "]}");
   }
+  // The pin of a member repeats its name.
+  void save_members(std::string_view replicas, std::string_view witnesses = "",
+                    const std::string& file = "members") {
+    cluster::Members members;
+    for (const char letter : std::string(replicas) + std::string(witnesses)) {
+      const std::string name{letter};
+      members[name] = {
+          .name = name, .id = MemberId{1}, .pin = std::string(cluster::pin_bytes, letter)};
+      members[name].witness = witnesses.find(letter) != witnesses.npos;
+    }
+    write(file, cluster::encode(members).view());
+  }
   std::string create(std::string_view names, size_t workers = 0) {
     write("steps", "");
     request.destinations.clear();
@@ -113,21 +126,33 @@ TEST_F(CreationTest, only_new_machines_get_a_token) {
   EXPECT_EQ(create("abcde", 1), "b= c= d=node e=worker revoke revoke done") << error;
 }
 
-TEST_F(CreationTest, a_worker_that_denies_its_membership_gets_no_token_for_nodes) {
+TEST_F(CreationTest, a_member_without_keys_cannot_pose_as_a_new_machine) {
   request.add = true;
+  save_members("a");
+  for (const std::string role : {"Worker", "Witness", "Dead", "Unknown"})
+    for (const char* lie : {"key=yes", "name=other"}) {
+      set_cluster("aLeader c" + role);
+      set_machine('c', lie);
+      EXPECT_EQ(create("abc"), "revoke ") << role << " " << lie;
+      EXPECT_TRUE(error_has("shoal node remove c")) << error;
+    }
+  // The cluster does not know the address at which ssh reaches the worker c as d.
   set_cluster("aLeader cWorker");
-  for (const char* lie : {"key=yes", "name=other"}) {
-    set_machine('c', lie);
-    EXPECT_EQ(create("abc"), "revoke ") << lie;
-    EXPECT_TRUE(error_has("shoal node remove c")) << error;
-  }
-  set_cluster("aLeader cVoter");  // each node reports its own role
-  set_machine('c', "key=yes");
-  EXPECT_EQ(create("ac"), "c=worker revoke revoke done") << error;
+  EXPECT_EQ(create("ad"), "revoke ");
+  EXPECT_EQ(create("ad", 1), "d=worker revoke revoke done") << error;
+  EXPECT_EQ(create("acd"), "c= d=node revoke done") << error;
+}
+
+TEST_F(CreationTest, a_dead_replica_can_be_replaced) {
+  request.add = true;
+  set_cluster("aLeader bVoter cDead");
+  save_members("abc");
+  EXPECT_EQ(create("ad"), "d=node revoke done") << error;
 }
 
 TEST_F(CreationTest, an_interrupted_join_is_repeated) {
   set_cluster("aLeader bUnknown cWorker");
+  save_members("ab");
   set_machine('b', "key=yes");
   set_machine('c', "key=yes");
   EXPECT_EQ(create("abc", 1), "b=worker c=worker revoke revoke done") << error;
@@ -136,18 +161,20 @@ TEST_F(CreationTest, an_interrupted_join_is_repeated) {
 TEST_F(CreationTest, after_a_restore_the_first_machine_decides_who_gets_keys) {
   set_cluster("aLeader bVoter cWorker dWitness");
   set_machine('a', "cluster=1\nadvertise=10.0.0.97\nmember=b\nmember=c\nmember=d");
-  cluster::Members members;
-  for (const std::string name : {"a", "b", "d"})
-    members[name] = {.name = name, .id = MemberId{1}, .pin = std::string(cluster::pin_bytes, 'p')};
-  members["d"].witness = true;
-  write("members", cluster::encode(members).view());
+  save_members("ab", "d");
   request.backup = "yesterday";
   EXPECT_EQ(create("abcd"),
-            "stop stop stop stop restore b=node c=worker d=witness revoke revoke revoke done")
+            "stop stop stop stop restore b=node-b c=worker d=witness-d "
+            "revoke revoke revoke revoke done")
       << error;
 
   EXPECT_EQ(create("abd"), "");
   EXPECT_TRUE(error_has("the node c is not named")) << error;
+  request.skip_checks = true;
+  set_machine('c', "cluster=1\nadvertise=10.0.0.99\nname=b");
+  EXPECT_EQ(create("ac"), "stop stop restore c=node-b revoke revoke done") << error;
+  request.skip_checks = false;
+  set_machine('c', "cluster=1\nadvertise=10.0.0.99");
   EXPECT_EQ(create("abcde"), "");
   EXPECT_TRUE(error_has("e: it is no node")) << error;
   write("refusal", "shoal: the file is damaged");
@@ -184,10 +211,7 @@ TEST_F(CreationTest, a_node_that_is_down_gets_new_machines_only_if_all_members_a
   EXPECT_EQ(create("ab"), "b=node revoke done") << error;
 
   set_cluster("aLeader cVoter");
-  cluster::Members members;
-  for (const std::string name : {"a", "c"})
-    members[name] = {.name = name, .id = MemberId{1}, .pin = std::string(cluster::pin_bytes, 'p')};
-  write("var/lib/shoal/identity/members", cluster::encode(members).view());
+  save_members("ac", "", "var/lib/shoal/identity/members");
   gather_facts_of_a();
   EXPECT_EQ(create("ab"), "");
   EXPECT_TRUE(error_has("also has the node c") && error_has("No machine was changed")) << error;
@@ -195,7 +219,7 @@ TEST_F(CreationTest, a_node_that_is_down_gets_new_machines_only_if_all_members_a
 }
 
 TEST_F(CreationTest, members_that_the_facts_omit_also_need_add) {
-  set_cluster("aLeader cWorker");
+  set_cluster("aLeader cVoter");
   EXPECT_EQ(create("ab"), "revoke ");
   EXPECT_TRUE(error_has("also has the node c")) << error;
   request.add = true;

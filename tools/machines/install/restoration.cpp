@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "actors/cluster/rules/member.hpp"
 #include "schema/base/base64.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::install {
 namespace {
@@ -34,7 +34,19 @@ shoal backup restore {} --data-dir "$PWD{}" {} -o json)sh",
   return run_in_data_dir(first, script, request.recovery_key).status();
 }
 
+// The script prints a file of members in base64, or nothing.
+Result<cluster::Members> members_printed_by(remote::Machine& machine, const std::string& script) {
+  SHOAL_ASSIGN(const auto text, run_in_data_dir(machine, script));
+  SHOAL_ASSIGN(const auto bytes, decode_base64(text));
+  if (bytes.empty()) return cluster::Members();
+  return cluster::decode_members(Bytes::copy(bytes));
+}
+
 }  // namespace
+
+Result<cluster::Members> saved_members_of(remote::Machine& machine) {
+  return members_printed_by(machine, "[ ! -e identity/members ] || base64 -w 0 identity/members");
+}
 
 Status check_restoration(remote::Machine& first, FactsList all_facts,
                          const CreateRequest& request) {
@@ -58,22 +70,18 @@ Status check_restoration(remote::Machine& first, FactsList all_facts,
                                     first.destination(), tried.message())};
 }
 
-Result<std::vector<TokenRole>> former_roles(remote::Machine& first, FactsList all_facts) {
-  SHOAL_ASSIGN(const auto text, run_in_data_dir(first, R"sh(
+Result<std::vector<TokenChoice>> former_roles(remote::Machine& first, FactsList all_facts) {
+  SHOAL_ASSIGN(const auto members, members_printed_by(first, R"sh(
 [ -e former-members ] || [ ! -e identity/members ] || cp identity/members former-members
 [ ! -e former-members ] || { sync former-members .; base64 -w 0 former-members; })sh"));
-  SHOAL_ASSIGN(const auto bytes, decode_base64(text));
-  cluster::Members members;  // the file omits the workers
-  if (!bytes.empty()) {
-    SHOAL_ASSIGN(members, cluster::decode_members(Bytes::copy(bytes)));
-  }
-  std::vector<TokenRole> roles;
+  std::vector<TokenChoice> roles;
   for (const auto& machine : all_facts) {
     const auto found = members.find(machine.name());
-    if (found == members.end() || found->second.worker)
-      roles.push_back(TokenRole::worker);
+    if (found == members.end() || found->second.worker)  // the file omits the workers
+      roles.push_back({TokenRole::worker});
     else
-      roles.push_back(found->second.witness ? TokenRole::witness : TokenRole::node);
+      roles.push_back({found->second.witness ? TokenRole::witness : TokenRole::node,
+                       to_hex(found->second.pin)});
   }
   return roles;
 }

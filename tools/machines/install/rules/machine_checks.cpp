@@ -220,25 +220,27 @@ Status check_config_map(const std::string& name, const Settings& present, const 
   return {};
 }
 
-Result<TokenRole> choose_token(const MachineFacts& machine, bool as_worker,
-                               std::span<const ListedMember> members,
-                               std::span<const uint32_t> resolved) {
+Result<TokenRole> choose_token(const MachineFacts& machine, bool as_worker, FactsList machines,
+                               std::span<const ListedMember> members) {
   if (!machine.cluster.empty()) return TokenRole::none;
   if (as_worker) return TokenRole::worker;
-  TokenRole role = TokenRole::node;
+  // Its join was interrupted. With any token, a member's key gets the role of its record.
+  const auto own = std::ranges::find(members, machine.name(), &ListedMember::name);
+  if (own != members.end() && own->has_replica) return TokenRole::worker;
   for (const auto& member : members) {
-    const bool has_name = member.name == machine.name();
-    if (has_name ? member.says_worker : std::ranges::count(resolved, member.address) > 0)
-      return Status(
-          Code::conflict,
-          fmt::format("it reports that it is no node, but it has the {0} of the member {1}, so it "
-                      "gets no keys. If it is a worker, name it last and count it in --workers. If "
-                      "that member is gone for good, run `shoal node remove {1}`",
-                      has_name ? "name" : "address", member.name));
-    // Its join was interrupted. With any token, a member's key gets the role of its record.
-    if (has_name) role = TokenRole::worker;
+    const auto is_member = [&](const MachineFacts& each) {
+      return !each.cluster.empty() && each.name() == member.name;
+    };
+    if (member.has_replica || std::ranges::any_of(machines, is_member)) continue;
+    return Status(
+        Code::conflict,
+        fmt::format("it gets no keys, because it could be the member {0}, which must not have "
+                    "them. Name the machine of {0} too; or name this one last, count it in "
+                    "--workers, and then run `shoal node promote`. If {0} is gone for good, run "
+                    "`shoal node remove {0}`",
+                    member.name));
   }
-  return role;
+  return TokenRole::node;
 }
 
 Status check_package_fits(FactsList machines, const std::string& architecture, uint64_t bytes) {

@@ -28,19 +28,18 @@ Status check_intent(FactsList machines);
 // Compares the data of a ConfigMap in kube-system. Unless it is empty, it must have these values.
 Status check_config_map(const std::string& name, const Settings& present, const Settings& wanted);
 
-// A node as `shoal status` of the first machine shows it.
+// A member as the first machine knows it.
 struct ListedMember {
   std::string name;
-  uint32_t address = 0;
-  bool says_worker = false;  // each node reports its own role, so false proves nothing
+  bool has_replica = false;
 };
 enum class TokenRole { none, worker, witness, node };
-// Chooses the join token of a machine. A token for nodes gives access to all keys, so an existing
-// member never gets one, whatever the machine reports about itself. `resolved` are the addresses of
-// the name that ssh has connected to.
-Result<TokenRole> choose_token(const MachineFacts& machine, bool as_worker,
-                               std::span<const ListedMember> members,
-                               std::span<const uint32_t> resolved);
+// Chooses the join token of `machine`, which is one of `machines`. A token for nodes gives access
+// to all keys, and a compromised worker or witness can pose as a new machine. Such a token
+// therefore requires that each member without a replica is another one of `machines`: a machine
+// that hides its name leaves that name missing.
+Result<TokenRole> choose_token(const MachineFacts& machine, bool as_worker, FactsList machines,
+                               std::span<const ListedMember> members);
 
 // Checks the machines that are not nodes yet. `bytes` is the size of the package plus that of its
 // installed files.
