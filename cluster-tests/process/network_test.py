@@ -502,7 +502,14 @@ class Overlay(WithPods):
         os.kill(pid, signal.SIGKILL)
         until("the process has ended", lambda: not os.path.exists(f"/proc/{pid}"))
         until("n3 answers without a quorum", lambda: senders(0.1) == {"n3"})
+        others = ", ".join(mac for mac, node in by_mac.items() if node != "n3")
+        self.cluster.run("n3", "/usr/sbin/nft", """table netdev apart {
+            chain i { type filter hook ingress device eth0 priority 0; ether saddr { %s } drop; }; }""" % others)
         self.cluster.run("n2", "/usr/sbin/nft", "delete table ip cut")
+        until("a successor answers", lambda: senders(0.1) - {"n3"})
+        # n3 hears no announcement. After the pause, a request does not look like a retry.
+        until("n3 leaves the answer to it", lambda: senders(0.1) in ({"n1"}, {"n2"}), every_s=6)
+        self.cluster.run("n3", "/usr/sbin/nft", "delete table netdev apart")
         until("n3 yields to its successor", lambda: senders(0.1) in ({"n1"}, {"n2"}))
         self.assertNotIn("n3", senders(6))
         self.cluster.run("n3", "/usr/sbin/nft", "delete table ip cut")

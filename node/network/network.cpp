@@ -217,7 +217,11 @@ class AnnouncementSync final : public node::Sync {
     if (own == announced_) return {};
     // A node without a leader does not know whether another node has taken over.
     const auto current = current_view(setup_);
-    if (!current) return {};
+    is_outdated_ = !current;
+    if (!current) {
+      answer_for_own(view, false);
+      return {};
+    }
     for (const auto ip : answer_for_own(*current, true)) {
       const Status status = announced_.insert(ip).second ? responder_->announce(ip) : Status();
       if (!status.ok()) responder_.reset();  // the interface may have been replaced
@@ -242,7 +246,7 @@ class AnnouncementSync final : public node::Sync {
     std::erase_if(taken_over_, [&](uint32_t ip) { return !all.standby.contains(ip); });
     std::erase_if(announced_, [&](uint32_t ip) { return !wanted.contains(ip); });
     answered.insert(taken_over_.begin(), taken_over_.end());
-    responder_->answer_for(std::move(answered));
+    responder_->answer_for(std::move(answered), is_outdated_);
     return wanted;
   }
 
@@ -251,6 +255,9 @@ class AnnouncementSync final : public node::Sync {
   ServiceIndex index_{"announcements"};
   std::unique_ptr<ArpResponder> responder_;
   std::set<uint32_t> announced_;
+  // No leader has confirmed the view. A successor may exist whose announcements this node does not
+  // hear, or the whole control plane may be down, so the node answers only if nobody else does.
+  bool is_outdated_ = true;
   // If their owner returns, the responder answers for these until the owner announces them again.
   std::set<uint32_t> taken_over_;
 };

@@ -10,6 +10,7 @@
 
 #include "actors/runtime/services/io_loop.hpp"
 #include "node/network/kernel/netlink.hpp"
+#include "node/network/rules/arp_retries.hpp"
 
 namespace shoal::network {
 namespace {
@@ -55,8 +56,9 @@ class PacketResponder final : public ArpResponder {
     return {};
   }
 
-  void answer_for(std::set<uint32_t> addresses) override {
+  void answer_for(std::set<uint32_t> addresses, bool only_retries) override {
     std::lock_guard lock(mutex_);
+    only_retries_ = only_retries;
     addresses_ = std::move(addresses);
     std::erase_if(yielded_, [&](uint32_t ip) { return !addresses_.contains(ip); });
   }
@@ -127,10 +129,12 @@ class PacketResponder final : public ArpResponder {
   void answer(const ether_arp& request) {
     const uint32_t wanted = read_ip(request.arp_tpa), sender = read_ip(request.arp_spa);
     if (!addresses_.contains(wanted) || yielded_.contains(wanted)) return;
-    if (wanted != sender)
+    if (wanted == sender) {
+      if (std::memcmp(request.arp_sha, mac_.data(), ETH_ALEN) != 0) yielded_.insert(wanted);
+    } else if (!only_retries_ ||
+               retries_.is_retry(sender, wanted, std::chrono::steady_clock::now())) {
       send(ARPOP_REPLY, wanted, request.arp_sha, sender);
-    else if (std::memcmp(request.arp_sha, mac_.data(), ETH_ALEN) != 0)
-      yielded_.insert(wanted);
+    }
   }
 
   // Returns 0 or an errno. Like the network, a full socket may lose the packet.
@@ -155,6 +159,8 @@ class PacketResponder final : public ArpResponder {
   const Fd socket_{socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
   std::mutex mutex_;
   std::set<uint32_t> addresses_, yielded_;
+  bool only_retries_ = false;
+  ArpRetries retries_;
   std::map<uint32_t, WatchedMachine> watched_;
   bool ending_ = false;  // used on the loop
   IoLoop loop_;

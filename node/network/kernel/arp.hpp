@@ -18,8 +18,9 @@ class ArpResponder {
   static std::unique_ptr<ArpResponder> start(uint32_t node_ip, std::function<void()> on_change);
   virtual ~ArpResponder() = default;
   // Replaces the addresses. The responder stops answering for an address when another machine
-  // announces it.
-  virtual void answer_for(std::set<uint32_t> addresses) = 0;
+  // announces it. With `only_retries`, it answers only requests that no other machine has answered,
+  // so that their sender repeats them.
+  virtual void answer_for(std::set<uint32_t> addresses, bool only_retries) = 0;
   // Broadcasts one of the addresses, so that neighbours update their caches, and answers for it
   // again.
   virtual Status announce(uint32_t ip) = 0;

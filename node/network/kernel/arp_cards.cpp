@@ -16,13 +16,14 @@ class AllCardsResponder final : public ArpResponder {
   AllCardsResponder(uint32_t node_ip, std::function<void()> on_change)
       : node_ip_(node_ip), on_change_(std::move(on_change)) {}
 
-  void answer_for(std::set<uint32_t> addresses) override {
+  void answer_for(std::set<uint32_t> addresses, bool only_retries) override {
     refresh_cards();
     std::map<CardId, std::set<uint32_t>> by_card;
     for (const auto ip : addresses)
       for (const auto& card : cards_for(ip, cards_, node_ip_))
         if (responder_of(card).ok()) by_card[id_of(card)].insert(ip);
-    for (const auto& [id, responder] : responders_) responder->answer_for(by_card[id]);
+    for (const auto& [id, responder] : responders_)
+      responder->answer_for(by_card[id], only_retries);
   }
 
   Status announce(uint32_t ip) override {

@@ -5,6 +5,7 @@
 #include "actors/controllers/testing/story.hpp"
 #include "node/network/rules/address_set.hpp"
 #include "node/network/rules/announcements.hpp"
+#include "node/network/rules/arp_retries.hpp"
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_rules.hpp"
 #include "schema/base/golden/golden.hpp"
@@ -350,6 +351,21 @@ TEST_F(NetworkRules, move_an_address_off_a_stalled_node_unless_all_are_stalled) 
   EXPECT_EQ(owners({"n2"}), "n1");
   EXPECT_EQ(owners({"n1", "n2"}).size(), 2u);
   EXPECT_EQ(owners({"n1"}, true), "") << "a node that is cut off leaves the address to the other";
+}
+
+TEST(ArpRetries, are_requests_that_the_same_sender_repeats_soon) {
+  ArpRetries retries;
+  MonoTime now = MonoTime() + 1h;
+  EXPECT_FALSE(retries.is_retry(1, 100, now));
+  EXPECT_FALSE(retries.is_retry(2, 100, now)) << "another sender";
+  EXPECT_FALSE(retries.is_retry(1, 101, now)) << "another address";
+  EXPECT_TRUE(retries.is_retry(1, 100, now + 1s));
+  now += 2s + arp_retry_gap_max;
+  EXPECT_FALSE(retries.is_retry(1, 100, now)) << "another node has answered the earlier request";
+  for (uint32_t sender = 2; sender <= arp_requests_remembered_max; ++sender)
+    ASSERT_FALSE(retries.is_retry(sender, 100, now));
+  EXPECT_TRUE(retries.is_retry(0, 100, now)) << "a flood";
+  EXPECT_FALSE(retries.is_retry(0, 100, now + 1s + arp_retry_gap_max));
 }
 
 TEST_F(NetworkRules, limit_the_size_of_a_policy) {
