@@ -38,8 +38,12 @@ Result<LogStore::Loaded> LogStore::load(engine::Engine& engine, MemberId fresh_m
     SHOAL_TRY(engine.write(batch));
     out.state.member = fresh_member;
   }
-  SHOAL_ASSIGN(const auto hard, numbers(engine, meta_key::hard_state, 3));
-  if (hard) out.state.hard_state = {Term{(*hard)[0]}, MemberId{(*hard)[1]}, LogIndex{(*hard)[2]}};
+  SHOAL_ASSIGN(const auto hard, numbers(engine, meta_key::hard_state, 5));
+  if (hard)
+    out.state.hard_state = {Term{(*hard)[0]},
+                            MemberId{(*hard)[1]},
+                            LogIndex{(*hard)[2]},
+                            {Term{(*hard)[3]}, LogIndex{(*hard)[4]}}};
   SHOAL_ASSIGN(const auto first, numbers(engine, meta_key::first, 1));
   out.state.first = {first ? (*first)[0] : 1};
   SHOAL_ASSIGN(const auto start, engine.get(Family::meta, meta_key::start));

@@ -57,7 +57,8 @@ Status LogStore::gather(const raft::Save& save, LogState& reached, engine::Write
   // A changed commit index alone is not important enough for a sync, so it is written with the next
   // batch.
   promise |= hard_state.term != reached.hard_state.term ||
-             hard_state.vote != reached.hard_state.vote || !save.entries.empty();
+             hard_state.vote != reached.hard_state.vote ||
+             hard_state.lost_up_to != reached.hard_state.lost_up_to || !save.entries.empty();
   reached.hard_state = hard_state;
   return {};
 }
@@ -71,7 +72,8 @@ Status LogStore::save(std::span<const raft::Save> saves) {
     const auto& hard_state = reached.hard_state;
     batch.put(
         Family::meta, std::string(meta_key::hard_state),
-        print_numbers({hard_state.term.value, hard_state.vote.value, hard_state.commit.value}));
+        print_numbers({hard_state.term.value, hard_state.vote.value, hard_state.commit.value,
+                       hard_state.lost_up_to.first.value, hard_state.lost_up_to.second.value}));
     SHOAL_TRY(engine_->write(batch));
   }
   std::lock_guard lock(mutex_);

@@ -109,6 +109,16 @@ TEST(LogStore, a_conflicting_append_truncates_later_entries) {
   EXPECT_EQ(log->term(LogIndex{3}), std::nullopt);
 }
 
+TEST(LogStore, the_evidence_of_a_rollback_is_durable_by_itself) {
+  MemoryDisk disk(engine::Durability::log);
+  auto log = open(disk);
+  const raft::HardState evidence{.lost_up_to = {Term{2}, LogIndex{9}}};
+  ASSERT_TRUE(log->save(save({}, evidence)).ok());
+  disk.crash();
+  log = open(disk);
+  EXPECT_EQ(log->state().hard_state, evidence);
+}
+
 TEST(LogStore, several_saves_in_one_write_have_the_same_result_as_separate_ones) {
   MemoryDisk disk(engine::Durability::log);
   auto log = open(disk);

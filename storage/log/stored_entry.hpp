@@ -12,7 +12,7 @@ namespace shoal::log {
 namespace meta_key {
 // 8 bytes: the member's id, which never changes.
 inline constexpr std::string_view member = "member";
-inline constexpr std::string_view hard_state = "hard_state";  // term, vote, commit
+inline constexpr std::string_view hard_state = "hard_state";  // raft::HardState
 inline constexpr std::string_view first = "first";  // the index of the first entry that is kept
 inline constexpr std::string_view start = "start";  // SnapshotMeta as of that index - 1
 // The SnapshotMeta of a snapshot whose installation has begun. It is not deleted afterwards, but

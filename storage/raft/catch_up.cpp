@@ -36,8 +36,15 @@ void want_entries(RaftState& core, MemberId voter, LogIndex hint) {
 
 // Adds information about this member's newer log to a rejection. The reply to a pre-vote contains
 // its last entry. The reply to a vote request contains entries after the point up to which both
-// logs may agree, if they were requested.
+// logs may agree, if they were requested. Both name a committed entry that the candidate lacks.
 void refuse_for_log(RaftState& core, const Message& question, Message& reply) {
+  const LogIndex committed = core.log.committed();
+  const LogPosition commit = std::max(
+      core.known_commit, LogPosition(core.log.term(committed).value_or(Term{}), committed));
+  if (LogPosition(question.log_term, question.index) < commit) {
+    reply.commit = commit.second;
+    reply.context = commit.first.value;
+  }
   if (core.log.up_to_date(question.index, question.log_term)) return;
   if (question.type == MessageType::pre_vote) {
     reply.index = core.log.last_index();
@@ -55,6 +62,14 @@ void refuse_for_log(RaftState& core, const Message& question, Message& reply) {
   reply.index = after;
   reply.log_term = *after_term;
   reply.entries = *std::move(entries);
+}
+
+// A witness is not believed, because it could prevent all elections with one false report.
+void note_commit_of_voter(RaftState& core, const Message& message) {
+  const bool is_vote_reply =
+      message.type == MessageType::pre_vote_reply || message.type == MessageType::vote_reply;
+  if (is_vote_reply && message.commit && may_lead(core, message.from))
+    core.known_commit = std::max(core.known_commit, {Term{message.context}, message.commit});
 }
 
 bool refused_for_log(RaftState& core, const Message& reply) {

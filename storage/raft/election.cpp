@@ -9,7 +9,8 @@ namespace shoal::raft {
 namespace {
 
 constexpr int election_rank_max = 4;
-constexpr int held_timeout = 5;  // in election timeouts without a leader
+constexpr int held_timeout = 5;          // in election timeouts without a leader
+constexpr int abstention_timeouts = 10;  // also without a leader
 // Each second election after the first two doubles the timeout.
 constexpr int backoff_elections_max = 8;
 // After this many election timeouts in one term, one election is forgotten.
@@ -92,7 +93,15 @@ VoteResult votes_so_far(const RaftState& core) {
 // Such a log cannot win an election while all voters keep what they have acknowledged. A voter
 // whose disk was rolled back has not, and would otherwise help to elect it.
 bool lacks_committed_entry(const RaftState& core, Term last_term, LogIndex last) {
-  return std::pair(last_term, last) < core.known_commit;
+  return LogPosition(last_term, last) < std::max(core.known_commit, core.lost_up_to);
+}
+
+// A member that was rolled back first catches up, from a leader or from other voters
+// (catch_up.cpp). That is impossible without a leader if it needs a snapshot or is a witness. It
+// then votes at last, but only for a log that has all that it has lost.
+bool abstains(const RaftState& core) {
+  return core.lacks_lost_entries() &&
+         core.leaderless < abstention_timeouts * core.config.election_ticks;
 }
 
 void count_votes(RaftState& core) {
@@ -244,6 +253,7 @@ void handle_vote_request(RaftState& core, const Message& message) {
                     (pre && message.term > core.term);
   const bool granted = free && core.log.up_to_date(message.index, message.log_term);
   // A rejection could end a candidacy that is about to get the entries (catch_up.cpp).
+  if (granted && abstains(core)) return;
   if (granted && !pre && lacks_committed_entry(core, message.log_term, message.index)) return;
   Message reply =
       to_peer(core, pre ? MessageType::pre_vote_reply : MessageType::vote_reply, message.from);

@@ -35,6 +35,18 @@ void ask_for_snapshot(RaftState& core, const Message& message) {
   core.send_now.push_back(std::move(reply));
 }
 
+// The log lacks an entry that this member has acknowledged, which only a rollback of its disk
+// explains. The leader may still commit such entries, so those above its commit index count too.
+void note_rollback(RaftState& core, const Message& heartbeat, bool lacks_commit) {
+  const LogIndex acknowledged = std::max(heartbeat.commit, heartbeat.hint);
+  const bool has_lost =
+      acknowledged > core.log.last_index() || (lacks_commit && acknowledged >= heartbeat.index);
+  if (!has_lost || core.lacks_lost_entries()) return;
+  core.lost_up_to = acknowledged > heartbeat.index
+                        ? LogPosition(heartbeat.term, acknowledged)
+                        : LogPosition(heartbeat.log_term, heartbeat.index);
+}
+
 }  // namespace
 
 void hear_leader(RaftState& core, MemberId leader) {
@@ -100,10 +112,11 @@ void handle_heartbeat(RaftState& core, const Message& message) {
   core.known_commit = std::max(core.known_commit, {message.log_term, message.index});
   if (core.log.last_term() == message.term)
     core.log.commit_to(std::min(message.commit, core.log.last_index()));
+  const bool lacks_commit =
+      message.index > core.log.committed() && !core.log.matches(message.index, message.log_term);
+  note_rollback(core, message, lacks_commit);
   // The leader believes that this member has all committed entries, so it may send no append.
-  if (message.commit == message.index && message.index > core.log.committed() &&
-      !core.log.matches(message.index, message.log_term))
-    refuse(core, message);
+  if (lacks_commit && message.commit == message.index) refuse(core, message);
   Message reply = to_peer(core, MessageType::heartbeat_reply, message.from);
   reply.context = message.context;
   core.send_now.push_back(std::move(reply));

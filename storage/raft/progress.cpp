@@ -58,6 +58,7 @@ void Progress::become_snapshot(LogIndex index) {
 bool Progress::acknowledge(LogIndex index) {
   if (index <= match) return false;
   match = index;
+  highest_match = std::max(highest_match, index);
   next = std::max(next, index.next());
   return true;
 }

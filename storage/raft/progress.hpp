@@ -38,6 +38,7 @@ struct Progress {
 
   ReplicaState state = ReplicaState::probe;
   LogIndex match;             // the last entry that is known to be durable on the follower
+  LogIndex highest_match;     // above `match` if the follower may have lost entries
   LogIndex next{1};           // the next entry to send
   LogIndex pending_snapshot;  // in state snapshot: the snapshot's index
   LogIndex sent_commit;       // the highest commit index that the follower may know

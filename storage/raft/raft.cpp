@@ -94,16 +94,20 @@ void dispatch(RaftState& core, const Message& message) {
   }
 }
 
+// A changed commit index alone is not worth a write.
+bool needs_save(const RaftState& core) {
+  return core.log.has_unsaved() || core.term != core.handed_out.term ||
+         core.vote != core.handed_out.vote || core.lost_up_to != core.handed_out.lost_up_to;
+}
+
 void fill_save(RaftState& core, Save& save) {
-  const HardState now{core.term, core.vote, core.log.committed()};
+  const HardState now = core.hard_state();
   SHOAL_CHECK(now.term >= core.handed_out.term, "a saved term never goes back");
   SHOAL_CHECK(
       now.term > core.handed_out.term || !core.handed_out.vote || now.vote == core.handed_out.vote,
       "a member votes once in a term");
   SHOAL_CHECK(now.commit >= core.handed_out.commit, "the commit index never goes back");
-  const bool promised = now.term != core.handed_out.term || now.vote != core.handed_out.vote;
-  // A changed commit index alone is not worth a write.
-  if (!promised && !core.log.has_unsaved()) return;
+  if (!needs_save(core)) return;
   save.token = ++core.last_token;
   core.log.take_unsaved(save);
   core.log.mark_saving(save.token);
@@ -135,6 +139,7 @@ Raft::Raft(Raft&&) noexcept = default;
 void receive(RaftState& core, const Message& message) {
   if (message.to != core.config.id || !message.from || message.from == core.config.id) return;
   note_heard(core, message);
+  note_commit_of_voter(core, message);
   if (message.type == MessageType::read_index) return handle_read_index(core, message);
   if (message.type == MessageType::read_index_reply) return handle_read_reply(core, message);
   if (settle_term(core, message)) dispatch(core, message);
@@ -304,8 +309,7 @@ void Raft::snapshot_unreadable() {
 bool Raft::has_ready() const {
   const RaftState& core = *core_;
   const bool unsent = core.is_leader() && (core.append_wanted || wants_read_round(core.reads));
-  return unsent || core.announced != SoftState{core.leader, core.role} || core.log.has_unsaved() ||
-         core.term != core.handed_out.term || core.vote != core.handed_out.vote ||
+  return unsent || core.announced != SoftState{core.leader, core.role} || needs_save(core) ||
          !core.send_now.empty() || !core.send_after_save.empty() || !core.read_states.empty() ||
          core.fast_election.wake_request || core.log.can_apply() ||
          repeated_heartbeats_changed(core);

@@ -17,13 +17,14 @@ RaftState::RaftState(const Config& given, const Start& start, const LogReader& r
           {given.cache_bytes_max, given.apply_bytes_max}),
       history(start.membership_index, start.membership),
       term(start.hard_state.term),
-      vote(start.hard_state.vote) {
+      vote(start.hard_state.vote),
+      lost_up_to(start.hard_state.lost_up_to) {
   SHOAL_CHECK(config.id.value != 0, "member id 0 is invalid");
   SHOAL_CHECK(config.election_ticks > config.heartbeat_ticks && config.heartbeat_ticks > 0,
               "an election time-out must leave room for heartbeats");
   log.hold_from(start.held_at);
   backoff.term = term;
-  handed_out = {term, vote, log.committed()};
+  handed_out = hard_state();
   reads.next_attempt = random.next();
   load_memberships(*this, start.membership_as_of);
 }

@@ -56,8 +56,9 @@ struct RaftState {
   MemberId leader;
   bool vote_fresh = false;  // the vote went to a candidate that has not yet been heard as leader
   std::map<MemberId, bool> votes;
-  // The newest entry that a leader has reported as committed. This log may lack it.
-  std::pair<Term, LogIndex> known_commit;
+  // The newest entry that another member has reported as committed. This log may lack it.
+  LogPosition known_commit;
+  LogPosition lost_up_to;        // see HardState
   bool election_forced = false;  // this candidacy was requested by the leader (Election::handover)
   // The leader's control connection was closed and a reconnect was refused.
   bool leader_refused = false;
@@ -111,6 +112,11 @@ struct RaftState {
 
   const Membership& membership() const { return history.newest().membership; }
   bool is_leader() const { return role == Role::leader; }
+  HardState hard_state() const { return {term, vote, log.committed(), lost_up_to}; }
+  // True from the evidence of a rollback until the log has the lost entries again.
+  bool lacks_lost_entries() const {
+    return LogPosition(log.last_term(), log.last_index()) < lost_up_to;
+  }
 };
 
 // election.cpp
@@ -134,6 +140,7 @@ bool defends_candidate(const RaftState& core, MemberId requester);
 // catch_up.cpp
 constexpr uint64_t entries_wanted = 1;  // the context of a vote request that also requests entries
 void refuse_for_log(RaftState& core, const Message& question, Message& reply);
+void note_commit_of_voter(RaftState& core, const Message& message);  // for a message of any term
 // Returns true if this reply must not count as a rejection.
 bool refused_for_log(RaftState& core, const Message& reply);
 bool should_catch_up(const RaftState& core);

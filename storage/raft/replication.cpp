@@ -128,6 +128,7 @@ void send_heartbeat(RaftState& core, MemberId to, const Progress& peer) {
   message.index = core.log.committed();
   message.log_term = core.log.term(message.index).value_or(Term{});
   message.commit = std::min(peer.match, message.index);
+  if (peer.highest_match > message.commit) message.hint = peer.highest_match;
   message.context = core.reads.round;
   core.send_now.push_back(std::move(message));
 }

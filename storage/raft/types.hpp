@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "schema/base/bytes.hpp"
@@ -28,12 +29,18 @@ struct Entry {
   bool operator==(const Entry&) const = default;
 };
 
+// The term and the index of an entry. A log is as new as the position of its last entry.
+using LogPosition = std::pair<Term, LogIndex>;
+
 // The state that must survive a crash, in addition to the log. The commit index may be outdated; it
 // only makes a restart faster.
 struct HardState {
   Term term;
   MemberId vote;
   LogIndex commit;
+  // Set when the member notices that its disk was rolled back. A log that reaches this position has
+  // all entries that the member has lost.
+  LogPosition lost_up_to = {};
   bool operator==(const HardState&) const = default;
 };
 
@@ -93,6 +100,8 @@ struct ConfChange {
 // entry, usually the one before `entries`.
 enum class MessageType : uint8_t {
   pre_vote,  // the term that a vote would have; index, log_term: the sender's last entry; force
+  // A rejected pre_vote_reply or vote_reply names a committed entry if the candidate lacks one:
+  // commit is its index, and context its term.
   pre_vote_reply,  // if rejected: index, log_term: the voter's last entry
   vote,  // like pre_vote; context 1 also requests the entries that the candidate lacks after `hint`
   vote_reply,  // if rejected and entries were requested: index, log_term, entries
@@ -101,7 +110,8 @@ enum class MessageType : uint8_t {
   // the logs may agree. Rejected with index 0: the sender needs a snapshot; if hint is set, it
   // needs only the state and has the log.
   append_reply,
-  // index, log_term: the leader's last committed entry
+  // index, log_term: the leader's last committed entry; hint: the highest entry that the receiver
+  // has ever acknowledged to this leader, if it is above `commit`
   heartbeat,         // commit: at most the receiver's acknowledged entry; context: read round
   heartbeat_reply,   // context: the same read round
   snapshot,          // snapshot; its chunks were transferred before
