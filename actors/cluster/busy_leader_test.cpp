@@ -65,6 +65,7 @@ class BusyLeader : public ::testing::Test,
     disk_.complete();
     done({});
   }
+  bool claim_snapshot(const raft::SnapshotMeta&) override { return false; }
   const raft::LogReader& reader() const override { return disk_; }
   void began(uint64_t, raft::SnapshotMeta) override {}
   void apply(uint64_t, std::vector<raft::Entry> entries, raft::SnapshotMeta,

@@ -87,10 +87,6 @@ void Transport::take_raft(const Member& sender, raft::Message message) {
   const auto beat = repeated_heartbeats_.take(message, cluster_->setup.clock->mono());
   if (beat.answer) send(*beat.answer);
   if (beat.taken) return;
-  // Without its parts, a snapshot cannot be installed. The sender tries again.
-  if (message.type == raft::MessageType::snapshot &&
-      (!message.snapshot || !cluster_->setup.disk->staged(*message.snapshot)))
-    return;
   // If the mailbox is full, Raft sends the message again.
   (void)cluster_->setup.raft.send(replica::PeerMessage{std::move(message)});
 }

@@ -101,9 +101,10 @@ void Disk::open(uint64_t generation, std::function<void(Result<raft::Start>)> do
 }
 
 void Disk::write(uint64_t generation, raft::Save save, std::function<void(Status)> done) {
+  auto received = save.snapshot ? take_received(*save.snapshot) : nullptr;
   {
     std::lock_guard lock(saves_mutex_);
-    saves_.push_back({generation, std::move(save), std::move(done)});
+    saves_.push_back({generation, std::move(save), std::move(done), std::move(received)});
   }
   on_log([this] { write_waiting(); });
 }
@@ -128,7 +129,7 @@ void Disk::write_waiting() {
   }
   write_group(group);
   if (!snapshot) return;
-  if (log_fault_.ok()) return install(std::move(snapshot->save), std::move(snapshot->done));
+  if (log_fault_.ok()) return install(*std::move(snapshot));
   snapshot->done(log_fault_);
 }
 

@@ -10,7 +10,7 @@
 // then the log. If a crash interrupts this, the next start finishes it.
 //
 // Threads: the Raft actor calls the functions of LogDisk and StateMachine. Any thread may call
-// store(), export_snapshot(), stage() and staged().
+// store(), export_snapshot() and stage().
 
 #include <atomic>
 #include <deque>
@@ -132,8 +132,6 @@ class Disk final : public LogDisk, public StateMachine {
                              const Bytes& bytes);
   // The member whose snapshot is being received or waits to be installed; 0: none.
   MemberId receiving_from() const;
-  // True if all parts of this snapshot were received. Only then may Raft get its message.
-  bool staged(const raft::SnapshotMeta& meta) const;
 
   // On a worker: applies a batch, and writes nothing. `done` is called on the applier's executor,
   // unless the generation has ended or the batch has a feature level that this program lacks.
@@ -142,6 +140,7 @@ class Disk final : public LogDisk, public StateMachine {
 
   void open(uint64_t generation, std::function<void(Result<raft::Start>)> done) override;
   void write(uint64_t generation, raft::Save save, std::function<void(Status)> done) override;
+  bool claim_snapshot(const raft::SnapshotMeta& meta) override;
   const raft::LogReader& reader() const override { return *parts_.log; }
   void began(uint64_t generation, raft::SnapshotMeta membership) override;
   void apply(uint64_t generation, std::vector<raft::Entry> entries, raft::SnapshotMeta membership,
@@ -154,10 +153,16 @@ class Disk final : public LogDisk, public StateMachine {
   raft::Start start_state() const;
   Status check_feature_level(uint32_t level) const;
   static constexpr uint64_t closed = UINT64_MAX;
+  struct Staging {
+    MemberId source;
+    raft::SnapshotMeta meta;
+    std::unique_ptr<store::SnapshotSink> sink;
+  };
   struct WaitingSave {
     uint64_t generation;
     raft::Save save;
     std::function<void(Status)> done;
+    std::shared_ptr<Staging> received;  // the content of save.snapshot
   };
   void post(Executor* to, std::function<void()> job);
   void write_waiting();
@@ -175,18 +180,14 @@ class Disk final : public LogDisk, public StateMachine {
   bool compact_early();
   void reclaim();
   // The following members are defined in disk_snapshot.cpp.
-  struct Staging {
-    MemberId source;
-    raft::SnapshotMeta meta;
-    std::unique_ptr<store::SnapshotSink> sink;
-  };
   Status finish_interrupted_install();
   void offer(const raft::SnapshotMeta& membership, LogIndex index, Term term);
   std::unique_ptr<store::SnapshotSource> report_damage_of(
       std::unique_ptr<store::SnapshotSource> source);
-  void install(raft::Save save, std::function<void(Status)> done);
-  Result<std::unique_ptr<store::SnapshotSink>> take_whole(const raft::SnapshotMeta& meta);
-  Status import(const raft::SnapshotMeta& meta);
+  std::shared_ptr<Staging> take_received(const raft::SnapshotMeta& meta);
+  void install(WaitingSave waiting);
+  Result<std::unique_ptr<store::SnapshotSink>> content_of(WaitingSave& waiting);
+  Status import(WaitingSave& waiting);
   void drop_passed();
   void resume_log(raft::Save save, Status imported, const std::function<void(Status)>& done);
   void on_log(std::function<void()> job);
@@ -204,9 +205,8 @@ class Disk final : public LogDisk, public StateMachine {
   LogTail tail_;     // used by the applier
   mutable std::mutex staging_mutex_;
   std::optional<Staging> staging_;  // incomplete
-  // A complete snapshot. It is kept until another one is complete, because Raft may already have
-  // decided to install it.
-  std::optional<Staging> whole_;
+  std::optional<Staging> whole_;    // complete; the next complete one replaces it
+  std::optional<Staging> claimed_;  // complete; Raft may have decided to install it
   // Used by the log's executor: while a snapshot is being installed on the applier's executor, jobs
   // for the log wait here in order.
   bool installing_ = false;

@@ -90,7 +90,9 @@ Status Disk::stage(MemberId source, const raft::SnapshotMeta& meta, uint64_t num
     staging_ = Staging{source, meta, std::move(sink)};
   }
   if (!is_it(staging_))
-    return is_it(whole_) ? Status() : Status(Code::conflict, "another snapshot is being received");
+    return is_it(whole_) || is_it(claimed_)
+               ? Status()
+               : Status(Code::conflict, "another snapshot is being received");
   auto status = staging_->sink->add(number, bytes);
   // Also frees the disk space.
   if (!status.ok() && status.code() != Code::bad_request) staging_.reset();
@@ -101,25 +103,36 @@ Status Disk::stage(MemberId source, const raft::SnapshotMeta& meta, uint64_t num
 MemberId Disk::receiving_from() const {
   std::lock_guard lock(staging_mutex_);
   if (staging_) return staging_->source;
-  return whole_ ? whole_->source : MemberId{};
+  if (whole_) return whole_->source;
+  return claimed_ ? claimed_->source : MemberId{};
 }
 
-bool Disk::staged(const raft::SnapshotMeta& meta) const {
+bool Disk::claim_snapshot(const raft::SnapshotMeta& meta) {
   if (parts_.witness) return true;  // a witness receives no content
   std::lock_guard lock(staging_mutex_);
-  return whole_ && whole_->meta == meta;
+  if (whole_ && whole_->meta == meta) claimed_ = std::exchange(whole_, std::nullopt);
+  return claimed_ && claimed_->meta == meta;
+}
+
+// The save owns the snapshot from now on, so that later ones cannot replace it while it waits.
+std::shared_ptr<Disk::Staging> Disk::take_received(const raft::SnapshotMeta& meta) {
+  if (parts_.witness || !claim_snapshot(meta)) return nullptr;
+  std::lock_guard lock(staging_mutex_);
+  if (!claimed_) return nullptr;
+  return std::make_shared<Staging>(*std::exchange(claimed_, std::nullopt));
 }
 
 // Deletes received snapshots that the state has passed, because Raft will not install them. If
 // another thread is receiving a part, the applier does not wait but tries again later. The
 // snapshots are destroyed outside the lock.
 void Disk::drop_passed() {
-  std::optional<Staging> gone[2];
+  std::optional<Staging> gone[3];
   std::unique_lock lock(staging_mutex_, std::try_to_lock);
   if (!lock) return;
   const auto passed = [&](const auto& one) { return one && one->meta.index <= store_.applied(); };
   if (passed(staging_)) gone[0] = std::exchange(staging_, std::nullopt);
   if (passed(whole_)) gone[1] = std::exchange(whole_, std::nullopt);
+  if (passed(claimed_)) gone[2] = std::exchange(claimed_, std::nullopt);
   lock.unlock();
 }
 
@@ -132,45 +145,42 @@ void Disk::on_log(std::function<void()> job) {
 }
 
 // Runs on the log's executor. The applier first replaces the state; then the log is changed.
-void Disk::install(raft::Save save, std::function<void(Status)> done) {
+void Disk::install(WaitingSave waiting) {
   // After a crash during the installation, the next start needs this record to know the snapshot's
   // membership.
-  log_fault_ = parts_.log->expect_snapshot(*save.snapshot);
+  log_fault_ = parts_.log->expect_snapshot(*waiting.save.snapshot);
   if (!log_fault_.ok()) {
     report(log_fault_);
-    return done(log_fault_);
+    return waiting.done(log_fault_);
   }
   installing_ = true;
-  post(parts_.apply_executor, [this, save = std::move(save), done = std::move(done)]() mutable {
-    Status imported = import(*save.snapshot);
+  post(parts_.apply_executor, [this, waiting = std::move(waiting)]() mutable {
+    Status imported = import(waiting);
     if (imported.ok()) {
-      offer(*save.snapshot, save.snapshot->index, save.snapshot->term);
+      const raft::SnapshotMeta& meta = *waiting.save.snapshot;
+      offer(meta, meta.index, meta.term);
       if (parts_.on_replaced) parts_.on_replaced();
     }
-    post(parts_.log_executor,
-         [this, save = std::move(save), imported, done = std::move(done)]() mutable {
-           resume_log(std::move(save), imported, done);
-         });
+    post(parts_.log_executor, [this, waiting = std::move(waiting), imported]() mutable {
+      resume_log(std::move(waiting.save), imported, waiting.done);
+    });
   });
 }
 
-Result<std::unique_ptr<store::SnapshotSink>> Disk::take_whole(const raft::SnapshotMeta& meta) {
+Result<std::unique_ptr<store::SnapshotSink>> Disk::content_of(WaitingSave& waiting) {
   if (parts_.witness) {
+    const raft::SnapshotMeta& meta = *waiting.save.snapshot;
     SHOAL_ASSIGN(auto sink, parts_.state->begin_import({meta.index, meta.term}));
     SHOAL_TRY(sink->add(0, store::empty_snapshot()));
     return sink;
   }
-  std::lock_guard lock(staging_mutex_);
-  if (!whole_ || !(whole_->meta == meta))
-    return Status(Code::internal, "the snapshot to install was not received");
-  auto sink = std::move(whole_->sink);
-  whole_.reset();
-  return sink;
+  if (!waiting.received) return Status(Code::internal, "the snapshot to install was not received");
+  return std::move(waiting.received->sink);
 }
 
-Status Disk::import(const raft::SnapshotMeta& meta) {
+Status Disk::import(WaitingSave& waiting) {
   auto all = [&]() -> Status {
-    SHOAL_ASSIGN(auto sink, take_whole(meta));
+    SHOAL_ASSIGN(auto sink, content_of(waiting));
     SHOAL_ASSIGN(auto content, parts_.state->finish_import(std::move(sink)));
     store_.load(std::move(content));
     if (held_at() <= store_.applied()) hold({});

@@ -26,6 +26,9 @@ class LogDisk {
   virtual void open(uint64_t generation, std::function<void(Result<raft::Start>)> done) = 0;
   // Makes one Save durable. An error is final: all later writes fail, too.
   virtual void write(uint64_t generation, raft::Save save, std::function<void(Status)> done) = 0;
+  // Returns true if all parts of this snapshot were received; only then may Raft get its message.
+  // No other snapshot replaces it before the next claim, or before a write() has taken it.
+  virtual bool claim_snapshot(const raft::SnapshotMeta& meta) = 0;
   // For Raft, to read saved entries. Thread safe.
   virtual const raft::LogReader& reader() const = 0;
 };

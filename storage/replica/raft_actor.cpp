@@ -144,6 +144,8 @@ void RaftActor::on_timer() {
 
 void RaftActor::on(const PeerMessage& m) {
   if (!awake()) return;
+  // Without its parts, a snapshot cannot be installed. The sender tries again.
+  if (m.message.snapshot && !setup_->disk->claim_snapshot(*m.message.snapshot)) return;
   raft_->step(m.message);
   if (awaited_) flush_submits();
   drain();
