@@ -257,7 +257,7 @@ void ClusterContext::inspect(const NodeName& to, Inspection inspection, Duration
   const auto prepare = [&](auto& asked) {
     using Value = AnswerTo<std::decay_t<decltype(asked)>>;
     if (worker()) return asked.reply.answer(no_replica_here());
-    if (!member || !member->worker) return;
+    if (!member || member->has_replica()) return;
     asked.reply = Reply<Value>(
         [reply = asked.reply, from = *member, state = snapshot()](Result<Value> answer) {
           if (answer.ok()) confine(*answer, from, state);

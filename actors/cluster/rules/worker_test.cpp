@@ -91,6 +91,22 @@ TEST(WorkerAnswers, say_nothing_about_other_nodes) {
   EXPECT_EQ(actors[0].path, "b/agent");
 }
 
+TEST(WorkerAnswers, of_a_witness_show_the_role_of_its_record) {
+  const Member witness{.name = "w", .id = MemberId{9}, .witness = true};
+  const store::Snapshot state;
+  NodeStatus status{MemberId{1}, "Leader"};
+  status.unheard = {{"a", PeerHealth::refused}};
+  confine(status, witness, state);
+  EXPECT_TRUE(status.role == "Witness" && status.member == witness.id);
+  EXPECT_EQ(status.unheard.size(), 1u);
+  RaftReport report{"a", MemberId{1}, raft::RaftStatus()};
+  report.raft->role = raft::Role::leader;
+  report.raft->membership.voters = {witness.id};
+  confine(report, witness, state);
+  EXPECT_TRUE(report.node == "w" && report.raft->role == raft::Role::follower);
+  EXPECT_TRUE(report.raft->membership.is_witness(witness.id));
+}
+
 TEST(WorkerAnswers, have_samples_only_of_its_own_pods) {
   log::Transaction pods;
   pods.origin = {"node/a", 1};
