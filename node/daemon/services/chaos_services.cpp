@@ -31,6 +31,13 @@ std::vector<NodeName> member_names(const Parts& node) {
   return names;
 }
 
+std::set<NodeName> replica_names(const Parts& node) {
+  std::set<NodeName> names;
+  for (const auto& [name, member] : node.cluster->members())
+    if (member.has_replica()) names.insert(name);
+  return names;
+}
+
 chaos::HostSetup host_setup(Parts& node) {
   const options::Options& options = node.options;
   chaos::HostSetup setup;
@@ -106,7 +113,8 @@ Status add_fault_api(Parts& node) {
   node.api->answer_faults = std::bind_front(
       chaos::answer_faults,
       chaos::FaultNodes{std::bind_front(member_names, std::cref(node)),
-                        std::bind_front(&cluster::Cluster::ask_faults, node.cluster.get())});
+                        std::bind_front(&cluster::Cluster::ask_faults, node.cluster.get()),
+                        std::bind_front(replica_names, std::cref(node))});
   return {};
 }
 

@@ -12,11 +12,12 @@ struct Collection {
   std::mutex mutex;
   FaultAnswers answers;
   size_t missing = 0;
+  std::set<NodeName> replicas;
   std::function<void(FaultAnswers)> done;  // null after it was called
 };
 
-// A node may only report faults of its own.
-Result<std::vector<live::Fault>> read_faults(const NodeName& from,
+// A node may only report faults of its own, and with the wanted name if there is one.
+Result<std::vector<live::Fault>> read_faults(const NodeName& from, const std::string& wanted,
                                              const Result<std::vector<std::string>>& answer) {
   SHOAL_TRY(answer);
   std::vector<live::Fault> faults;
@@ -24,6 +25,8 @@ Result<std::vector<live::Fault>> read_faults(const NodeName& from,
     SHOAL_ASSIGN(auto fault, parse_fault(json));
     if (fault.spec.node != from)
       return Status(Code::bad_request, "it has reported a fault of another node");
+    if (!wanted.empty() && fault.metadata.name != wanted)
+      return Status(Code::bad_request, "it has reported a fault with another name");
     faults.push_back(std::move(fault));
   }
   return faults;
@@ -38,25 +41,37 @@ void ask_nodes(const FaultNodes& nodes, const std::map<NodeName, Duration>& dead
   const auto all = std::make_shared<Collection>();
   all->missing = deadlines.size();
   all->done = std::move(done);
+  all->replicas = nodes.replicas();
   for (const auto& [name, deadline] : deadlines) {
-    const auto collect = [all, until, from = name](const Result<std::vector<std::string>>& answer) {
-      auto faults = read_faults(from, answer);
+    const bool ends_early = until == AskUntil::replica_has_found && all->replicas.contains(name);
+    const auto collect = [all, ends_early, wanted = request.name,
+                          from = name](const Result<std::vector<std::string>>& answer) {
+      auto faults = read_faults(from, wanted, answer);
       std::unique_lock lock(all->mutex);
       if (!all->done) return;
       auto& found = all->answers.faults;
+      const bool is_enough = ends_early && faults.ok() && !faults->empty();
       if (faults.ok()) std::ranges::move(*faults, std::back_inserter(found));
       if (!faults.ok()) all->answers.errors.emplace(from, faults.status());
-      if (--all->missing > 0 && (until == AskUntil::all_answered || found.empty())) return;
+      if (--all->missing > 0 && !is_enough) return;
       const auto finish = std::exchange(all->done, nullptr);
       lock.unlock();  // no other thread uses the answers now
-      std::ranges::sort(found, {}, [](const live::Fault& fault) {
-        return std::tie(fault.metadata.name, fault.spec.node);
+      std::ranges::sort(found, {}, [&](const live::Fault& fault) {
+        return std::tuple(std::string_view(fault.metadata.name),
+                          !all->replicas.contains(fault.spec.node),
+                          std::string_view(fault.spec.node));
       });
       finish(std::move(all->answers));
     };
     request.reply = Reply<std::vector<std::string>>(collect);
     nodes.ask(name, request, deadline);
   }
+}
+
+std::set<NodeName> nodes_that_reserve_names(const FaultNodes& nodes, const NodeName& target) {
+  auto names = nodes.replicas();
+  names.insert(target);
+  return names;
 }
 
 }  // namespace shoal::chaos

@@ -157,7 +157,9 @@ void send_fault(const FaultCallPtr& client, const live::Fault& fault, bool dry_r
 Status create_fault(const FaultCallPtr& client, const api::ApiSetup& setup) {
   SHOAL_ASSIGN(const auto options, api::write_options(client->call.query));
   SHOAL_ASSIGN(const auto fault, admit_fault(*client, setup, options));
-  auto deadlines = every_node(client->nodes, name_check_deadline);
+  std::map<NodeName, Duration> deadlines;
+  for (const NodeName& name : nodes_that_reserve_names(client->nodes, fault.spec.node))
+    deadlines[name] = name_check_deadline;
   deadlines[fault.spec.node] = change_faults_deadline;
   const auto proceed = [client, fault, dry_run = options.dry_run](const FaultAnswers& answers) {
     if (!answers.faults.empty())
@@ -169,7 +171,7 @@ Status create_fault(const FaultCallPtr& client, const api::ApiSetup& setup) {
                                         fault.spec.node, missing->second.message())});
   };
   ask_nodes(client->nodes, deadlines, {.verb = FaultVerb::list, .name = fault.metadata.name},
-            AskUntil::first_found, proceed);
+            AskUntil::replica_has_found, proceed);
   return {};
 }
 
@@ -191,6 +193,10 @@ void answer_one_fault(FaultCall& client, FaultAnswers answers) {
                      call.target.name)});
   }
   live::Fault& fault = answers.faults.front();
+  if (answers.faults.size() > 1)
+    client.warnings.push_back(
+        fmt::format("node {} also reports a fault named {}; list the faults to see all",
+                    answers.faults[1].spec.node, call.target.name));
   // Otherwise kubectl apply would report "unchanged", and inject nothing.
   if (call.target.verb == Verb::get && live::is_over(fault.status) &&
       call.response_format.as == api::As::object &&
@@ -226,7 +232,7 @@ Status find_faults(const FaultCallPtr& client) {
       every_node(client->nodes,
                  request.verb == FaultVerb::list ? read_faults_deadline : change_faults_deadline);
   if (call.target.verb == Verb::get || call.target.verb == Verb::remove) {
-    ask_nodes(client->nodes, deadlines, request, AskUntil::first_found,
+    ask_nodes(client->nodes, deadlines, request, AskUntil::replica_has_found,
               [client](FaultAnswers answers) { answer_one_fault(*client, std::move(answers)); });
     return {};
   }
