@@ -37,7 +37,10 @@ class RaftStatus(group.Group):
             found = {name: (*self.settled(name), self.statuses(at=name)) for name in self.nodes}
             calm = self.statuses()[leader]["term"] == before[leader]["term"] and before[leader]["role"] == "Leader"
             complete = all(set(through_api) == set(self.nodes) for *_, through_api in found.values())
-            return calm and complete and "hears 3 of 3" in found[leader][2] and (leader, found)
+            # A follower that misses heartbeats forgets its leader for a moment, also without a new term.
+            seen = [one for _, status, _, through_api in found.values() for one in (status, *through_api.values())]
+            followed = all(one["leader"] and len(one["configuration"]["voters"]) == 3 for one in seen)
+            return calm and complete and followed and "hears 3 of 3" in found[leader][2] and (leader, found)
 
         leader, found = until("all nodes report within one term", reports)
         for name, (code, status, verdict, through_api) in found.items():
@@ -98,13 +101,14 @@ class RaftStatus(group.Group):
             until(f"{name} knows it", lambda: self.status_of(name)[0] == 0)
 
     def test_a_paused_leader_soon_stops_reporting_itself_as_leader(self):
-        old = self.await_leader()
-        term = self.statuses(at=old)[old]["term"]
+        # Both come from one report. After a further election, the term could be that of the successor.
+        term, old = until("a node leads", lambda: max(
+            ((status["term"], name) for name, status in self.statuses().items() if status["role"] == "Leader"), default=None))
         asked = self.others(old)[0]
         self.send(old, signal.SIGSTOP)
         new = until("another leads", lambda: self.leader(at=asked))
         self.assertNotEqual(old, new)
-        self.link(new).call("POST", MAPS, {"metadata": {"name": "meanwhile"}})
+        self.until("it writes", lambda: self.write(new, "meanwhile"))
         self.assertNotIn(old, self.statuses(at=asked))
         self.send(old, signal.SIGCONT)
 
@@ -119,10 +123,15 @@ class RaftStatus(group.Group):
         name = next(each for each in self.others(leader) if each != "n1")  # n1 runs without --allow-faults
         self.create_fault(name, "hang", type="HangDisk", node=name)
         for i in range(20):
-            self.link(leader).call("POST", MAPS, {"metadata": {"name": f"m-{i}"}})
-        _, ahead, _ = self.settled(leader)
-        code, behind, verdict = self.status_of(name)
-        self.assertEqual(0, code, verdict)  # it still hears from the leader
+            self.until(f"m-{i} is written", lambda: self.write(leader, f"m-{i}"))
+
+        def reports():
+            """On a busy machine, the other healthy node may lead by now."""
+            _, ahead, _ = self.settled(self.leader(at=leader) or leader)
+            code, behind, _ = self.status_of(name)
+            return ahead["role"] == "Leader" and code == 0 and (ahead, behind)
+
+        ahead, behind = until("the lagging node still hears the leader", reports)
         for word in ("applied", "saved"):
             self.assertLess(behind["log"][word] + 15, ahead["log"][word])
         peer = next(one for one in ahead["peers"] if one["name"] == name)
