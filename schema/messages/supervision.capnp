@@ -33,7 +33,6 @@ struct ChildEvent $Mail.cpp("ChildEvent") {
   parentGeneration @2 :UInt64;  # An event for an earlier incarnation of the supervisor is ignored.
   run @3 :UInt64;  # The number that the supervisor has given to this start of the child.
   exit @4 :Exit;  # How the child has ended.
-  reason @5 :Text $Mail.secret;  # Why it has failed. It may quote an error.
 }
 
 enum Transition $Mail.cpp("ChildEvent::What") {

@@ -24,9 +24,8 @@ class IncarnationHandle {
   virtual ~IncarnationHandle() = default;
   virtual void stop() = 0;  // lets the current message finish
   virtual void kill() = 0;
-  virtual void dismiss() = 0;   // a planned kill by its supervisor, which does not count as a death
-  virtual void wake() = 0;      // makes it check its mailbox
-  virtual void announce() = 0;  // tells the supervisor that the actor has started; called once
+  virtual void dismiss() = 0;  // a planned kill by its supervisor, which does not count as a death
+  virtual void wake() = 0;     // makes it check its mailbox
 };
 
 class ActorRecord {

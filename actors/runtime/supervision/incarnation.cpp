@@ -16,14 +16,20 @@ namespace {
 using WakeAtom = caf::atom_constant<caf::atom("wake")>;
 using StopAtom = caf::atom_constant<caf::atom("stop")>;
 
+caf::exit_reason to_exit_reason(Exit exit) {
+  if (exit == Exit::normal) return caf::exit_reason::normal;
+  return exit == Exit::shutdown ? caf::exit_reason::user_shutdown : caf::exit_reason::kill;
+}
+
+Exit from_exit_reason(const caf::error& reason) {
+  if (!reason) return Exit::normal;
+  return reason == caf::exit_reason::user_shutdown ? Exit::shutdown : Exit::failure;
+}
+
 class Handle final : public IncarnationHandle {
  public:
-  Handle(bool supervisor, std::shared_ptr<Mailbox> mailbox, ChildEvent child_event,
-         NotifyParent notify)
-      : supervisor_(supervisor),
-        mailbox_(std::move(mailbox)),
-        news_(std::move(child_event)),
-        notify_(std::move(notify)) {}
+  Handle(bool supervisor, std::shared_ptr<Mailbox> mailbox)
+      : supervisor_(supervisor), mailbox_(std::move(mailbox)) {}
   void set(const caf::actor& incarnation) {
     incarnation_ = caf::actor_cast<caf::actor_addr>(incarnation);
   }
@@ -39,43 +45,24 @@ class Handle final : public IncarnationHandle {
       caf::anon_send<caf::message_priority::high>(incarnation, StopAtom::value);
     }
   }
-  void kill() override {
-    // The high priority lets this message overtake all waiting ones.
-    if (auto incarnation = caf_actor()) {
-      caf::anon_send<caf::message_priority::high>(
-          incarnation, caf::exit_msg{incarnation.address(), caf::exit_reason::kill});
-    }
-  }
+  void kill() override { send_exit(Exit::failure); }
+  void dismiss() override { send_exit(Exit::shutdown); }
   void wake() override {
     if (auto incarnation = caf_actor()) caf::anon_send(incarnation, WakeAtom::value);
-  }
-  void dismiss() override {
-    dismissed_ = true;
-    kill();
-  }
-  Exit exit_when_killed() const { return dismissed_ ? Exit::shutdown : Exit::failure; }
-  void announce() override { notify(ChildEvent::What::started, Exit::normal, ""); }
-  void ended(Exit exit, std::string reason) {
-    notify(ChildEvent::What::ended, exit, std::move(reason));
   }
 
  private:
   caf::actor caf_actor() const { return caf::actor_cast<caf::actor>(incarnation_); }
-  void notify(ChildEvent::What what, Exit exit, std::string reason) {
-    if (notified_[static_cast<int>(what)].exchange(true)) return;
-    ChildEvent child_event = news_;
-    child_event.what = what;
-    child_event.exit = exit;
-    child_event.reason = std::move(reason);
-    notify_(std::move(child_event));
+  void send_exit(Exit exit) const {
+    // The high priority lets this message overtake all waiting ones.
+    if (auto incarnation = caf_actor()) {
+      caf::anon_send<caf::message_priority::high>(
+          incarnation, caf::exit_msg{incarnation.address(), to_exit_reason(exit)});
+    }
   }
 
   const bool supervisor_;
   const std::shared_ptr<Mailbox> mailbox_;
-  const ChildEvent news_;
-  const NotifyParent notify_;
-  std::atomic<bool> notified_[2] = {};
-  std::atomic<bool> dismissed_{false};
   caf::actor_addr incarnation_;
 };
 
@@ -85,7 +72,7 @@ class Incarnation : public caf::event_based_actor {
       : caf::event_based_actor(config), setup_(std::move(setup)), handle_(std::move(handle)) {}
 
   caf::behavior make_behavior() override;
-  void on_exit() override { end(handle_->exit_when_killed(), "killed"); }
+  void on_exit() override { end(Exit::failure, "killed"); }
 
  private:
   bool is_on_wrong_thread() const;
@@ -96,8 +83,9 @@ class Incarnation : public caf::event_based_actor {
   bool handle(FaultInterceptor* interceptor);
   bool handle_under_faults(const Injections::List& faults, uint8_t stage);
   void run(const Letter& letter);
+  void report_if_started();
   void note_if_working();
-  void end(Exit exit, std::string reason);
+  void end(Exit exit, const std::string& reason);
   void report(const std::string& reason);
   // Runs `action`. Returns false if it threw an exception, which ended this incarnation.
   template <class Action>
@@ -128,10 +116,8 @@ class Incarnation : public caf::event_based_actor {
 };
 
 caf::behavior Incarnation::make_behavior() {
-  set_exit_handler([this](caf::exit_msg& message) {
-    end(handle_->exit_when_killed(), "killed");
-    quit(std::move(message.reason));
-  });
+  set_exit_handler(
+      [this](caf::exit_msg& message) { end(from_exit_reason(message.reason), "killed"); });
   return {[this](WakeAtom) { on_wake(); },
           [this](StopAtom) {
             if (body_ && !guarded([this] { body_->stopped(); })) return;
@@ -198,7 +184,7 @@ bool Incarnation::start() {
   }
   setup_.record->running(*generation, setup_.clock->wall());
   setup_.injections->reach(*setup_.record, Milestone::started, *generation);
-  if (setup_.spec.rules.type == ChildType::worker) handle_->announce();
+  report_if_started();
   if (context_->stopping()) end(Exit::normal, "done");
   return !ended_;
 }
@@ -241,6 +227,7 @@ bool Incarnation::handle(FaultInterceptor* interceptor) {
   if (!guarded([&] { run(letter); })) return false;
   now_ = setup_.clock->mono();
   setup_.record->finish(now_);
+  report_if_started();
   if (!context_->stopping()) return true;
   in_hand_ = nullptr;
   end(Exit::normal, "done");
@@ -266,6 +253,12 @@ void Incarnation::run(const Letter& letter) {
   if (job && job->generation != context_->generation()) return;
   job ? job->run() : body_->receive(letter);
   has_handled_ = true;
+}
+
+void Incarnation::report_if_started() {
+  if (!setup_.monitor.started) return;
+  if (setup_.spec.rules.type == ChildType::supervisor && !warms_up_->warm()) return;
+  std::exchange(setup_.monitor.started, nullptr)();
 }
 
 void Incarnation::note_if_working() {
@@ -295,7 +288,7 @@ void Incarnation::report(const std::string& reason) {
 }
 
 // Every incarnation ends here, whatever the reason. None of its code runs after detach().
-void Incarnation::end(Exit exit, std::string reason) {
+void Incarnation::end(Exit exit, const std::string& reason) {
   if (std::exchange(ended_, true)) return;
   if (in_hand_ && exit == Exit::failure) {
     quarantined_ = setup_.spec.mailbox->put_back(std::move(in_hand_));
@@ -313,20 +306,25 @@ void Incarnation::end(Exit exit, std::string reason) {
   if (context_) setup_.spec.mailbox->detach();
   context_ = nullptr;
   setup_.record->ended(handle_.get());
-  handle_->ended(exit, std::move(reason));
-  setup_.alive->fetch_sub(1);
-  quit(exit == Exit::failure ? caf::exit_reason::unhandled_exception : caf::exit_reason::normal);
+  quit(to_exit_reason(exit));
 }
 
 }  // namespace
 
 std::shared_ptr<IncarnationHandle> spawn_incarnation(caf::actor_system& system,
                                                      IncarnationSetup setup) {
-  auto handle = std::make_shared<Handle>(setup.spec.rules.type == ChildType::supervisor,
-                                         setup.spec.mailbox, setup.child_event, setup.notify);
+  auto handle =
+      std::make_shared<Handle>(setup.spec.rules.type == ChildType::supervisor, setup.spec.mailbox);
   const auto record = setup.record;
   setup.alive->fetch_add(1);
+  auto on_end = [ended = std::exchange(setup.monitor.ended, nullptr),
+                 alive = setup.alive](const caf::error& reason) {
+    ended(from_exit_reason(reason));
+    alive->fetch_sub(1);  // last, because the system may be destroyed at once
+  };
   caf::actor incarnation = system.spawn<Incarnation, caf::lazy_init>(std::move(setup), handle);
+  // With monitor(), the down message would move the supervisor to the scheduler of this child.
+  incarnation->attach_functor(std::move(on_end));
   // A kill must find the CAF actor as soon as it finds the handle.
   handle->set(incarnation);
   record->starting(handle);

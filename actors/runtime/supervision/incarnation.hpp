@@ -1,8 +1,8 @@
 #pragma once
-// Each incarnation of one of our actors runs inside a CAF actor. CAF only schedules it. Messages
-// stay in our own mailbox, from which the incarnation takes a few at a time. A kill therefore
-// overtakes waiting messages, and they are not lost when the incarnation ends. Used only by
-// system.cpp and incarnation.cpp.
+// Each incarnation of one of our actors runs inside a CAF actor. CAF schedules it, ends it on an
+// exit message, and reports its end. Other messages stay in our own mailbox, from which the
+// incarnation takes a few at a time. A kill therefore overtakes waiting messages, and they are not
+// lost when the incarnation ends. Used only by system.cpp and incarnation.cpp.
 
 #include <atomic>
 #include <caf/actor.hpp>
@@ -25,8 +25,7 @@ constexpr Duration batch_time_max = 2ms;
 struct IncarnationSetup {
   ActorSpec spec;
   std::string path;
-  ChildEvent child_event;
-  NotifyParent notify;
+  ChildMonitor monitor;
   Seed seed = 0;
   std::shared_ptr<ActorRecord> record;
   const Clock* clock = nullptr;

@@ -22,20 +22,21 @@ struct ChildEvent {
   uint64_t parent_generation = 0;  // a later incarnation of the supervisor ignores the event
   uint64_t run = 0;                // number of this start of the child, assigned by the supervisor
   Exit exit = Exit::normal;
-  std::string reason;
 };
-using NotifyParent = std::function<void(ChildEvent)>;
+
+// Each function is called at most once, on the child's thread, and must only post a message.
+struct ChildMonitor {
+  std::function<void()> started;    // a supervisor has started when it has tried all its children
+  std::function<void(Exit)> ended;  // called by CAF, however the incarnation ends
+};
 
 class Spawner {
  public:
   virtual ~Spawner() = default;
-  // Starts one incarnation, on the scheduler of `spec` or else on `inherited`. `child_event` is
-  // completed and sent with `notify`: `started` once, then `ended` once.
+  // Starts one incarnation, on the scheduler of `spec` or else on `inherited`.
   virtual std::shared_ptr<IncarnationHandle> spawn(const ActorSpec& spec, const std::string& path,
-                                                   ChildEvent child_event, NotifyParent notify,
-                                                   Seed seed, Scheduler inherited) = 0;
-  // Call this when the supervisor has tried to start all its children.
-  virtual void supervisor_started(const std::string& path) = 0;
+                                                   ChildMonitor monitor, Seed seed,
+                                                   Scheduler inherited) = 0;
   virtual void death_noticed(const std::string& path) = 0;
   virtual void mark_degraded(const std::string& path, bool degraded) = 0;
   virtual void forget(const std::string& path) = 0;

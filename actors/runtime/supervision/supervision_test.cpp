@@ -270,6 +270,20 @@ TEST_P(Shuffled, an_escalating_supervisor_is_restarted_by_its_own) {
   EXPECT_EQ(w.system->find("n1/strict/a")->state, ActorState::running);
 }
 
+TEST_P(Shuffled, a_transient_child_is_restarted_after_a_failure_but_not_after_a_normal_end) {
+  World w(GetParam());
+  auto a = make_ref<CounterActor>();
+  w.system->run({}, {w.counter("a", a).restart(Restart::transient)});
+  w.system->run_ready();
+  ASSERT_TRUE(w.system->kill("n1/a").ok());
+  w.pass(1s);
+  EXPECT_EQ(w.events->starts, 2);
+  (void)a.send(Finish{});
+  w.pass(1s);
+  EXPECT_EQ(w.events->lines.back(), "gone a");
+  EXPECT_EQ(w.events->starts, 2);
+}
+
 TEST(System, the_root_and_unknown_paths_are_refused) {
   World w(1);
   w.system->run({}, {});

@@ -112,10 +112,6 @@ void SupervisorActor::step(const std::optional<SupervisorEvent>& event) {
   for (const auto& action : decision.actions) {
     std::visit([this](const auto& a) { carry_out(a); }, action);
   }
-  if (state_.ever_up && !announced_) {
-    announced_ = true;
-    context().spawner().supervisor_started(context().path());
-  }
 }
 
 void SupervisorActor::carry_out(const StartChildNow& action) {
@@ -127,12 +123,16 @@ void SupervisorActor::carry_out(const StartChildNow& action) {
   child_event.run = ++next_run_;
   Run& run = runs_[action.id];
   run.number = child_event.run;
-  auto notify = [self = self()](ChildEvent n) {
-    self.send_unbounded(std::make_shared<const ChildEvent>(std::move(n)));
+  const auto send = [self = self(), child_event](ChildEvent::What what, Exit exit) {
+    auto event = std::make_shared<ChildEvent>(child_event);
+    event->what = what;
+    event->exit = exit;
+    self.send_unbounded(std::shared_ptr<const ChildEvent>(std::move(event)));
   };
-  run.incarnation = context().spawner().spawn(*child, path_of(action.id), std::move(child_event),
-                                              std::move(notify), context().random().seed(),
-                                              context().scheduler());
+  ChildMonitor monitor{.started = [send] { send(ChildEvent::What::started, Exit::normal); },
+                       .ended = [send](Exit exit) { send(ChildEvent::What::ended, exit); }};
+  run.incarnation = context().spawner().spawn(*child, path_of(action.id), std::move(monitor),
+                                              context().random().seed(), context().scheduler());
 }
 
 void SupervisorActor::carry_out(const StopChildNow& action) {

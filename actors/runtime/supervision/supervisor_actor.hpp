@@ -27,7 +27,7 @@ class SupervisorActor final : public Actor<SupervisorActor, SupervisorMail>, pub
   ~SupervisorActor() override;
 
   Status start() override;
-  bool warm() const override { return announced_; }
+  bool warm() const override { return state_.ever_up; }
   void on(const StartChild& m);
   void on(const StopChild& m);
   void on(const std::shared_ptr<const ChildEvent>& child_event);
@@ -53,7 +53,6 @@ class SupervisorActor final : public Actor<SupervisorActor, SupervisorMail>, pub
   SupervisorState state_;
   std::map<std::string, Run> runs_;
   uint64_t next_run_ = 0;
-  bool announced_ = false;
 };
 
 }  // namespace shoal

@@ -136,9 +136,8 @@ class RealSystem final : public System, public Spawner {
   size_t fire_timers() override { return timers_->fire_due(options_.clock->mono()); }
 
   std::shared_ptr<IncarnationHandle> spawn(const ActorSpec& spec, const std::string& path,
-                                           ChildEvent child_event, NotifyParent notify, Seed seed,
+                                           ChildMonitor monitor, Seed seed,
                                            Scheduler inherited) override;
-  void supervisor_started(const std::string& path) override;
   void death_noticed(const std::string& path) override;
   void mark_degraded(const std::string& path, bool degraded) override;
   void forget(const std::string& path) override;
@@ -191,14 +190,15 @@ void RealSystem::run(SupervisorFlags flags, std::vector<ActorSpec> children) {
 }
 
 void RealSystem::start_root() {
-  auto notify = [this](ChildEvent child_event) {
-    if (child_event.what != ChildEvent::What::ended || stopping_) return;
+  ChildMonitor monitor;
+  monitor.ended = [this](Exit) {
+    if (stopping_) return;
     timers_->schedule(options_.clock->mono() + root_retry, [this] {
       if (!stopping_) start_root();
     });
   };
   // The root restarts Raft, so it must not wait for the other schedulers either.
-  spawn(root_, options_.node, ChildEvent{}, std::move(notify), options_.seed, Scheduler::consensus);
+  spawn(root_, options_.node, std::move(monitor), options_.seed, Scheduler::consensus);
 }
 
 void RealSystem::stop(Duration grace) {
@@ -300,14 +300,13 @@ size_t RealSystem::run_ready(size_t jobs_max) {
 }
 
 std::shared_ptr<IncarnationHandle> RealSystem::spawn(const ActorSpec& spec, const std::string& path,
-                                                     ChildEvent child_event, NotifyParent notify,
-                                                     Seed seed, Scheduler inherited) {
+                                                     ChildMonitor monitor, Seed seed,
+                                                     Scheduler inherited) {
   spec.mailbox->set_path(path);
   IncarnationSetup setup;
   setup.spec = spec;
   setup.path = path;
-  setup.child_event = std::move(child_event);
-  setup.notify = std::move(notify);
+  setup.monitor = std::move(monitor);
   setup.seed = seed;
   setup.record =
       registry_.record(path, spec.kind, spec.rules.type == ChildType::supervisor, spec.mailbox);
@@ -325,12 +324,6 @@ std::shared_ptr<IncarnationHandle> RealSystem::spawn(const ActorSpec& spec, cons
   auto incarnation = spawn_incarnation(workers.system, std::move(setup));
   release_caf_logger();
   return incarnation;
-}
-
-void RealSystem::supervisor_started(const std::string& path) {
-  auto record = registry_.find(path);
-  if (!record) return;
-  if (auto incarnation = record->incarnation()) incarnation->announce();
 }
 
 void RealSystem::death_noticed(const std::string& path) {
