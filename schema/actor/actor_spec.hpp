@@ -29,10 +29,6 @@ struct ActorSpec {
     rules.shutdown = s;
     return *this;
   }
-  ActorSpec& significant() {
-    rules.significant = true;
-    return *this;
-  }
   ActorSpec& on(Scheduler s) {
     rules.scheduler = s;
     return *this;

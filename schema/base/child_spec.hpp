@@ -1,7 +1,7 @@
 #pragma once
-// The child specifications and supervisor flags of Erlang/OTP as plain values. The rules in
-// actors/runtime/supervision/rules are pure functions of them. schema/actor/actor_spec.hpp adds how
-// a child is created.
+// The specifications of children and the flags of supervisors, as plain values with the names of
+// Erlang/OTP. The rules in actors/runtime/supervision/rules are pure functions of them.
+// schema/actor/actor_spec.hpp adds how a child is created.
 
 #include <cstdint>
 #include <string>
@@ -10,7 +10,11 @@
 
 namespace shoal {
 
-enum class Strategy : uint8_t { one_for_one, one_for_all, rest_for_one, simple_one_for_one };
+// With either strategy, only the child that has ended is restarted.
+enum class Strategy : uint8_t {
+  one_for_one,         // children start in order, and stop in reverse order
+  simple_one_for_one,  // children start and stop at the same time
+};
 
 enum class Restart : uint8_t {
   permanent,  // is always restarted
@@ -28,14 +32,11 @@ enum class Scheduler : uint8_t {
   requests,   // API requests and watches
 };
 
-enum class AutoShutdown : uint8_t { never, any_significant, all_significant };
-
 // How long a child has to end by itself before it is killed. Zero: it is killed at once.
 struct Shutdown {
   Duration grace = 5s;
   bool infinity = false;
   static Shutdown kill() { return {0s, false}; }
-  static Shutdown after(Duration grace) { return {grace, false}; }
   static Shutdown wait_for_ever() { return {0s, true}; }
   bool operator==(const Shutdown&) const = default;
 };
@@ -45,7 +46,6 @@ struct ChildRules {
   Restart restart = Restart::permanent;
   Shutdown shutdown;
   ChildType type = ChildType::worker;
-  bool significant = false;
   Scheduler scheduler = Scheduler::inherited;
 };
 
@@ -58,18 +58,12 @@ struct BackOff {
   uint32_t jitter_percent = 20;
 };
 
-// The supervisor's reaction when a child was restarted too often.
-enum class Exceeded : uint8_t {
-  degrade,   // the child is restarted every `degraded_retry`; its siblings keep running
-  escalate,  // as in OTP: the supervisor stops all children and ends with the reason `shutdown`
-};
-
+// A child that needs too many restarts is degraded: it is restarted every `degraded_retry`, and its
+// siblings keep running.
 struct SupervisorFlags {
   Strategy strategy = Strategy::one_for_one;
   uint32_t intensity = 5;  // this many restarts are allowed
   Duration period = 10s;   // within this time
-  AutoShutdown auto_shutdown = AutoShutdown::never;
-  Exceeded exceeded = Exceeded::degrade;
   BackOff back_off;
   Duration degraded_retry = 30s;
 };

@@ -257,19 +257,6 @@ TEST_P(Shuffled, a_full_mailbox_refuses_and_a_closed_one_fails_its_requests) {
   EXPECT_EQ(a.send(Add{1}), Delivery::refused_closed);
 }
 
-TEST_P(Shuffled, an_escalating_supervisor_is_restarted_by_its_own) {
-  World w(GetParam());
-  auto a = make_ref<CounterActor>(), b = make_ref<CounterActor>();
-  SupervisorFlags strict{.intensity = 0, .exceeded = Exceeded::escalate};
-  w.system->run({}, {supervisor("strict", strict, {w.counter("a", a), w.counter("b", b)})});
-  w.system->run_ready();
-  ASSERT_TRUE(w.system->kill("n1/strict/b").ok());
-  w.pass(1s);
-  EXPECT_EQ(w.system->find("n1/strict")->restarts, 1u);
-  EXPECT_EQ(w.system->find("n1/strict/a")->generation, 2u);
-  EXPECT_EQ(w.system->find("n1/strict/a")->state, ActorState::running);
-}
-
 TEST_P(Shuffled, a_transient_child_is_restarted_after_a_failure_but_not_after_a_normal_end) {
   World w(GetParam());
   auto a = make_ref<CounterActor>();

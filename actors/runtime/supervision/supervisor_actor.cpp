@@ -90,8 +90,7 @@ void SupervisorActor::on(const StopChild& m) {
 }
 
 void SupervisorActor::on(const std::shared_ptr<const ChildEvent>& child_event) {
-  if (child_event->what == ChildEvent::What::end_yourself)
-    return step(EndSupervisor{"told to end"});
+  if (child_event->what == ChildEvent::What::end_yourself) return step(EndSupervisor{});
   if (child_event->parent_generation != context().generation()) return;
   auto run = runs_.find(child_event->id);
   if (run == runs_.end() || run->second.number != child_event->run) return;
@@ -171,8 +170,7 @@ void SupervisorActor::carry_out(const MarkDegraded& action) {
   context().spawner().mark_degraded(path_of(action.id), action.degraded);
 }
 
-void SupervisorActor::carry_out(const EndSelf& action) {
-  if (action.failed) context().die(action.reason);
+void SupervisorActor::carry_out(const EndSelf&) {
   context().stop();
 }
 

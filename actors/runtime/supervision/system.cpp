@@ -182,7 +182,6 @@ RealSystem::~RealSystem() {
 }
 
 void RealSystem::run(SupervisorFlags flags, std::vector<ActorSpec> children) {
-  flags.exceeded = Exceeded::degrade;  // failures of children never end the root
   for (ActorSpec& child : children)
     if (child.rules.scheduler == Scheduler::inherited) child.on(Scheduler::control);
   root_ = supervisor(options_.node, flags, std::move(children));

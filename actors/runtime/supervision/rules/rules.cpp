@@ -33,7 +33,7 @@ class Machine {
   void on(const RetryDue& event);
   void on(const AddChild& event);
   void on(const RemoveChild& event);
-  void on(const EndSupervisor& event) { end(event.reason, false); }
+  void on(const EndSupervisor&) { state_.ending = true; }
   void advance(bool begin);
 
   std::vector<SupervisorAction> actions;
@@ -42,13 +42,11 @@ class Machine {
   bool ordered() const { return state_.flags.strategy != Strategy::simple_one_for_one; }
   Child* find(const std::string& id);
   void set(Child& child, Condition condition);
-  void end(const std::string& reason, bool failed);
-  void ended_by_itself(Child& child, Exit exit);
+  void ended_by_itself(Child& child);
   void failed(Child& child, bool was_up);
-  void cycle_group(const Child& cause);
   void wait(Child& child, Duration delay);
   void drop_forgotten();
-  bool must_stop(const Child& c) const { return c.cycle || !c.wanted || state_.ending; }
+  bool must_stop(const Child& c) const { return !c.wanted || state_.ending; }
   void stop(Child& child);
   bool stop_ordered();
   void stop_unordered();
@@ -78,13 +76,6 @@ void Machine::set(Child& child, Condition condition) {
   if (condition == Condition::down) --state_.not_down;
 }
 
-void Machine::end(const std::string& reason, bool failed) {
-  if (state_.ending) return;
-  state_.ending = true;
-  state_.end_failed = failed;
-  state_.end_reason = reason;
-}
-
 void Machine::on(const ChildStarted& event) {
   Child* child = find(event.id);
   if (!child || child->condition != Condition::starting) return;
@@ -100,7 +91,6 @@ void Machine::on(const ChildEnded& event) {
   Condition before = child->condition;
   set(*child, Condition::down);
   bool expected = before == Condition::stopping || must_stop(*child);
-  child->cycle = false;
   if (state_.ending) return;
   if (expected) {
     if (child->rules.restart == Restart::temporary) child->forget = true;
@@ -108,31 +98,18 @@ void Machine::on(const ChildEnded& event) {
   }
   bool again = child->rules.restart == Restart::permanent ||
                (child->rules.restart == Restart::transient && event.exit == Exit::failure);
-  bool first = before == Condition::starting && !state_.ever_up;
-  if (first && state_.flags.exceeded == Exceeded::escalate) {
-    return end("child " + event.id + " failed to start", true);
-  }
   if (again) {
     failed(*child, before == Condition::up);
   } else {
-    ended_by_itself(*child, event.exit);
+    ended_by_itself(*child);
   }
 }
 
-void Machine::ended_by_itself(Child& child, Exit) {
+void Machine::ended_by_itself(Child& child) {
   child.wanted = false;
   // Temporary children are never restarted. With simple_one_for_one, transient ones that ended
   // normally are not needed any more, either.
   child.forget = child.rules.restart == Restart::temporary || !ordered();
-  if (!child.rules.significant) return;
-  bool others = false;
-  for (const auto& [place, c] : state_.children) {
-    others = others || (&c != &child && c.rules.significant && c.wanted);
-  }
-  auto rule = state_.flags.auto_shutdown;
-  if (rule == AutoShutdown::any_significant || (rule == AutoShutdown::all_significant && !others)) {
-    end("significant child " + child.rules.id + " ended", false);
-  }
 }
 
 void Machine::failed(Child& child, bool was_up) {
@@ -144,36 +121,13 @@ void Machine::failed(Child& child, bool was_up) {
   }
   ++child.streak;
   Duration delay = back_off_delay(flags.back_off, child.streak, chance_);
-  if (flags.exceeded == Exceeded::escalate) {
-    if (count_failure(state_.failures, flags, now_)) {
-      return end("restart intensity exceeded by " + child.rules.id, false);
-    }
-  } else if (count_failure(child.failures, flags, now_) || child.degraded) {
+  if (count_failure(child.failures, flags, now_) || child.degraded) {
     child.failures.clear();
     if (!child.degraded) actions.push_back(MarkDegraded{child.rules.id, true});
     child.degraded = true;
     delay = spread(flags.degraded_retry, flags.back_off.jitter_percent, chance_);
   }
-  cycle_group(child);
   if (delay > Duration::zero() || !was_up) wait(child, delay);
-}
-
-void Machine::cycle_group(const Child& cause) {
-  auto strategy = state_.flags.strategy;
-  if (strategy != Strategy::one_for_all && strategy != Strategy::rest_for_one) return;
-  bool after = false;
-  for (auto& [place, child] : state_.children) {
-    if (&child == &cause) {
-      after = true;
-    } else if (strategy == Strategy::one_for_all || after) {
-      if (child.rules.restart == Restart::temporary) {
-        child.wanted = false;
-      } else if (!child.forget) {
-        child.wanted = true;
-      }
-      child.cycle = runs(child);
-    }
-  }
 }
 
 void Machine::wait(Child& child, Duration delay) {
@@ -248,23 +202,14 @@ void Machine::stop_unordered() {
   }
 }
 
-// Starts children from first to last. Depending on the strategy, a child that is starting or waits
-// for a retry delays the others.
+// Starts children from first to last. Until all have started once, only one starts at a time.
 void Machine::start_ordered() {
-  auto strategy = state_.flags.strategy;
-  bool in_turn = strategy != Strategy::one_for_one || !state_.ever_up;
-  bool waiting = false;
-  bool starting = false;
-  for (const auto& [place, child] : state_.children) {
-    if (!child.wanted) continue;
-    waiting = waiting || (child.waiting && strategy == Strategy::one_for_all);
-    starting = starting || child.condition == Condition::starting;
-  }
+  bool starting = std::ranges::any_of(state_.children, [](const auto& entry) {
+    return entry.second.wanted && entry.second.condition == Condition::starting;
+  });
   for (auto& [place, child] : state_.children) {
-    if (!child.wanted) continue;
-    waiting = waiting || (child.waiting && strategy == Strategy::rest_for_one);
-    if (waiting || (starting && in_turn)) return;
-    if (child.waiting || child.condition != Condition::down) continue;
+    if (starting && !state_.ever_up) return;
+    if (!child.wanted || child.waiting || child.condition != Condition::down) continue;
     start(child);
     starting = true;
   }
@@ -315,7 +260,7 @@ void Machine::advance(bool begin) {
   }
   if (state_.ending && state_.not_down == 0 && !state_.ended) {
     state_.ended = true;
-    actions.push_back(EndSelf{state_.end_reason, state_.end_failed});
+    actions.push_back(EndSelf{});
   }
 }
 

@@ -10,9 +10,9 @@
 // failed restart is tried again after a separate event, so that a shutdown can take place in
 // between.
 //
-// Two things differ from Erlang/OTP: restarts are delayed by a backoff with jitter, and a child can
-// have its own restart budget (Exceeded::degrade). When that is used up, the child is restarted
-// slowly while its siblings keep running.
+// Two things differ from Erlang/OTP: restarts are delayed by a backoff with jitter, and each child
+// has its own restart budget. When that is used up, the child is restarted slowly while its
+// siblings keep running. A supervisor ends only when it is told to.
 
 #include <cstdint>
 #include <map>
@@ -38,7 +38,6 @@ struct Child {
   Condition condition = Condition::down;
   bool wanted = true;
   bool forget = false;             // removed: erase it from the list once it is down
-  bool cycle = false;              // must be stopped before anything is started (group restart)
   bool waiting = false;            // waits for its RetryDue event
   bool degraded = false;           // has used up its restart budget
   std::vector<MonoTime> failures;  // within the period, oldest first; at most intensity + 1
@@ -71,12 +70,9 @@ struct SupervisorState {
   ChildList children;
   size_t not_down = 0;       // how many children are starting, up or stopping
   bool stops_asked = false;  // ending, and all children were told to stop (simple_one_for_one)
-  std::vector<MonoTime> failures;  // of all children, for Exceeded::escalate
-  bool ever_up = false;            // all children have been started once
+  bool ever_up = false;      // all children have been started once
   bool ending = false;
   bool ended = false;  // EndSelf has been returned
-  bool end_failed = false;
-  std::string end_reason;
 };
 
 enum class Exit : uint8_t {
@@ -101,9 +97,7 @@ struct AddChild {
 struct RemoveChild {
   std::string id;
 };  // stop the child and forget it
-struct EndSupervisor {
-  std::string reason;
-};
+struct EndSupervisor {};
 using SupervisorEvent =
     std::variant<ChildStarted, ChildEnded, RetryDue, AddChild, RemoveChild, EndSupervisor>;
 
@@ -131,8 +125,6 @@ struct MarkDegraded {
   bool operator==(const MarkDegraded&) const = default;
 };
 struct EndSelf {
-  std::string reason;
-  bool failed;
   bool operator==(const EndSelf&) const = default;
 };
 using SupervisorAction =

@@ -38,9 +38,7 @@ struct Printer {
   std::string operator()(const MarkDegraded& a) {
     return a.id + (a.degraded ? " is degraded" : " is well again");
   }
-  std::string operator()(const EndSelf& a) {
-    return std::string(a.failed ? "end failed: " : "end: ") + a.reason;
-  }
+  std::string operator()(const EndSelf&) { return "end"; }
 };
 
 class Story {
@@ -85,7 +83,7 @@ class Story {
     if (verb == "add") return AddChild{child()};
     if (verb == "remove") return RemoveChild{words_[0]};
     if (verb != "end") ADD_FAILURE() << "unknown command " << verb;
-    return EndSupervisor{"told to"};
+    return EndSupervisor{};
   }
 
   void flags() {
@@ -93,8 +91,6 @@ class Story {
     flags_.back_off.jitter_percent = 0;
     static const std::map<std::string, Strategy> strategies = {
         {"one_for_one", Strategy::one_for_one},
-        {"one_for_all", Strategy::one_for_all},
-        {"rest_for_one", Strategy::rest_for_one},
         {"simple_one_for_one", Strategy::simple_one_for_one}};
     for (const auto& word : words_) {
       auto key = word.substr(0, word.find('='));
@@ -109,14 +105,6 @@ class Story {
         flags_.back_off.base = parse_duration(value);
       else if (key == "cap")
         flags_.back_off.cap = parse_duration(value);
-      else if (key == "escalate")
-        flags_.exceeded = Exceeded::escalate;
-      else if (key == "degrade")
-        flags_.exceeded = Exceeded::degrade;
-      else if (key == "any_significant")
-        flags_.auto_shutdown = AutoShutdown::any_significant;
-      else if (key == "all_significant")
-        flags_.auto_shutdown = AutoShutdown::all_significant;
       else
         ADD_FAILURE() << "unknown flag " << word;
     }
@@ -131,8 +119,6 @@ class Story {
         rules.restart = Restart::transient;
       else if (word == "temporary")
         rules.restart = Restart::temporary;
-      else if (word == "significant")
-        rules.significant = true;
       else if (word == "kill")
         rules.shutdown = Shutdown::kill();
       else if (word == "infinity")
