@@ -78,7 +78,6 @@ class RunQueue final : public CallerRuns::Queue {
 thread_local const RunQueue* queue_of_this_thread = nullptr;
 
 // CAF prescribes the names of these members.
-template <Handlers handlers>
 class RunQueuePolicy : public caf::policy::unprofiled {
  public:
   struct coordinator_data {
@@ -93,9 +92,7 @@ class RunQueuePolicy : public caf::policy::unprofiled {
   void central_enqueue(auto* coordinator, caf::resumable* job) {
     const auto queue = d(coordinator).queue;  // the job may end the system before this returns
     const bool first = queue->add(job);
-    if (handlers == Handlers::are_short &&
-        ((first && queue.get() == queue_of_this_thread) || CallerRuns::defer(queue, job)))
-      return;
+    if ((first && queue.get() == queue_of_this_thread) || CallerRuns::defer(queue, job)) return;
     queue->wake_a_thread();
   }
   void internal_enqueue(auto* worker, caf::resumable* job) {
@@ -123,12 +120,9 @@ class RunQueuePolicy : public caf::policy::unprofiled {
 
 }  // namespace
 
-void use_run_queue(caf::actor_system_config& config, Handlers handlers) {
-  using caf::scheduler::coordinator;
-  config.module_factories.push_back([=](caf::actor_system& system) -> caf::actor_system::module* {
-    if (handlers == Handlers::are_short)
-      return new coordinator<RunQueuePolicy<Handlers::are_short>>(system);
-    return new coordinator<RunQueuePolicy<Handlers::may_be_long>>(system);
+void use_run_queue(caf::actor_system_config& config) {
+  config.module_factories.push_back([](caf::actor_system& system) -> caf::actor_system::module* {
+    return new caf::scheduler::coordinator<RunQueuePolicy>(system);
   });
 }
 

@@ -30,11 +30,13 @@ class ThreadNamer final : public caf::thread_hook {
 };
 
 struct Config : caf::actor_system_config {
-  Config(std::string name, size_t threads, Handlers handlers) {
+  Config(std::string name, size_t threads, Scheduler scheduler) {
     if (threads == 0)
       set("scheduler.policy", caf::atom("testing"));
+    else if (scheduler == Scheduler::consensus)
+      use_run_queue(*this);
     else
-      use_run_queue(*this, handlers);
+      set("scheduler.policy", caf::atom("sharing"));  // with work stealing, idle threads poll
     set("scheduler.max-threads", std::max<size_t>(threads, 1));
     // One message of CAF is a whole batch of ours. After it, the actor goes to the end of the
     // queue.
@@ -52,8 +54,8 @@ void release_caf_logger() {
 
 // The threads of one scheduler. With zero threads, the caller runs the jobs.
 struct Workers {
-  Workers(std::string name, size_t threads, Handlers handlers = Handlers::may_be_long)
-      : config(std::move(name), threads, handlers), system(config) {
+  Workers(std::string name, size_t threads, Scheduler scheduler)
+      : config(std::move(name), threads, scheduler), system(config) {
     release_caf_logger();
   }
   Config config;
@@ -63,13 +65,13 @@ struct Workers {
 std::map<Scheduler, std::unique_ptr<Workers>> make_workers(const SystemOptions& options) {
   std::map<Scheduler, std::unique_ptr<Workers>> all;
   const ThreadCounts& threads = options.threads;
-  all[Scheduler::control] =
-      std::make_unique<Workers>("control", options.deterministic ? 0 : threads.control);
+  const auto add = [&all](Scheduler scheduler, std::string name, size_t count) {
+    all[scheduler] = std::make_unique<Workers>(std::move(name), count, scheduler);
+  };
+  add(Scheduler::control, "control", options.deterministic ? 0 : threads.control);
   if (options.deterministic) return all;
-  all[Scheduler::consensus] =
-      std::make_unique<Workers>("consensus", threads.consensus, Handlers::are_short);
-  all[Scheduler::requests] =
-      std::make_unique<Workers>("requests", threads.short_requests + threads.long_requests);
+  add(Scheduler::consensus, "consensus", threads.consensus);
+  add(Scheduler::requests, "requests", threads.short_requests + threads.long_requests);
   return all;
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 // TimerQueue holds pending timers, ordered by deadline and then by creation, so that a replay fires
 // them in the same order. Thread safe. The owner decides when to fire them: TimerThread, or a test
-// that advances its clock.
+// that advances its clock. Decision 4 explains why we do not use the clock of CAF.
 
 #include <condition_variable>
 #include <functional>
