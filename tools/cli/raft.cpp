@@ -9,7 +9,7 @@
 #include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/rules/documents.hpp"
 #include "schema/base/files.hpp"
-#include "schema/base/json/parse.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
@@ -64,12 +64,6 @@ std::vector<RaftAnswer> ask_one_node(const ClusterAccess& cluster, const std::st
   return {own == all->end() ? RaftAnswer{node, "", "it is not a member"} : *own};
 }
 
-const json::Value& child_of(const json::Value& parent, std::string_view key) {
-  static const json::Value none;
-  const json::Value* child = parent.find(key);
-  return child ? *child : none;
-}
-
 // The node that gets the request asks the others. Members that it does not reach are missing.
 Result<std::vector<RaftAnswer>> ask_all_nodes(const ClusterAccess& cluster) {
   SHOAL_ASSIGN(auto call, cluster.api());
@@ -77,15 +71,13 @@ Result<std::vector<RaftAnswer>> ask_all_nodes(const ClusterAccess& cluster) {
   SHOAL_ASSIGN(const auto answer, local::call_api(call));
   if (answer.status != 200) return Status(Code::unavailable, local::failure_of(answer));
   SHOAL_ASSIGN(const auto list, json::parse(answer.body));
-  const json::Value& items = child_of(list, "items");
+  const json::Value& items = json::at(list, "items");
   if (!items.is_array()) return Status(Code::internal, "the answer is not a list of raftstatuses");
   std::map<std::string, std::string> by_node;
   for (const auto& item : items.elements()) {
-    by_node[std::string(child_of(child_of(item, "metadata"), "name").text_or_empty())] =
-        json::print(item);
-    if (const auto& members = child_of(child_of(item, "status"), "members"); members.is_array())
-      for (const auto& member : members.elements())
-        by_node.try_emplace(std::string(child_of(member, "name").text_or_empty()));
+    by_node[json::text_at(item, {"metadata", "name"})] = json::print(item);
+    for (const auto& member : json::list_at(item, {"status", "members"}))
+      by_node.try_emplace(json::text_at(member, "name"));
   }
   std::vector<RaftAnswer> answers;
   for (const auto& [node, item] : by_node)

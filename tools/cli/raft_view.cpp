@@ -1,17 +1,15 @@
 #include "tools/cli/raft_view.hpp"
 
 #include <fmt/format.h>
-#include <simdjson.h>
 
 #include <map>
 #include <optional>
 
+#include "schema/base/json/lookup.hpp"
 #include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
 namespace {
-
-namespace dom = simdjson::dom;
 
 struct Peer {
   std::string name, state;
@@ -31,67 +29,41 @@ struct NodeReport {
   std::vector<Peer> peers;
 };
 
-std::string text(dom::element from, const char* at) {
-  std::string_view found;
-  return from.at_pointer(at).get(found) == simdjson::SUCCESS ? std::string(found) : "";
-}
-uint64_t number(dom::element from, const char* at) {
-  uint64_t found = 0;
-  return from.at_pointer(at).get(found) == simdjson::SUCCESS ? found : 0;
-}
-bool flag(dom::element from, const char* at) {
-  bool found = false;
-  return from.at_pointer(at).get(found) == simdjson::SUCCESS && found;
-}
-std::vector<std::string> texts(dom::element from, const char* at) {
-  std::vector<std::string> all;
-  dom::array found;
-  if (from.at_pointer(at).get(found) != simdjson::SUCCESS) return all;
-  for (auto each : found) {
-    std::string_view word;
-    if (each.get(word) == simdjson::SUCCESS) all.emplace_back(word);
-  }
-  return all;
-}
-
-void read_zones(dom::element root, NodeReport& report) {
-  dom::array members;
-  if (root.at_pointer("/status/members").get(members) != simdjson::SUCCESS) return;
-  for (auto each : members)
-    if (auto zone = text(each, "/zone"); !zone.empty()) report.zones[text(each, "/name")] = zone;
-}
-
 std::optional<NodeReport> read(const std::string& item) {
-  dom::parser parser;
-  dom::element root;
-  if (item.empty() || parser.parse(item).get(root) != simdjson::SUCCESS) return std::nullopt;
+  const auto root = json::parse(item);
+  if (!root.ok()) return std::nullopt;
+  const json::Value& status = json::at(*root, "status");
+  const auto number = [](const json::Value& from, json::Keys keys) {
+    return static_cast<uint64_t>(json::integer_at(from, keys));
+  };
   NodeReport report;
-  report.node = text(root, "/metadata/name");
-  report.role = text(root, "/status/role");
-  report.vote = text(root, "/status/vote");
-  report.leader = text(root, "/status/leader");
-  report.answered = flag(root, "/status/answered");
-  report.term = number(root, "/status/term");
-  report.first = number(root, "/status/log/first");
-  report.last = number(root, "/status/log/last");
-  report.committed = number(root, "/status/log/committed");
-  report.applied = number(root, "/status/log/applied");
-  report.held = number(root, "/status/heldAt");
-  report.configuration = number(root, "/status/configuration/index");
-  report.joint = flag(root, "/status/configuration/joint");
-  report.voters = texts(root, "/status/configuration/voters");
-  report.outgoing = texts(root, "/status/configuration/votersOutgoing");
-  report.learners = texts(root, "/status/configuration/learners");
-  report.witnesses = texts(root, "/status/configuration/witnesses");
-  report.level = number(root, "/status/featureLevel/level");
-  report.level_verdict = text(root, "/status/featureLevel/verdict");
-  read_zones(root, report);
-  dom::array peers;
-  if (root.at_pointer("/status/peers").get(peers) != simdjson::SUCCESS) return report;
-  for (auto each : peers)
-    report.peers.push_back({text(each, "/name"), text(each, "/state"), number(each, "/match"),
-                            number(each, "/lag"), number(each, "/inFlight"),
-                            number(each, "/pendingSnapshot"), flag(each, "/active")});
+  report.node = json::text_at(*root, {"metadata", "name"});
+  report.role = json::text_at(status, "role");
+  report.vote = json::text_at(status, "vote");
+  report.leader = json::text_at(status, "leader");
+  report.answered = json::is_true_at(status, {"answered"});
+  report.term = number(status, {"term"});
+  report.first = number(status, {"log", "first"});
+  report.last = number(status, {"log", "last"});
+  report.committed = number(status, {"log", "committed"});
+  report.applied = number(status, {"log", "applied"});
+  report.held = number(status, {"heldAt"});
+  report.configuration = number(status, {"configuration", "index"});
+  report.joint = json::is_true_at(status, {"configuration", "joint"});
+  report.voters = json::texts_at(status, {"configuration", "voters"});
+  report.outgoing = json::texts_at(status, {"configuration", "votersOutgoing"});
+  report.learners = json::texts_at(status, {"configuration", "learners"});
+  report.witnesses = json::texts_at(status, {"configuration", "witnesses"});
+  report.level = number(status, {"featureLevel", "level"});
+  report.level_verdict = json::text_at(status, {"featureLevel", "verdict"});
+  for (const auto& member : json::list_at(status, "members"))
+    if (const auto zone = json::text_at(member, "zone"); !zone.empty())
+      report.zones[json::text_at(member, "name")] = zone;
+  for (const auto& peer : json::list_at(status, "peers"))
+    report.peers.push_back({json::text_at(peer, "name"), json::text_at(peer, "state"),
+                            number(peer, {"match"}), number(peer, {"lag"}),
+                            number(peer, {"inFlight"}), number(peer, {"pendingSnapshot"}),
+                            json::is_true_at(peer, {"active"})});
   return report;
 }
 

@@ -1,27 +1,15 @@
 #include "tools/cli/upgrade_view.hpp"
 
 #include <fmt/format.h>
-#include <simdjson.h>
 
 #include <algorithm>
 #include <optional>
 
+#include "schema/base/json/lookup.hpp"
 #include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
 namespace {
-
-namespace dom = simdjson::dom;
-
-template <class T>
-T value(dom::element from, const char* at) {
-  T found{};
-  return from.at_pointer(at).get(found) == simdjson::SUCCESS ? found : T{};
-}
-
-std::string text_of(dom::element from, const char* at) {
-  return std::string(value<std::string_view>(from, at));
-}
 
 struct NodeLevels {
   uint64_t applied = 0;
@@ -29,23 +17,24 @@ struct NodeLevels {
 };
 
 std::optional<NodeLevels> read_levels(const std::string& item) {
-  dom::parser parser;
-  dom::element root;
-  if (item.empty() || parser.parse(item).get(root) != simdjson::SUCCESS) return std::nullopt;
+  const json::Value root = json::parse_or_null(item);
+  const json::Value& status = json::at(root, "status");
+  const json::Value& levels = json::at(status, "featureLevel");
   NodeLevels reported;
-  reported.applied = value<uint64_t>(root, "/status/log/applied");
+  reported.applied = json::integer_at(status, {"log", "applied"});
   auto& view = reported.view;
-  view.level = value<uint64_t>(root, "/status/featureLevel/level");
-  if (!view.level) return std::nullopt;  // a witness, or a program without feature levels
-  view.held = value<bool>(root, "/status/featureLevel/held");
-  view.rises = value<bool>(root, "/status/featureLevel/rises");
-  view.verdict = text_of(root, "/status/featureLevel/verdict");
-  for (auto each : value<dom::array>(root, "/status/members"))
-    view.members.push_back(
-        {text_of(each, "/name"), text_of(each, "/zone"), value<uint64_t>(each, "/lowestLevel"),
-         value<uint64_t>(each, "/highestLevel"), value<bool>(each, "/declaredDead")});
-  for (auto each : value<dom::array>(root, "/status/featureLevel/waitsFor"))
-    for (auto& member : view.members) member.waited_for |= member.name == std::string_view(each);
+  view.level = json::integer_at(levels, "level");
+  if (!view.level) return std::nullopt;  // no answer, or a witness
+  view.held = json::is_true_at(levels, {"held"});
+  view.rises = json::is_true_at(levels, {"rises"});
+  view.verdict = json::text_at(levels, "verdict");
+  for (const auto& each : json::list_at(status, "members"))
+    view.members.push_back({json::text_at(each, "name"), json::text_at(each, "zone"),
+                            static_cast<uint64_t>(json::integer_at(each, "lowestLevel")),
+                            static_cast<uint64_t>(json::integer_at(each, "highestLevel")),
+                            json::is_true_at(each, {"declaredDead"})});
+  for (const auto& name : json::texts_at(levels, {"waitsFor"}))
+    for (auto& member : view.members) member.waited_for |= member.name == name;
   return reported;
 }
 

@@ -2,6 +2,8 @@
 // Reads JSON whose shape is not guaranteed. A missing member, or one of another type, counts as
 // empty. References point into the argument. Pure.
 
+#include <initializer_list>
+
 #include "schema/base/json/parse.hpp"
 
 namespace shoal::json {
@@ -28,6 +30,17 @@ inline const Array& list_at(const Value& object, std::string_view key) {
   const auto& value = at(object, key);
   return value.is_array() ? value.elements() : empty;
 }
+
+// The names of nested members, such as {"status", "phase"}.
+using Keys = std::initializer_list<std::string_view>;
+
+const Value& at(const Value& root, Keys keys);
+std::string text_at(const Value& root, Keys keys);
+int64_t integer_at(const Value& root, Keys keys);
+double number_at(const Value& root, Keys keys);  // also accepts an integer
+bool is_true_at(const Value& root, Keys keys);
+const Array& list_at(const Value& root, Keys keys);
+std::vector<std::string> texts_at(const Value& root, Keys keys);  // the texts of a list
 
 inline Value parse_or_null(std::string_view text) {
   auto parsed = parse(text);

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "schema/base/json/parse.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/codec/oci/digest.hpp"
 
 namespace shoal::oci {
@@ -25,8 +25,8 @@ class VariantSearch {
     SHOAL_ASSIGN(const json::Value document, load(blob));
     parents.push_back(blob);
     if (!document.find("manifests")) return add_variant(document, std::move(parents));
-    for (const json::Value& entry : list_of(document, "manifests")) {
-      const std::string_view system = member_of(member_of(entry, "platform"), "os").text_or_empty();
+    for (const json::Value& entry : json::list_at(document, "manifests")) {
+      const std::string_view system = json::at(json::at(entry, "platform"), "os").text_or_empty();
       if (!system.empty() && system != "linux") continue;
       SHOAL_ASSIGN(const Blob child, read_descriptor(entry));
       if (const Status status = visit(child, parents); status.code() != Code::not_found)
@@ -52,17 +52,17 @@ class VariantSearch {
 
   Status add_variant(const json::Value& manifest, std::vector<Blob> documents) {
     if (!manifest.find("config")) return malformed(documents.back(), "is not a manifest");
-    SHOAL_ASSIGN(const Blob blob, read_descriptor(member_of(manifest, "config")));
+    SHOAL_ASSIGN(const Blob blob, read_descriptor(json::at(manifest, "config")));
     SHOAL_ASSIGN(const json::Value config, load(blob));
-    if (member_of(config, "os").text_or_empty() != "linux") return {};
+    if (json::at(config, "os").text_or_empty() != "linux") return {};
     Variant variant;
-    variant.architecture = member_of(config, "architecture").text_or_empty();
-    variant.settings = member_of(config, "config");
-    for (const json::Value& entry : list_of(manifest, "layers")) {
+    variant.architecture = json::at(config, "architecture").text_or_empty();
+    variant.settings = json::at(config, "config");
+    for (const json::Value& entry : json::list_at(manifest, "layers")) {
       SHOAL_ASSIGN(const Blob layer, read_descriptor(entry));
       variant.layers.push_back(layer);
     }
-    for (const json::Value& id : list_of(member_of(config, "rootfs"), "diff_ids"))
+    for (const json::Value& id : json::list_at(json::at(config, "rootfs"), "diff_ids"))
       variant.diff_ids.emplace_back(id.text_or_empty());
     if (variant.layers.size() > layers_max)
       return malformed(documents.back(), fmt::format("has more than {} layers", layers_max));
@@ -89,21 +89,9 @@ Result<std::vector<Variant>> variants_of(const Blob& root, const ReadDocument& r
   return std::move(search.found);
 }
 
-const json::Value& member_of(const json::Value& object, std::string_view key) {
-  static const json::Value none;
-  const json::Value* found = object.find(key);
-  return found ? *found : none;
-}
-
-const json::Array& list_of(const json::Value& object, std::string_view key) {
-  static const json::Array none;
-  const json::Value& found = member_of(object, key);
-  return found.is_array() ? found.elements() : none;
-}
-
 Result<Blob> read_descriptor(const json::Value& descriptor) {
-  const std::string_view digest = member_of(descriptor, "digest").text_or_empty();
-  const json::Value& size = member_of(descriptor, "size");
+  const std::string_view digest = json::at(descriptor, "digest").text_or_empty();
+  const json::Value& size = json::at(descriptor, "size");
   if (!is_digest(digest) || !size.is_integer() || size.integer() <= 0)
     return Status(Code::invalid, "a manifest names a file without a SHA-256 digest or a size");
   return Blob{std::string(digest), uint64_t(size.integer())};

@@ -37,10 +37,6 @@ using ReadDocument = std::function<Result<std::string>(const Blob&)>;
 // are absent or are not for Linux; they are left out.
 Result<std::vector<Variant>> variants_of(const Blob& root, const ReadDocument& read);
 
-// Returns the member, or a null value.
-const json::Value& member_of(const json::Value& object, std::string_view key);
-// Returns the elements of a member, or none if it is not an array.
-const json::Array& list_of(const json::Value& object, std::string_view key);
 Result<Blob> read_descriptor(const json::Value& descriptor);
 json::Value descriptor_of(const Blob& blob, std::string_view media_type);
 

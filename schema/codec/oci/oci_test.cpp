@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "schema/base/json/parse.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/codec/oci/digest.hpp"
 #include "schema/codec/oci/loadable.hpp"
@@ -119,7 +119,7 @@ TEST(Loadable, has_no_name_or_digest_that_is_known_without_the_secret) {
     }
     EXPECT_EQ(a[1].in_blocks, std::string(magic) == "bin/");
     const json::Array diff_ids =
-        list_of(member_of(*json::parse(a[2].content), "rootfs"), "diff_ids");
+        json::list_at(json::at(*json::parse(a[2].content), "rootfs"), "diff_ids");
     EXPECT_TRUE(diff_ids == (json::Array{digest_of(a[0].content), some_digest}));
   }
 }

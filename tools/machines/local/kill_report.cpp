@@ -9,7 +9,7 @@
 
 #include "actors/net/http/uri.hpp"
 #include "schema/base/actor_path.hpp"
-#include "schema/base/json/parse.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/model/api/time.hpp"
 
@@ -24,30 +24,20 @@ constexpr size_t text_rows_max = 20;
 class Seen {
  public:
   explicit Seen(json::Value status) : status_(std::move(status)) {}
-  std::string text(std::string_view key) const { return text_of(status_.find(key)); }
-  double number(std::string_view key) const { return number_of(status_.find(key)).value_or(0); }
-  std::optional<double> after_death(std::string_view key) const { return number_of(death(key)); }
-  bool idle() const { return death("idle") && *death("idle") == json::Value(true); }
+  std::string text(std::string_view key) const { return json::text_at(status_, key); }
+  double number(std::string_view key) const { return json::number_at(status_, {key}); }
+  std::optional<double> after_death(std::string_view key) const {
+    if (json::at(status_, {"lastDeath", key}).is_null()) return std::nullopt;
+    return json::number_at(status_, {"lastDeath", key});
+  }
+  bool idle() const { return json::is_true_at(status_, {"lastDeath", "idle"}); }
   // 0 if it has not died.
   int64_t died_us() const {
-    const auto time = api::MicroTime::parse(text_of(death("time")));
+    const auto time = api::MicroTime::parse(json::text_at(status_, {"lastDeath", "time"}));
     return time.ok() && !time->is_zero() ? time->unix_us() : 0;
   }
 
  private:
-  const json::Value* death(std::string_view key) const {
-    const auto* last = status_.find("lastDeath");
-    return last ? last->find(key) : nullptr;
-  }
-  static std::string text_of(const json::Value* value) {
-    return std::string(value ? value->text_or_empty() : "");
-  }
-  static std::optional<double> number_of(const json::Value* value) {
-    if (value && value->is_integer()) return static_cast<double>(value->integer());
-    if (value && value->kind() == json::Kind::number) return value->number();
-    return std::nullopt;
-  }
-
   json::Value status_;
 };
 using Subtree = std::map<std::string, Seen>;
@@ -58,12 +48,8 @@ Result<Subtree> read_subtree(const SendRequest& send, const std::string& path) {
   if (answer.status != 200) return Status(Code::unavailable, failure_of(answer));
   SHOAL_ASSIGN(const auto list, json::parse(answer.body));
   Subtree actors;
-  const auto* items = list.find("items");
-  if (!items || !items->is_array()) return actors;
-  for (const auto& item : items->elements()) {
-    const auto* status = item.find("status");
-    if (!status) continue;
-    const Seen seen(*status);
+  for (const auto& item : json::list_at(list, "items")) {
+    const Seen seen(json::at(item, "status"));
     if (is_at_or_below(seen.text("path"), path)) actors.emplace(seen.text("path"), seen);
   }
   return actors;

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
-#include <simdjson.h>
 #include <sys/file.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -17,6 +16,7 @@
 #include <sstream>
 
 #include "schema/base/files.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/machines/local/launch.hpp"
 
@@ -46,8 +46,9 @@ std::string record_json(const ClusterRecord& record) {
       process_json(record.forwarder), nodes);
 }
 
-ProcessId read_process(simdjson::dom::element json) {
-  return {static_cast<pid_t>(int64_t(json["pid"])), uint64_t(json["start"])};
+ProcessId read_process(const json::Value& process) {
+  return {static_cast<pid_t>(json::integer_at(process, "pid")),
+          static_cast<uint64_t>(json::integer_at(process, "start"))};
 }
 
 bool can_listen(uint16_t port) {
@@ -76,25 +77,25 @@ ProcessId current_guard(const NodeRecord& node) {
 
 // Addresses are not stored, because the plan can be computed from the name, index and number of
 // nodes.
-Result<ClusterRecord> read_record(simdjson::dom::element json, const std::string& folder) {
+Result<ClusterRecord> read_record(const std::string& text, const std::string& folder) {
+  SHOAL_ASSIGN(const auto saved, json::parse(text));
   ClusterOptions options;
-  options.name = std::string(std::string_view(json["name"]));
-  options.index = static_cast<int>(int64_t(json["index"]));
-  options.nodes = static_cast<int>(simdjson::dom::array(json["nodes"]).size());
-  options.as_root = bool(json["as_root"]);
+  options.name = json::text_at(saved, "name");
+  options.index = static_cast<int>(json::integer_at(saved, "index"));
+  options.nodes = static_cast<int>(json::list_at(saved, "nodes").size());
+  options.as_root = json::is_true_at(saved, {"as_root"});
   options.folder = folder;
   ClusterRecord record;
   SHOAL_ASSIGN(record.plan, plan_cluster(options));
-  record.runtime = std::string(std::string_view(json["runtime"]));
-  record.simulated_nodes = static_cast<int>(int64_t(json["simulated_nodes"]));
-  record.workers = static_cast<int>(int64_t(json["workers"]));
-  for (auto flag : simdjson::dom::array(json["flags"])) {
-    record.flags.emplace_back(std::string_view(flag));
-  }
-  record.forwarder = read_process(json["forwarder"]);
-  for (auto node : simdjson::dom::array(json["nodes"])) {
-    size_t at = record.nodes.size();
-    record.nodes.push_back({record.plan.nodes[at], read_process(node["guard"]), node["killed"]});
+  record.runtime = json::text_at(saved, "runtime");
+  record.simulated_nodes = static_cast<int>(json::integer_at(saved, "simulated_nodes"));
+  record.workers = static_cast<int>(json::integer_at(saved, "workers"));
+  record.flags = json::texts_at(saved, {"flags"});
+  record.forwarder = read_process(json::at(saved, "forwarder"));
+  for (const auto& node : json::list_at(saved, "nodes")) {
+    record.nodes.push_back({record.plan.nodes[record.nodes.size()],
+                            read_process(json::at(node, "guard")),
+                            json::is_true_at(node, {"killed"})});
     record.nodes.back().guard = current_guard(record.nodes.back());
   }
   return record;
@@ -132,13 +133,10 @@ Result<ClusterRecord> load_record(const std::string& name) {
                                                "the existing ones, and `shoal up` creates one",
                                                name));
   }
-  try {
-    simdjson::dom::parser parser;
-    return read_record(parser.parse(*text), cluster_folder(name));
-  } catch (const simdjson::simdjson_error& error) {
-    return Status(Code::internal, fmt::format("{}/cluster.json cannot be read: {}",
-                                              cluster_folder(name), error.what()));
-  }
+  auto record = read_record(*text, cluster_folder(name));
+  if (record.ok()) return record;
+  return Status(Code::internal, fmt::format("{}/cluster.json cannot be read: {}",
+                                            cluster_folder(name), record.status().message()));
 }
 
 std::vector<std::string> cluster_names() {

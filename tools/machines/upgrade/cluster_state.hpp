@@ -59,10 +59,4 @@ struct ClusterState {
 Result<ClusterState> read_cluster_state(const json::Value& peers, const json::Value& raftstatuses,
                                         const json::Value& nodes, const json::Value& stand_ins);
 
-// These follow a path of member names, and return an empty value if something is missing.
-using Path = std::initializer_list<std::string_view>;
-const json::Value& value_at(const json::Value& root, Path path);
-std::string text_at(const json::Value& root, Path path);
-const json::Array& array_at(const json::Value& root, Path path);
-
 }  // namespace shoal::upgrade

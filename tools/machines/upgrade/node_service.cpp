@@ -6,6 +6,7 @@
 #include <set>
 
 #include "actors/cluster/rules/planned_restart.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 
 namespace shoal::upgrade {
@@ -34,18 +35,18 @@ Result<std::vector<DrainedPod>> pods_to_evict(ClusterControl& cluster, const std
   SHOAL_ASSIGN(const auto list,
                cluster.send("GET", "/api/v1/pods?fieldSelector=spec.nodeName%3D" + node));
   std::vector<DrainedPod> pods;
-  for (const auto& pod : array_at(list, {"items"})) {
-    const json::Value& metadata = value_at(pod, {"metadata"});
+  for (const auto& pod : json::list_at(list, {"items"})) {
+    const json::Value& metadata = json::at(pod, {"metadata"});
     std::string controller;
-    for (const auto& owner : array_at(metadata, {"ownerReferences"}))
-      if (value_at(owner, {"controller"}) == json::Value(true))
-        controller = text_at(owner, {"kind"});
-    const std::string phase = text_at(pod, {"status", "phase"});
+    for (const auto& owner : json::list_at(metadata, {"ownerReferences"}))
+      if (json::at(owner, {"controller"}) == json::Value(true))
+        controller = json::text_at(owner, {"kind"});
+    const std::string phase = json::text_at(pod, {"status", "phase"});
     if (controller == "DaemonSet" || phase == "Succeeded" || phase == "Failed" ||
-        !value_at(metadata, {"annotations", "kubernetes.io/config.mirror"}).is_null())
+        !json::at(metadata, {"annotations", "kubernetes.io/config.mirror"}).is_null())
       continue;
-    pods.push_back({text_at(metadata, {"namespace"}), text_at(metadata, {"name"}),
-                    !controller.empty(), !value_at(metadata, {"deletionTimestamp"}).is_null()});
+    pods.push_back({json::text_at(metadata, {"namespace"}), json::text_at(metadata, {"name"}),
+                    !controller.empty(), !json::at(metadata, {"deletionTimestamp"}).is_null()});
   }
   return pods;
 }
@@ -60,11 +61,13 @@ Status check_pods(ClusterControl& cluster, const DrainRequest& request) {
 }
 
 bool is_only_on(const json::Value& volume, const std::string& node) {
-  const auto& terms = array_at(volume, {"spec", "nodeAffinity", "required", "nodeSelectorTerms"});
+  const auto& terms =
+      json::list_at(volume, {"spec", "nodeAffinity", "required", "nodeSelectorTerms"});
   return !terms.empty() && std::ranges::all_of(terms, [&](const json::Value& term) {
     for (const char* list : {"matchExpressions", "matchFields"})
-      for (const auto& rule : array_at(term, {list}))
-        if (text_at(rule, {"operator"}) == "In" && array_at(rule, {"values"}) == json::Array{node})
+      for (const auto& rule : json::list_at(term, {list}))
+        if (json::text_at(rule, {"operator"}) == "In" &&
+            json::list_at(rule, {"values"}) == json::Array{node})
           return true;
     return false;
   });
@@ -74,14 +77,14 @@ bool is_only_on(const json::Value& volume, const std::string& node) {
 Status check_volumes(ClusterControl& cluster, const DrainRequest& request) {
   SHOAL_ASSIGN(const auto list, cluster.send("GET", "/api/v1/persistentvolumes"));
   std::vector<std::string> kept;
-  for (const auto& volume : array_at(list, {"items"})) {
+  for (const auto& volume : json::list_at(list, {"items"})) {
     if (!is_only_on(volume, request.node)) continue;
-    const std::string name = text_at(volume, {"metadata", "name"});
-    if (text_at(volume, {"status", "phase"}) == "Bound")
+    const std::string name = json::text_at(volume, {"metadata", "name"});
+    if (json::text_at(volume, {"status", "phase"}) == "Bound")
       kept.push_back(fmt::format("{} (claim {}/{})", name,
-                                 text_at(volume, {"spec", "claimRef", "namespace"}),
-                                 text_at(volume, {"spec", "claimRef", "name"})));
-    else if (text_at(volume, {"spec", "persistentVolumeReclaimPolicy"}) == "Retain")
+                                 json::text_at(volume, {"spec", "claimRef", "namespace"}),
+                                 json::text_at(volume, {"spec", "claimRef", "name"})));
+    else if (json::text_at(volume, {"spec", "persistentVolumeReclaimPolicy"}) == "Retain")
       kept.push_back(name + " (retained)");
   }
   if (kept.empty() || request.force) return {};

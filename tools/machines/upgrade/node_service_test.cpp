@@ -5,6 +5,7 @@
 
 #include <map>
 
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/text.hpp"
 #include "tools/machines/upgrade/plan.hpp"
@@ -80,7 +81,7 @@ struct FakeApi final : ClusterControl {
     if (before_write) std::exchange(before_write, nullptr)();
     if (method == "POST") {
       SHOAL_ASSIGN(const auto object, json::parse(body));
-      return objects[path + "/" + text_at(object, {"metadata", "name"})] = object;
+      return objects[path + "/" + json::text_at(object, {"metadata", "name"})] = object;
     }
     if (!objects.contains(path)) return Status(Code::not_found, path);
     if (method == "DELETE") objects.erase(path);

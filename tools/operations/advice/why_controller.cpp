@@ -1,5 +1,6 @@
 #include "tools/operations/advice/why.hpp"
 
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/external/controller_conditions.hpp"
@@ -74,11 +75,6 @@ std::vector<std::string> describe_replicas(const external::ControllerStatus& sta
   return lines;
 }
 
-std::string_view text_in(const json::Value& object, std::string_view key) {
-  const auto* value = object.find(key);
-  return value ? value->text_or_empty() : "";
-}
-
 objects::Typed<core::Event> last_warning(const View& view, const meta::ObjectMeta& about) {
   objects::Typed<core::Event> last;
   // The Events about a cluster-scoped object are in `default`. Tenants write those elsewhere.
@@ -96,19 +92,21 @@ std::optional<Diagnosis> why_not_ready(const json::Value& object) {
   const auto* conditions = status ? status->find("conditions") : nullptr;
   if (!conditions || !conditions->is_array()) return std::nullopt;
   for (const auto& condition : conditions->elements())
-    if (text_in(condition, "type") == "Ready" && text_in(condition, "status") == "False")
-      return Diagnosis{
-          "NotReady",
-          "its controller reports that it is not ready",
-          {},
-          {fmt::format("{}: {}", text_in(condition, "reason"), text_in(condition, "message"))}};
+    if (json::text_at(condition, "type") == "Ready" &&
+        json::text_at(condition, "status") == "False")
+      return Diagnosis{"NotReady",
+                       "its controller reports that it is not ready",
+                       {},
+                       {fmt::format("{}: {}", json::text_at(condition, "reason"),
+                                    json::text_at(condition, "message"))}};
   return std::nullopt;
 }
 
 // Returns nothing if all Controllers of the object's kind work.
 std::optional<Diagnosis> why_not_reconciled(const View& view, const json::Value& object,
                                             const meta::ObjectMeta& metadata) {
-  auto all = controllers_of(view, text_in(object, "apiVersion"), text_in(object, "kind"));
+  auto all =
+      controllers_of(view, json::text_at(object, "apiVersion"), json::text_at(object, "kind"));
   std::erase_if(all, [&](const auto& each) {
     const auto& covered = each->spec.namespaces;
     return !covered.empty() && !metadata.namespace_.empty() &&
@@ -131,7 +129,8 @@ std::optional<Diagnosis> why_not_reconciled(const View& view, const json::Value&
 
 Diagnosis why_primary(const View& view, const json::Value& object, const meta::ObjectMeta& metadata,
                       bool sees_controllers) {
-  const auto api_version = text_in(object, "apiVersion"), kind = text_in(object, "kind");
+  const auto api_version = json::text_at(object, "apiVersion"),
+             kind = json::text_at(object, "kind");
   if (auto listed =
           why_controller_fails(view, api_version, kind, metadata.namespace_, metadata.name))
     return *listed;
@@ -201,7 +200,7 @@ Diagnosis diagnose_primary(const View& view, const json::Value& object, bool see
   meta::ObjectMeta metadata;
   if (const auto* found = object.find("metadata"))
     (void)schema::decode_json_tree(*found, meta::ObjectMeta::descriptor(), &metadata);
-  return found_in(to_lower(text_in(object, "kind")) + "/" + metadata.name,
+  return found_in(to_lower(json::text_at(object, "kind")) + "/" + metadata.name,
                   why_primary(view, object, metadata, sees_controllers));
 }
 

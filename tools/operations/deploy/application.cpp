@@ -157,10 +157,4 @@ std::vector<Object> objects_of(const Application& application) {
   return objects;
 }
 
-const json::Value& value_at(const json::Value& object, std::string_view path) {
-  const json::Value* value = &object;
-  for (const std::string_view key : split_at(path, '.')) value = &oci::member_of(*value, key);
-  return *value;
-}
-
 }  // namespace shoal::deploy

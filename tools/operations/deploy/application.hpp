@@ -47,7 +47,4 @@ std::vector<Object> objects_of(const Application& application);
 std::string deployment_path(const Application& application);
 std::string ingress_path(const Application& application);
 
-// Returns the value at a path such as "status.replicas", or a null value.
-const json::Value& value_at(const json::Value& object, std::string_view path);
-
 }  // namespace shoal::deploy

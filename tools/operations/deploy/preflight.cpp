@@ -3,25 +3,25 @@
 #include <fmt/format.h>
 
 #include "node/runtime/images/rules/versions.hpp"
-#include "schema/base/json/parse.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "tools/operations/push/push.hpp"
 
 namespace shoal::deploy {
 namespace {
 
 bool is_deployed(const json::Value& object) {
-  return oci::member_of(value_at(object, "metadata.labels"), manager_label) == manager_name;
+  return json::at(json::at(object, {"metadata", "labels"}), manager_label) == manager_name;
 }
 
 Status check_existing(const json::Value& existing, Application& application,
                       ExplicitOptions explicit_options) {
-  const std::string_view kind = value_at(existing, "kind").text_or_empty();
+  const std::string_view kind = json::at(existing, "kind").text_or_empty();
   if (!is_deployed(existing))
     return {Code::already_exists,
             fmt::format("the {} {} exists, and `shoal deploy` has not created it. Choose another "
                         "name with --app",
                         kind, application.name)};
-  const json::Value& replicas = value_at(existing, "spec.replicas");
+  const json::Value& replicas = json::at(existing, {"spec", "replicas"});
   if (!explicit_options.replicas && replicas.is_integer() && replicas.integer() > 0)
     application.replicas = int(replicas.integer());
   return {};
@@ -30,12 +30,13 @@ Status check_existing(const json::Value& existing, Application& application,
 // The host identifies an application, whatever the name of its image is.
 void choose_name(const json::Value& ingresses, Application& application) {
   bool is_taken = false;
-  for (const json::Value& ingress : oci::list_of(ingresses, "items")) {
-    if (value_at(ingress, "metadata.namespace") != application.namespace_ || !is_deployed(ingress))
+  for (const json::Value& ingress : json::list_at(ingresses, "items")) {
+    if (json::at(ingress, {"metadata", "namespace"}) != application.namespace_ ||
+        !is_deployed(ingress))
       continue;
-    const std::string_view name = value_at(ingress, "metadata.name").text_or_empty();
-    for (const json::Value& rule : oci::list_of(value_at(ingress, "spec"), "rules"))
-      if (value_at(rule, "host") == application.host) return (void)(application.name = name);
+    const std::string_view name = json::at(ingress, {"metadata", "name"}).text_or_empty();
+    for (const json::Value& rule : json::list_at(json::at(ingress, "spec"), "rules"))
+      if (json::at(rule, "host") == application.host) return (void)(application.name = name);
     is_taken |= name == application.name;
   }
   if (is_taken) application.name = application_name({.path = application.host});
@@ -43,8 +44,9 @@ void choose_name(const json::Value& ingresses, Application& application) {
 
 bool runs_repository(const json::Value& deployment, const std::string& image) {
   const auto wanted = oci::parse_name(image);
-  for (const auto& each : oci::list_of(value_at(deployment, "spec.template.spec"), "containers")) {
-    const auto present = oci::parse_name(value_at(each, "image").text_or_empty());
+  for (const auto& each :
+       json::list_at(json::at(deployment, {"spec", "template", "spec"}), "containers")) {
+    const auto present = oci::parse_name(json::at(each, "image").text_or_empty());
     if (wanted.ok() && present.ok() && oci::repository_fit(*wanted, *present) == oci::Fit::exact)
       return true;
   }
@@ -68,13 +70,13 @@ Status check_exposure(const ClusterApi& api, const Application& application) {
 
 // Ingresses of one namespace can share a host if their paths differ.
 bool takes_host(const json::Value& ingress, const Application& application) {
-  const bool is_near = value_at(ingress, "metadata.namespace") == application.namespace_;
-  if (is_near && value_at(ingress, "metadata.name") == application.name) return false;
-  for (const json::Value& rule : oci::list_of(value_at(ingress, "spec"), "rules")) {
-    if (value_at(rule, "host") != application.host) continue;
+  const bool is_near = json::at(ingress, {"metadata", "namespace"}) == application.namespace_;
+  if (is_near && json::at(ingress, {"metadata", "name"}) == application.name) return false;
+  for (const json::Value& rule : json::list_at(json::at(ingress, "spec"), "rules")) {
+    if (json::at(rule, "host") != application.host) continue;
     if (!is_near) return true;
-    for (const json::Value& path : oci::list_of(value_at(rule, "http"), "paths"))
-      if (value_at(path, "path") == "/") return true;
+    for (const json::Value& path : json::list_at(json::at(rule, "http"), "paths"))
+      if (json::at(path, "path") == "/") return true;
   }
   return false;
 }
@@ -89,13 +91,13 @@ Result<json::Value> list_ingresses(const ClusterApi& api, const Application& app
 }
 
 Status check_host(const json::Value& ingresses, const Application& application) {
-  for (const json::Value& ingress : oci::list_of(ingresses, "items"))
+  for (const json::Value& ingress : json::list_at(ingresses, "items"))
     if (takes_host(ingress, application))
       return {
           Code::already_exists,
           fmt::format("the Ingress {}/{} already serves {}. Delete it, or choose another --host",
-                      value_at(ingress, "metadata.namespace").text_or_empty(),
-                      value_at(ingress, "metadata.name").text_or_empty(), application.host)};
+                      json::at(ingress, {"metadata", "namespace"}).text_or_empty(),
+                      json::at(ingress, {"metadata", "name"}).text_or_empty(), application.host)};
   return {};
 }
 

@@ -9,6 +9,7 @@
 
 #include "actors/net/http/client/client.hpp"
 #include "schema/base/base64.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
 #include "tools/machines/local/network.hpp"
 
@@ -41,8 +42,8 @@ Result<std::vector<std::string>> await_addresses(const ClusterApi& api,
     SHOAL_ASSIGN(const json::Value ingress, get_object(api, ingress_path(application)));
     std::vector<std::string> addresses;
     for (const json::Value& each :
-         oci::list_of(value_at(ingress, "status.loadBalancer"), "ingress"))
-      addresses.emplace_back(value_at(each, each.find("ip") ? "ip" : "hostname").text_or_empty());
+         json::list_at(json::at(ingress, {"status", "loadBalancer"}), "ingress"))
+      addresses.emplace_back(json::at(each, each.find("ip") ? "ip" : "hostname").text_or_empty());
     if (!addresses.empty()) return addresses;
   }
   return Status(Code::unavailable,
@@ -54,7 +55,7 @@ Result<std::vector<std::string>> await_addresses(const ClusterApi& api,
 // Returns an empty string if the cluster has none, or if the user may not read the setting.
 std::string api_address(const ClusterApi& api) {
   const auto settings = get_object(api, "/api/v1/namespaces/kube-system/configmaps/shoal-api");
-  return settings.ok() ? std::string(trim(value_at(*settings, "data.address").text_or_empty()))
+  return settings.ok() ? std::string(trim(json::at(*settings, {"data", "address"}).text_or_empty()))
                        : "";
 }
 
@@ -64,8 +65,7 @@ std::string pin_in_secret(const ClusterApi& api, const Application& application)
       get_object(api, fmt::format("/api/v1/namespaces/{}/secrets/{}", application.namespace_,
                                   application.secret_name()));
   if (!secret.ok()) return "";
-  const auto pem =
-      decode_base64(oci::member_of(value_at(*secret, "data"), "tls.crt").text_or_empty());
+  const auto pem = decode_base64(json::at(json::at(*secret, "data"), "tls.crt").text_or_empty());
   const auto certificate = tls::Certificate::from_pem(pem.ok() ? *pem : "");
   return certificate.ok() ? certificate->pin() : "";
 }
@@ -74,12 +74,13 @@ std::string acme_failure(const ClusterApi& api, const Application& application) 
   const auto ingress = get_object(api, ingress_path(application));
   if (!ingress.ok()) return ingress.status().message();
   const auto events = get_object(
-      api, fmt::format("/api/v1/namespaces/{}/events?fieldSelector=reason%3DCertificateFailed,"
-                       "involvedObject.uid%3D{}",
-                       application.namespace_, value_at(*ingress, "metadata.uid").text_or_empty()));
+      api,
+      fmt::format("/api/v1/namespaces/{}/events?fieldSelector=reason%3DCertificateFailed,"
+                  "involvedObject.uid%3D{}",
+                  application.namespace_, json::at(*ingress, {"metadata", "uid"}).text_or_empty()));
   if (!events.ok()) return events.status().message();
-  const json::Array& items = oci::list_of(*events, "items");
-  return items.empty() ? "" : std::string(value_at(items.back(), "message").text_or_empty());
+  const json::Array& items = json::list_at(*events, "items");
+  return items.empty() ? "" : std::string(json::at(items.back(), "message").text_or_empty());
 }
 
 class UrlProbe {

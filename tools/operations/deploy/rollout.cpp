@@ -1,6 +1,7 @@
 #include "tools/operations/deploy/steps.hpp"
 
 #include <fmt/format.h>
+#include "schema/base/json/lookup.hpp"
 
 namespace shoal::deploy {
 namespace {
@@ -9,11 +10,6 @@ constexpr Duration rollout_poll_gap = 200ms;
 constexpr Duration failure_patience = 15s;  // includes the first retry of a pull or a start
 constexpr Duration silence_hint_after = 15s;
 
-int64_t count_at(const json::Value& object, std::string_view path) {
-  const json::Value& value = value_at(object, path);
-  return value.is_integer() ? value.integer() : 0;
-}
-
 struct Progress {
   int ready = 0;
   bool silent = false;  // a container runs, but does not listen
@@ -21,43 +17,44 @@ struct Progress {
 };
 
 std::string failure_of(const json::Value& pod, const json::Value& container) {
-  const std::string_view name = value_at(pod, "metadata.name").text_or_empty();
-  const std::string_view reason = value_at(container, "state.waiting.reason").text_or_empty();
-  if (const json::Value& exit = value_at(container, "lastState.terminated"); !exit.is_null())
+  const std::string_view name = json::at(pod, {"metadata", "name"}).text_or_empty();
+  const std::string_view reason =
+      json::at(container, {"state", "waiting", "reason"}).text_or_empty();
+  if (const json::Value& exit = json::at(container, {"lastState", "terminated"}); !exit.is_null())
     return fmt::format(
         "the program of the pod {0} keeps ending ({1}, exit code {2}). "
         "`kubectl -n {3} logs {0}` shows its output",
-        name, value_at(exit, "reason").text_or_empty(), count_at(exit, "exitCode"),
-        value_at(pod, "metadata.namespace").text_or_empty());
+        name, json::at(exit, "reason").text_or_empty(), json::integer_at(exit, "exitCode"),
+        json::at(pod, {"metadata", "namespace"}).text_or_empty());
   if (reason.empty() || reason == "ContainerCreating" || reason == "PodInitializing") return "";
   return fmt::format("the pod {} cannot start: {}", name,
-                     value_at(container, "state.waiting.message").text_or_empty());
+                     json::at(container, {"state", "waiting", "message"}).text_or_empty());
 }
 
 Progress progress_of(const json::Value& pods, const std::string& version) {
   Progress progress;
-  for (const json::Value& pod : oci::list_of(pods, "items")) {
-    if (oci::member_of(value_at(pod, "metadata.annotations"), version_annotation) != version ||
-        !value_at(pod, "metadata.deletionTimestamp").is_null())
+  for (const json::Value& pod : json::list_at(pods, "items")) {
+    if (json::at(json::at(pod, {"metadata", "annotations"}), version_annotation) != version ||
+        !json::at(pod, {"metadata", "deletionTimestamp"}).is_null())
       continue;
-    const json::Array& containers = oci::list_of(value_at(pod, "status"), "containerStatuses");
-    const auto is_unready = [](const json::Value& each) { return value_at(each, "ready") != true; };
+    const json::Array& containers = json::list_at(json::at(pod, "status"), "containerStatuses");
+    const auto is_unready = [](const json::Value& each) { return json::at(each, "ready") != true; };
     const auto unready = std::ranges::find_if(containers, is_unready);
     progress.ready += !containers.empty() && unready == containers.end();
     if (unready == containers.end()) continue;
-    progress.silent |= !value_at(*unready, "state.running").is_null();
+    progress.silent |= !json::at(*unready, {"state", "running"}).is_null();
     if (progress.failure.empty()) progress.failure = failure_of(pod, *unready);
   }
   return progress;
 }
 
 bool is_complete(const json::Value& deployment) {
-  const int64_t wanted = count_at(deployment, "spec.replicas");
-  return count_at(deployment, "status.observedGeneration") >=
-             count_at(deployment, "metadata.generation") &&
-         count_at(deployment, "status.updatedReplicas") == wanted &&
-         count_at(deployment, "status.replicas") == wanted &&
-         count_at(deployment, "status.availableReplicas") == wanted;
+  const int64_t wanted = json::integer_at(deployment, {"spec", "replicas"});
+  return json::integer_at(deployment, {"status", "observedGeneration"}) >=
+             json::integer_at(deployment, {"metadata", "generation"}) &&
+         json::integer_at(deployment, {"status", "updatedReplicas"}) == wanted &&
+         json::integer_at(deployment, {"status", "replicas"}) == wanted &&
+         json::integer_at(deployment, {"status", "availableReplicas"}) == wanted;
 }
 
 }  // namespace
@@ -77,7 +74,7 @@ Status await_rollout(const ClusterApi& api, const Application& application, Mono
     SHOAL_ASSIGN(const json::Value pods, get_object(api, pods_url));
     const Progress progress = progress_of(pods, application.version());
     const std::string count = fmt::format("{} of {} pods are ready", progress.ready,
-                                          count_at(deployment, "spec.replicas"));
+                                          json::integer_at(deployment, {"spec", "replicas"}));
     if (std::exchange(reported, progress.ready) != progress.ready) api.say("  " + count);
     if (is_complete(deployment)) return {};
     const MonoTime now = api.clock->mono();

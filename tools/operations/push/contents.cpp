@@ -6,16 +6,13 @@
 #include <charconv>
 #include <filesystem>
 
-#include "schema/base/json/parse.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "schema/codec/oci/digest.hpp"
 
 namespace shoal::push {
 namespace {
-
-using oci::list_of;
-using oci::member_of;
 
 constexpr size_t images_max = 256;
 const std::string media_prefix = "application/vnd.oci.image.";
@@ -37,10 +34,9 @@ std::string digest_in(std::string_view path) {
 
 // Returns the name in the annotations of a descriptor; only ":TAG" if they lack the repository.
 std::string annotated_name(const json::Value& descriptor) {
-  const json::Value& annotations = member_of(descriptor, "annotations");
-  const std::string full(member_of(annotations, "io.containerd.image.name").text_or_empty());
-  const std::string own(
-      member_of(annotations, "org.opencontainers.image.ref.name").text_or_empty());
+  const json::Value& annotations = json::at(descriptor, "annotations");
+  const std::string full(json::at(annotations, "io.containerd.image.name").text_or_empty());
+  const std::string own(json::at(annotations, "org.opencontainers.image.ref.name").text_or_empty());
   if (!full.empty()) return full;
   return own.empty() || own.find_first_of(":/") != own.npos ? own : ":" + own;
 }
@@ -58,7 +54,7 @@ class ContentsReader {
     }
     SHOAL_ASSIGN(const json::Value index, document("index.json"));
     SHOAL_ASSIGN(const json::Value list, document("manifest.json"));
-    if (!list_of(index, "manifests").empty()) {
+    if (!json::list_at(index, "manifests").empty()) {
       SHOAL_TRY(add_layout(index));
     } else if (list.is_array()) {
       for (const json::Value& entry : list.elements()) SHOAL_TRY(add_saved(entry));
@@ -87,10 +83,10 @@ class ContentsReader {
   // Entries with the same name are the platforms of one image.
   Status add_layout(const json::Value& index) {
     std::map<std::string, json::Array> by_name;
-    for (const json::Value& entry : list_of(index, "manifests")) {
+    for (const json::Value& entry : json::list_at(index, "manifests")) {
       // Signatures and attestations refer to an image, but are not images themselves.
-      if (member_of(entry, "annotations").find("io.containerd.manifest.subject") ||
-          member_of(member_of(entry, "platform"), "os").text_or_empty() == "unknown")
+      if (json::at(entry, "annotations").find("io.containerd.manifest.subject") ||
+          json::at(json::at(entry, "platform"), "os").text_or_empty() == "unknown")
         continue;
       by_name[annotated_name(entry)].push_back(entry);
     }
@@ -113,9 +109,9 @@ class ContentsReader {
 
   // The old format of `docker save` has no manifest.
   Status add_saved(const json::Value& entry) {
-    SHOAL_ASSIGN(const ArchiveMember* config, member_named(member_of(entry, "Config")));
+    SHOAL_ASSIGN(const ArchiveMember* config, member_named(json::at(entry, "Config")));
     json::Array layers;
-    for (const json::Value& path : list_of(entry, "Layers")) {
+    for (const json::Value& path : json::list_at(entry, "Layers")) {
       SHOAL_ASSIGN(const ArchiveMember* layer, member_named(path));
       const char* suffix = layer->gzipped ? "+gzip" : layer->diff_id.empty() ? "+zstd" : "";
       layers.push_back(oci::descriptor_of(layer->blob, media_prefix + "layer.v1.tar" + suffix));
@@ -125,9 +121,9 @@ class ContentsReader {
                       {"mediaType", media_prefix + "manifest.v1+json"},
                       {"config", oci::descriptor_of(config->blob, media_prefix + "config.v1+json")},
                       {"layers", layers}});
-    for (const json::Value& tag : list_of(entry, "RepoTags"))
+    for (const json::Value& tag : json::list_at(entry, "RepoTags"))
       SHOAL_TRY(add_image(std::string(tag.text_or_empty()), root));
-    return list_of(entry, "RepoTags").empty() ? add_image("", root) : Status();
+    return json::list_at(entry, "RepoTags").empty() ? add_image("", root) : Status();
   }
 
   Status add_variant(const oci::Variant& variant, Image& image) {
@@ -144,7 +140,7 @@ class ContentsReader {
     image.blobs.insert(variant.layers.begin(), variant.layers.end());
     image.blobs.insert(variant.documents.begin(), variant.documents.end());
     image.architectures.insert(variant.architecture);
-    const json::Value& ports = member_of(variant.settings, "ExposedPorts");
+    const json::Value& ports = json::at(variant.settings, "ExposedPorts");
     if (!ports.is_object()) return {};
     for (const auto& [key, nothing] : ports.members()) {
       int port = 0;

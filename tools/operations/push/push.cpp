@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "schema/base/json/parse.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/model/walk/json_decode.hpp"
@@ -58,9 +58,9 @@ Status check_architecture(const ClusterApi& api, const Contents& contents) {
   const auto list = json::parse(text.ok() ? *text : "{}");
   if (!list.ok()) return {};
   std::set<std::string> present;
-  for (const json::Value& node : oci::list_of(*list, "items")) {
-    const json::Value& facts = oci::member_of(oci::member_of(node, "status"), "nodeInfo");
-    present.emplace(oci::member_of(facts, "architecture").text_or_empty());
+  for (const json::Value& node : json::list_at(*list, "items")) {
+    const json::Value& facts = json::at(json::at(node, "status"), "nodeInfo");
+    present.emplace(json::at(facts, "architecture").text_or_empty());
   }
   present.erase("");
   const auto runs = [&](const std::string& architecture) { return present.contains(architecture); };

@@ -5,7 +5,7 @@
 #include "node/runtime/cri/messages/image_names.hpp"
 #include "node/runtime/cri/messages/requests.hpp"
 #include "schema/base/base64.hpp"
-#include "schema/base/json/parse.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
 #include "schema/codec/oci/digest.hpp"
 #include "schema/codec/oci/manifest.hpp"
@@ -62,11 +62,10 @@ StoredImage stored_image(const v1::ImageDetails& details) {
 
 // Translates the TLS settings of a host in registry.configs into lines of hosts.toml.
 std::string tls_lines(const json::Value& config, std::string_view host) {
-  const auto& tls = oci::member_of(oci::member_of(oci::member_of(config, "configs"), host), "tls");
-  const auto file = [&](auto key) { return std::string(oci::member_of(tls, key).text_or_empty()); };
+  const auto& tls = json::at(json::at(json::at(config, "configs"), host), "tls");
+  const auto file = [&](auto key) { return std::string(json::at(tls, key).text_or_empty()); };
   std::string text;
-  if (oci::member_of(tls, "insecure_skip_verify") == json::Value(true))
-    text += "skip_verify = true\n";
+  if (json::at(tls, "insecure_skip_verify") == json::Value(true)) text += "skip_verify = true\n";
   if (!file("caFile").empty()) text += "ca = '" + file("caFile") + "'\n";
   if (!file("certFile").empty())
     text += "client = [['" + file("certFile") + "', '" + file("keyFile") + "']]\n";
@@ -178,7 +177,7 @@ std::optional<std::vector<std::string>> read_diff_ids(const v1::ImageStatusRespo
   const json::Value config = verbose_value(response.info, "info", "imageSpec");
   if (!config.find("rootfs")) return std::nullopt;
   std::vector<std::string> ids;
-  for (const json::Value& id : oci::list_of(oci::member_of(config, "rootfs"), "diff_ids"))
+  for (const json::Value& id : json::list_at(json::at(config, "rootfs"), "diff_ids"))
     if (!oci::is_digest(ids.emplace_back(id.text_or_empty()))) return std::nullopt;
   return ids;
 }
@@ -220,16 +219,16 @@ std::string read_snapshotter(const v1::StatusResponse& verbose_status) {
 std::string read_hosts_folder(const v1::StatusResponse& verbose_status) {
   const json::Value config = verbose_value(verbose_status.info, "config", "registry");
   if (config.is_null()) return "/etc/containerd/certs.d";
-  const std::string_view folders = oci::member_of(config, "configPath").text_or_empty();
+  const std::string_view folders = json::at(config, "configPath").text_or_empty();
   return std::string(folders.substr(0, folders.find(':')));
 }
 
 std::string read_hosts_file(const v1::StatusResponse& verbose_status, const std::string& registry) {
   const json::Value config = verbose_value(verbose_status.info, "config", "registry");
-  const json::Value& mirrors = oci::member_of(config, "mirrors");
-  const json::Value& entry = oci::member_of(mirrors, mirrors.find(registry) ? registry : "*");
+  const json::Value& mirrors = json::at(config, "mirrors");
+  const json::Value& entry = json::at(mirrors, mirrors.find(registry) ? registry : "*");
   std::string hosts;
-  for (const json::Value& endpoint : oci::list_of(entry, "endpoint")) {
+  for (const json::Value& endpoint : json::list_at(entry, "endpoint")) {
     const std::string url(endpoint.text_or_empty());
     const std::string rest = url.substr(url.find("//") == url.npos ? 0 : url.find("//") + 2);
     hosts += "[host.\"" + url + "\"]\n" + tls_lines(config, rest.substr(0, rest.find('/')));
@@ -246,9 +245,9 @@ std::string read_hosts_file(const v1::StatusResponse& verbose_status, const std:
 
 RegistryLogin read_login(const v1::StatusResponse& verbose_status, const std::string& registry) {
   const json::Value config = verbose_value(verbose_status.info, "config", "registry");
-  const auto& entry = oci::member_of(oci::member_of(config, "configs"), registry);
+  const auto& entry = json::at(json::at(config, "configs"), registry);
   const auto field = [&](auto key) {
-    return std::string(oci::member_of(oci::member_of(entry, "auth"), key).text_or_empty());
+    return std::string(json::at(json::at(entry, "auth"), key).text_or_empty());
   };
   const auto pair = decode_base64(field("auth"));
   const size_t colon = pair.ok() ? pair->find(':') : std::string::npos;
