@@ -1,12 +1,9 @@
 #pragma once
-// ApiSession talks to the API of any cluster, with the permissions of a kubeconfig's user. Requests
+// ApiSession holds the ApiClient of a command, for the cluster that its flags name. Requests
 // block for at most a minute, unless set_timeout() is called. Not thread safe.
 
-#include <memory>
-
-#include "actors/net/http/client/client.hpp"
 #include "tools/cli/cluster_access.hpp"
-#include "tools/machines/local/kubeconfig.hpp"
+#include "tools/client/api_client.hpp"
 #include "tools/operations/advice/object_copies.hpp"
 
 namespace shoal::cli {
@@ -35,16 +32,18 @@ class ApiSession {
   // Sends all further requests to another node, at HOST:PORT.
   Status switch_to(const std::string& address);
   void set_timeout(Duration timeout) { timeout_ = timeout; }
-  const local::Access& access() const { return access_; }
+  const client::Access& access() const { return access_; }
   // Calls copy_objects().
   Status copy(const schema::Kind& kind, const std::string& namespace_, advice::ObjectCopies& into);
 
  private:
-  Result<std::string> send(http::ClientRequest request);
+  explicit ApiSession(const client::Access& access)
+      : access_(access), client_(client::client_options(access)) {}
+  Result<std::string> call(client::Request request);
 
-  local::Access access_;
+  client::Access access_;
   Duration timeout_ = std::chrono::minutes(1);
-  std::unique_ptr<http::Client> client_;
+  client::ApiClient client_;
   std::string namespace_;
 };
 

@@ -41,7 +41,7 @@ Status check_cluster_flags(const Arguments& arguments) {
 
 // A context that the user has added to the file leads elsewhere.
 bool is_kubeconfig_of(const local::ClusterRecord& record, const std::string& path,
-                      const local::Access& access) {
+                      const client::Access& access) {
   std::error_code error;
   const auto& plan = record.plan;
   return std::filesystem::equivalent(path, record.kubeconfig(), error) &&
@@ -105,7 +105,7 @@ Result<ClusterAccess> ClusterAccess::of_this_machine(const Arguments& arguments)
     return of_local(name, arguments.get("context"));
   // The current context may be a cluster that is not shoal's, and must not be used by accident.
   const auto path = install::default_kubeconfig_path();
-  const auto of_user = local::access_of(read_file(path), arguments.get("context"));
+  const auto of_user = client::access_of(read_file(path), arguments.get("context"));
   if (of_user.ok() &&
       (arguments.has("context") || of_user->context.starts_with(install::context_prefix)))
     return of_kubeconfig(path, arguments.get("context"));
@@ -123,9 +123,9 @@ Result<ClusterAccess> ClusterAccess::of_this_machine(const Arguments& arguments)
 Result<ClusterAccess> ClusterAccess::of_kubeconfig(const std::string& path,
                                                    const std::string& context) {
   ClusterAccess found;
-  SHOAL_ASSIGN(found.api_.kubeconfig, read_whole_file(path));
+  SHOAL_ASSIGN(found.api_.text, read_whole_file(path));
   found.api_.context = context;
-  SHOAL_ASSIGN(const auto access, local::access_of(found.api_.kubeconfig, context));
+  SHOAL_ASSIGN(const auto access, client::access_of(found.api_.text, context));
   if (!context.empty()) return found;
   for (const auto& name : local::cluster_names())
     if (auto record = local::load_record(name);
@@ -138,7 +138,7 @@ Result<ClusterAccess> ClusterAccess::of_local(const std::string& name, const std
   ClusterAccess found;
   SHOAL_ASSIGN(found.local_, local::load_record(name));
   if (!context.empty()) return of_kubeconfig(found.local_->kubeconfig(), context);
-  SHOAL_ASSIGN(found.api_.kubeconfig, read_whole_file(found.local_->kubeconfig()));
+  SHOAL_ASSIGN(found.api_.text, read_whole_file(found.local_->kubeconfig()));
   found.api_.context = name;
   return found;
 }
@@ -157,16 +157,16 @@ Result<ClusterAccess> ClusterAccess::of_node(const std::string& data_dir,
   return found;
 }
 
-Result<local::ApiCall> ClusterAccess::api() const {
-  local::ApiCall call = api_;
+Result<client::Kubeconfig> ClusterAccess::api() const {
+  client::Kubeconfig call = api_;
   if (!data_dir_.empty()) {
     SHOAL_ASSIGN(auto link, link_to_own());
     SHOAL_ASSIGN(
         const auto issued,
         cluster::ask_node(*link, cluster::IssueKubeconfig{command_credentials_s}, connect_timeout));
-    call.kubeconfig = issued.yaml;
+    call.text = issued.yaml;
   }
-  SHOAL_ASSIGN(const auto access, local::access_of(call.kubeconfig, call.context));
+  SHOAL_ASSIGN(const auto access, client::access_of(call.text, call.context));
   SHOAL_TRY(local::reach(access.host));
   return call;
 }
@@ -197,10 +197,10 @@ Result<std::unique_ptr<link::ClientLink>> ClusterAccess::link_to_local(
 Result<std::unique_ptr<link::ClientLink>> ClusterAccess::link_through_api(
     const std::string& node) const {
   SHOAL_ASSIGN(const auto call, api());
-  SHOAL_ASSIGN(auto access, local::access_of(call.kubeconfig, call.context));
+  SHOAL_ASSIGN(auto access, client::access_of(call.text, call.context));
   if (node.empty()) return open_api_link(access);
-  SHOAL_ASSIGN(const auto peers, local::list_peers(call));
-  const auto peer = std::ranges::find(peers, node, &local::Peer::name);
+  SHOAL_ASSIGN(const auto peers, client::list_peers(call));
+  const auto peer = std::ranges::find(peers, node, &client::Peer::name);
   if (peer == peers.end()) return Status(Code::not_found, "the cluster has no node '" + node + "'");
   if (!split_address(peer->address, access.host, access.port).ok())
     return Status(Code::conflict, node + " has no API; run the command on its machine");

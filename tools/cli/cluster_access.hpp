@@ -8,8 +8,7 @@
 
 #include "actors/net/link/client_link.hpp"
 #include "tools/cli/arguments.hpp"
-#include "tools/machines/local/api.hpp"
-#include "tools/machines/local/kubeconfig.hpp"
+#include "tools/client/members.hpp"
 #include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
@@ -37,7 +36,7 @@ class ClusterAccess {
   bool is_remote() const { return data_dir_.empty() && !local_; }
 
   // Returns the credentials for the API. A node on this machine issues them for this command.
-  Result<local::ApiCall> api() const;
+  Result<client::Kubeconfig> api() const;
   // Connects to `node`, or to any node if that is empty. Uses the peer port if the node's data
   // directory is on this machine, and otherwise the API, which admits only administrators.
   Result<std::unique_ptr<link::ClientLink>> link(const std::string& node) const;
@@ -55,8 +54,8 @@ class ClusterAccess {
   Result<std::unique_ptr<link::ClientLink>> link_through_api(const std::string& node) const;
 
   std::optional<local::ClusterRecord> local_;
-  local::ApiCall api_;    // has no kubeconfig if data_dir_ is set
-  std::string data_dir_;  // of a node on this machine
+  client::Kubeconfig api_;  // is empty if data_dir_ is set
+  std::string data_dir_;    // of a node on this machine
   link::ClientLinkOptions own_;
 };
 
@@ -71,6 +70,6 @@ std::optional<std::string> stopped_node(const Arguments& arguments);
 // Returns a ClientLink that sends its requests through the API, as the user of a kubeconfig
 // (actors/cluster/admin/requests.hpp). Blocks until the server has answered. Returns forbidden if
 // the user is not an administrator.
-Result<std::unique_ptr<link::ClientLink>> open_api_link(const local::Access& access);
+Result<std::unique_ptr<link::ClientLink>> open_api_link(const client::Access& access);
 
 }  // namespace shoal::cli

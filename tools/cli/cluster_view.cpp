@@ -19,11 +19,11 @@ std::string state_of(const local::NodeRecord& node) {
   return local::shoald_of(node) == 0 ? "restarting" : "running";
 }
 
-std::string api_of(const local::Peer& peer) {
+std::string api_of(const client::Peer& peer) {
   return peer.address.empty() ? "" : "https://" + peer.address;
 }
 
-std::string state_of(const local::Peer& peer) {
+std::string state_of(const client::Peer& peer) {
   return peer.connected ? "running" : "unreachable";
 }
 
@@ -33,16 +33,16 @@ size_t name_width(Peers peers) {
   return width;
 }
 
-local::Peer peer_of(const local::NodeRecord& node, Peers peers) {
-  const auto found = std::ranges::find(peers, node.plan.name, &local::Peer::name);
+client::Peer peer_of(const local::NodeRecord& node, Peers peers) {
+  const auto found = std::ranges::find(peers, node.plan.name, &client::Peer::name);
   if (found != peers.end()) return *found;
-  local::Peer unknown;
+  client::Peer unknown;
   unknown.role = unknown.health = "Unknown";
   return unknown;
 }
 
 // Returns the members of a JSON object that say what the cluster believes about a node.
-std::string belief_json(const local::Peer& peer) {
+std::string belief_json(const client::Peer& peer) {
   using local::json_quoted;
   std::string shards;
   for (const auto& shard : peer.controllers)

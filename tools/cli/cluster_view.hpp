@@ -9,7 +9,7 @@
 
 namespace shoal::cli {
 
-using Peers = std::span<const local::Peer>;
+using Peers = std::span<const client::Peer>;
 
 // {"kubeconfig":..,"nodes":[{"name":..,"api":..,"pid":..,"guard_pid":..,"leader":..,"role":..,
 // "health":..,"controllers":[..]}]}

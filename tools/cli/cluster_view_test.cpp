@@ -6,7 +6,7 @@ namespace shoal::cli {
 namespace {
 
 TEST(ClusterView, lists_the_controllers_of_each_node_in_lines_of_limited_length) {
-  std::vector<local::Peer> peers(3);
+  std::vector<client::Peer> peers(3);
   EXPECT_EQ(controllers_table(peers), "");
   const std::string long_name(88, 'x');
   peers[0].name = "n1";
@@ -20,7 +20,7 @@ TEST(ClusterView, lists_the_controllers_of_each_node_in_lines_of_limited_length)
 
 TEST(ClusterView, advises_a_promotion_while_too_few_replicas_work) {
   const auto advice = [](const std::vector<std::string>& roles) {
-    std::vector<local::Peer> peers;
+    std::vector<client::Peer> peers;
     for (const auto& role : roles)
       peers.push_back(
           {.name = "n" + std::to_string(peers.size() + 1), .role = role, .health = "Healthy"});

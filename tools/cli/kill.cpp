@@ -20,8 +20,7 @@ namespace {
 using SteadyClock = std::chrono::steady_clock;
 constexpr Duration kill_timeout = 5s;
 constexpr Duration default_wait = 10s, wait_max = 1h;
-constexpr Duration poll_pause = 20ms;
-constexpr int poll_timeout_ms = 2000;
+constexpr Duration poll_pause = 20ms, poll_timeout = 2s;
 
 struct Outcome {
   bool recovered = false;
@@ -42,11 +41,10 @@ std::optional<double> time_until(SteadyClock::time_point start, Duration wait,
 }
 
 Result<Outcome> kill_actor(const ClusterAccess& cluster, const std::string& path, Duration wait) {
-  SHOAL_ASSIGN(auto call, cluster.api());
+  SHOAL_ASSIGN(const auto kubeconfig, cluster.api());
   const auto send = [&](const std::string& method, const std::string& target) {
-    call.method = method;
-    call.target = target;
-    return local::call_api(call);
+    return client::send_once(kubeconfig,
+                             {.method = method, .target = target, .timeout = kill_timeout});
   };
   SHOAL_ASSIGN(const auto report, local::kill_actor(send, path, wait));
   return Outcome{report.recovered, local::to_text(report), local::to_json(report)};
@@ -69,7 +67,7 @@ Result<Outcome> kill_node(ClusterAccess& cluster, const std::string& node, Durat
     return !leader.empty();
   });
   const auto declared = time_until(start, wait, [&] {
-    return std::ranges::any_of(local::peers_of(*record), [&](const local::Peer& peer) {
+    return std::ranges::any_of(local::peers_of(*record), [&](const client::Peer& peer) {
       return peer.name == node && peer.health == "Dead";
     });
   });
@@ -99,16 +97,16 @@ Status send_kill(ClusterAccess& cluster, const std::string& node) {
 }
 
 // The first actor is the root, which is as old as the process.
-std::vector<local::ActorView> actors_of(Result<local::ApiCall> call, const std::string& node) {
+std::vector<client::ActorView> actors_of(const Result<client::Kubeconfig>& call,
+                                         const std::string& node) {
   if (!call.ok()) return {};
-  call->timeout_ms = poll_timeout_ms;
-  auto actors = local::list_actors(*call, node);
-  return actors.ok() ? std::move(*actors) : std::vector<local::ActorView>();
+  auto actors = client::list_actors(*call, node, poll_timeout);
+  return actors.ok() ? std::move(*actors) : std::vector<client::ActorView>();
 }
 
 Result<Outcome> kill_shoald(ClusterAccess& cluster, const std::string& node, Duration wait) {
-  const auto call = wait > 0s ? cluster.api() : local::ApiCall();
-  const auto before = wait > 0s ? actors_of(call, node) : std::vector<local::ActorView>();
+  const auto call = wait > 0s ? cluster.api() : client::Kubeconfig();
+  const auto before = wait > 0s ? actors_of(call, node) : std::vector<client::ActorView>();
   const auto start = SteadyClock::now();
   SHOAL_TRY(send_kill(cluster, node));
   const double old_age_s = before.empty() ? 0 : before.front().age_s;
@@ -117,7 +115,7 @@ Result<Outcome> kill_shoald(ClusterAccess& cluster, const std::string& node, Dur
     const auto actors = actors_of(call, node);
     // The old process would be older than this, and the new one is younger.
     return !actors.empty() && actors.front().age_s < elapsed_s + old_age_s / 2 &&
-           std::ranges::count(actors, "starting", &local::ActorView::state) == 0;
+           std::ranges::count(actors, "starting", &client::ActorView::state) == 0;
   });
   json::Value out = json::Members{{"killed", node}, {"recovered", back.has_value()}};
   std::string text = "Killed shoald of " + node;

@@ -1,7 +1,5 @@
 // `shoal kubeconfig` prints a kubeconfig with a new certificate of an administrator.
 
-#include "tools/machines/local/kubeconfig.hpp"
-
 #include <fmt/format.h>
 
 #include "actors/api/writes/api_settings/api_settings.hpp"
@@ -21,15 +19,15 @@ constexpr Duration kubeconfig_timeout = std::chrono::seconds(10);
 
 // Returns the first host of the ConfigMap shoal-api, or "".
 std::string api_host_of(const ClusterAccess& cluster) {
-  auto call = cluster.api();
+  const auto call = cluster.api();
   if (!call.ok()) return "";
   // The node's own copy will do, so that this works without a leader.
-  call->target = fmt::format("/api/v1/namespaces/kube-system/configmaps/{}?resourceVersion=0",
-                             api::api_settings_name);
-  const auto answer = local::call_api(*call);
+  const std::string target = fmt::format(
+      "/api/v1/namespaces/kube-system/configmaps/{}?resourceVersion=0", api::api_settings_name);
+  const auto answer = client::send_once(*call, {.target = target, .timeout = 5s});
   core::ConfigMap config;
-  if (!answer.ok() || answer->status != 200 ||
-      !schema::decode_json(answer->body, core::ConfigMap::descriptor(), &config).ok())
+  if (!answer.ok() ||
+      !schema::decode_json(answer.body, core::ConfigMap::descriptor(), &config).ok())
     return "";
   const auto settings = api::parse_api_settings(config);
   return settings.ok() && !settings->hosts().empty() ? settings->hosts().front() : "";
@@ -51,7 +49,7 @@ Result<std::string> server_to_write(ClusterAccess& cluster, const Arguments& arg
   if (arguments.has("node")) return std::string();
   if (auto host = api_host_of(cluster); !host.empty() || !cluster.is_remote()) return host;
   SHOAL_ASSIGN(const auto call, cluster.api());
-  SHOAL_ASSIGN(const auto access, local::access_of(call.kubeconfig, call.context));
+  SHOAL_ASSIGN(const auto access, client::access_of(call.text, call.context));
   return fmt::format("{}:{}", access.host, access.port);
 }
 

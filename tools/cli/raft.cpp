@@ -14,13 +14,13 @@
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/raft_view.hpp"
-#include "tools/machines/local/api.hpp"
+#include "tools/client/api_client.hpp"
 #include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
 namespace {
 
-constexpr int answer_timeout_ms = 2000;
+constexpr Duration raft_answer_timeout = std::chrono::seconds(2);
 constexpr Duration membership_write_timeout = std::chrono::seconds(30);
 constexpr Duration skip_timeout = std::chrono::seconds(10);
 constexpr Duration ask_again = std::chrono::milliseconds(250);
@@ -28,15 +28,10 @@ constexpr Duration skip_link_timeout = std::chrono::seconds(2);
 
 RaftAnswer ask_api(const std::string& kubeconfig, const std::string& cluster,
                    const std::string& node) {
-  local::ApiCall call;
-  call.kubeconfig = kubeconfig;
-  call.context = cluster + "-" + node;
-  call.target = "/apis/shoal.dev/v1alpha1/raftstatuses/" + node;
-  call.timeout_ms = answer_timeout_ms;
-  auto answer = local::call_api(call);
-  if (!answer.ok()) return {node, "", answer.status().message()};
-  if (answer->status != 200) return {node, "", local::failure_of(*answer)};
-  return {node, answer->body, ""};
+  const auto reply = client::send_once(
+      {kubeconfig, cluster + "-" + node},
+      {.target = "/apis/shoal.dev/v1alpha1/raftstatuses/" + node, .timeout = raft_answer_timeout});
+  return reply.ok() ? RaftAnswer{node, reply.body, ""} : RaftAnswer{node, "", reply.failure()};
 }
 
 Result<std::vector<RaftAnswer>> ask_local_cluster(const local::ClusterRecord& record) {
@@ -52,8 +47,7 @@ Result<std::vector<RaftAnswer>> ask_all_nodes(const ClusterAccess& cluster);
 // On the node's own machine, this works without the API.
 std::vector<RaftAnswer> ask_one_node(const ClusterAccess& cluster, const std::string& node) {
   auto link = cluster.link(node);
-  auto report = link.ok() ? cluster::ask_node(**link, cluster::GetRaftReport{},
-                                              std::chrono::milliseconds(answer_timeout_ms))
+  auto report = link.ok() ? cluster::ask_node(**link, cluster::GetRaftReport{}, raft_answer_timeout)
                           : Result<cluster::RaftReport>(link.status());
   if (!report.ok()) return {{node, "", report.status().message()}};
   if (report->node == node) return {{node, cluster::raft_item(*report), ""}};
@@ -66,10 +60,11 @@ std::vector<RaftAnswer> ask_one_node(const ClusterAccess& cluster, const std::st
 
 // The node that gets the request asks the others. Members that it does not reach are missing.
 Result<std::vector<RaftAnswer>> ask_all_nodes(const ClusterAccess& cluster) {
-  SHOAL_ASSIGN(auto call, cluster.api());
-  call.target = "/apis/shoal.dev/v1alpha1/raftstatuses";
-  SHOAL_ASSIGN(const auto answer, local::call_api(call));
-  if (answer.status != 200) return Status(Code::unavailable, local::failure_of(answer));
+  SHOAL_ASSIGN(const auto kubeconfig, cluster.api());
+  const auto answer = client::send_once(
+      kubeconfig,
+      {.target = "/apis/shoal.dev/v1alpha1/raftstatuses", .timeout = client::list_timeout});
+  if (!answer.ok()) return Status(Code::unavailable, answer.failure());
   SHOAL_ASSIGN(const auto list, json::parse(answer.body));
   const json::Value& items = json::at(list, "items");
   if (!items.is_array()) return Status(Code::internal, "the answer is not a list of raftstatuses");

@@ -64,7 +64,7 @@ void print_with_backups(const Arguments& arguments, const std::string& nodes, Pe
 
 Status show_peers(const ClusterAccess& cluster, const Arguments& arguments) {
   SHOAL_ASSIGN(const auto call, cluster.api());
-  SHOAL_ASSIGN(const auto peers, local::list_peers(call));
+  SHOAL_ASSIGN(const auto peers, client::list_peers(call));
   print_with_backups(arguments, arguments.json() ? members_json(peers) : members_table(peers),
                      peers);
   return require_leader(peers);

@@ -124,7 +124,7 @@ void collect_objects(ApiSession& session, SupportBundle& bundle) {
   }
 }
 
-void collect_node_pages(local::Access access, const local::Peer& peer, SupportBundle& bundle) {
+void collect_node_pages(client::Access access, const client::Peer& peer, SupportBundle& bundle) {
   const std::string folder = "nodes/" + peer.name + "/";
   // The API port of a worker leads to a replica, so its pages come from its kubelet port.
   const bool worker = peer.role == "Worker";
@@ -132,15 +132,14 @@ void collect_node_pages(local::Access access, const local::Peer& peer, SupportBu
   if (!worker && !split_address(peer.address, access.host, access.port).ok()) return;  // a witness
   if (const Status reached = local::reach(access.host); !reached.ok())
     return bundle.note(folder, reached);
-  http::Client client(local::client_options(access));
+  client::ApiClient node(client::client_options(access));
   using Pages = std::vector<std::string>;
   for (const auto& page :
        worker ? Pages{"healthz", "metrics"} : Pages{"version", "readyz", "metrics"}) {
-    const auto response =
-        client.send({.target = prefix + page + (page == "readyz" ? "?verbose" : ""),
-                     .timeout = bundle_step_timeout});
-    if (!response.ok()) return bundle.note(folder + page + ".txt", response.status());
-    bundle.add(folder + page + ".txt", Result<std::string>(std::string(response->body.view())));
+    const auto response = node.send({.target = prefix + page + (page == "readyz" ? "?verbose" : ""),
+                                     .timeout = bundle_step_timeout});
+    if (response.status == 0) return bundle.note(folder + page + ".txt", response.error());
+    bundle.add(folder + page + ".txt", Result<std::string>(response.body));
   }
 }
 
@@ -163,7 +162,7 @@ void collect_machine(const std::string& name, const std::string& destination,
 }
 
 void collect_machines(const Arguments& arguments, Result<ClusterAccess>& cluster,
-                      const std::vector<local::Peer>& peers, SupportBundle& bundle) {
+                      const std::vector<client::Peer>& peers, SupportBundle& bundle) {
   remote::SshOptions ssh = ssh_options_of(arguments);
   for (const auto& destination : arguments.words()) {
     std::string name = destination.substr(destination.find_last_of("@/") + 1);
@@ -197,16 +196,16 @@ void collect_bundle(const Arguments& arguments, Result<ClusterAccess>& cluster,
   if (session.ok()) session->set_timeout(bundle_step_timeout);
   const Status reached =
       session.ok() ? session->send("GET", "/version").status() : session.status();
-  std::vector<local::Peer> peers;
+  std::vector<client::Peer> peers;
   if (reached.ok()) {
     say("reading the objects");
     collect_objects(*session, bundle);
-    if (const auto listed = local::list_peers(*call); listed.ok()) peers = *listed;
+    if (const auto listed = client::list_peers(*call); listed.ok()) peers = *listed;
   } else {
     bundle.note("the API", reached);
   }
   std::ranges::stable_sort(peers, {},
-                           [](const local::Peer& peer) { return peer.role == "Worker"; });
+                           [](const client::Peer& peer) { return peer.role == "Worker"; });
   if (peers.size() > bundle_nodes_max) {
     peers.resize(bundle_nodes_max);
     bundle.note("nodes", {Code::too_large, "only 20 are included; name others as USER@HOST"});

@@ -6,7 +6,7 @@
 
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/machines/local/api.hpp"
+#include "tools/client/members.hpp"
 #include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
@@ -18,14 +18,14 @@ std::string age_text(double seconds) {
   return fmt::format("{:.0f}h", seconds / 3600);
 }
 
-std::string line_of(const local::ActorView& actor) {
+std::string line_of(const client::ActorView& actor) {
   auto depth = std::count(actor.path.begin(), actor.path.end(), '/');
   std::string label = std::string(2 * depth, ' ') + actor.path.substr(actor.path.rfind('/') + 1);
   return fmt::format("{:<52} {:<12} {:>8} {:>8} {:>8}\n", label, actor.state, actor.restarts,
                      actor.mailbox, age_text(actor.age_s));
 }
 
-std::string json_of(const local::ActorView& actor) {
+std::string json_of(const client::ActorView& actor) {
   return fmt::format(R"({{"path":{},"state":{},"restarts":{},"mailbox":{},"age_s":{:.3f}}})",
                      local::json_quoted(actor.path), local::json_quoted(actor.state),
                      actor.restarts, actor.mailbox, actor.age_s);
@@ -34,10 +34,10 @@ std::string json_of(const local::ActorView& actor) {
 Status run_tree(const Arguments& arguments) {
   SHOAL_ASSIGN(const auto cluster, ClusterAccess::find(arguments));
   SHOAL_ASSIGN(const auto call, cluster.api());
-  SHOAL_ASSIGN(auto actors, local::list_actors(call));
+  SHOAL_ASSIGN(auto actors, client::list_actors(call));
   // Sorts by path, with '/' before all other characters, so that children directly follow their
   // parent.
-  auto before = [](const local::ActorView& a, const local::ActorView& b) {
+  auto before = [](const client::ActorView& a, const client::ActorView& b) {
     return std::lexicographical_compare(
         a.path.begin(), a.path.end(), b.path.begin(), b.path.end(),
         [](char x, char y) { return (x == '/' ? '\0' : x) < (y == '/' ? '\0' : y); });

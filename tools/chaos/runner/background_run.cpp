@@ -10,7 +10,7 @@
 #include "tools/chaos/runner/run_control.hpp"
 #include "tools/chaos/runner/run_lock.hpp"
 #include "tools/chaos/runner/step_runner.hpp"
-#include "tools/machines/local/kubeconfig.hpp"
+#include "tools/client/kubeconfig.hpp"
 
 namespace shoal::chaos {
 namespace {
@@ -100,7 +100,7 @@ void Runner::describe_run(const ClusterInventory& cluster) {
   Run& run = description_;
   run.name = plan_.day.name;
   run.cluster = request_.local_cluster.empty() ? request_.context : request_.local_cluster;
-  if (const auto access = local::access_of(request_.kubeconfig, ""); run.cluster.empty() && access)
+  if (const auto access = client::access_of(request_.kubeconfig, ""); run.cluster.empty() && access)
     run.cluster = fmt::format("{}:{}", access->host, access->port);
   const Reply version = connections_->send_any({.target = "/version"});
   run.version = json::text_at(json::parse_or_null(version.body), "gitVersion");

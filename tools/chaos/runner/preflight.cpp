@@ -12,7 +12,7 @@
 #include "tools/chaos/runner/fault_api.hpp"
 #include "tools/chaos/runner/inventory.hpp"
 #include "tools/chaos/runner/run_control.hpp"
-#include "tools/machines/local/kubeconfig.hpp"
+#include "tools/client/kubeconfig.hpp"
 
 namespace shoal::chaos {
 namespace {
@@ -132,7 +132,7 @@ Result<ClusterInventory> check_before_run(Connections& connections, const RunReq
                                           ChaosPlan& plan, std::stop_token interrupt) {
   ClusterInventory cluster;
   cluster.local = !request.local_cluster.empty();
-  SHOAL_ASSIGN(const auto access, local::access_of(request.kubeconfig, request.context));
+  SHOAL_ASSIGN(const auto access, client::access_of(request.kubeconfig, request.context));
   if (!access.namespace_.empty()) cluster.current_namespace = access.namespace_;
   SHOAL_TRY(update_inventory_when_healthy(connections, plan, request.force, interrupt, cluster));
   SHOAL_TRY(check_no_faults(connections));  // a run that held the lock may have left one

@@ -6,40 +6,17 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <stop_token>
 #include <string>
 #include <vector>
 
-#include "actors/net/http/client/client.hpp"
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
+#include "tools/client/api_client.hpp"
 
 namespace shoal::chaos {
 
-struct Request {
-  std::string method = "GET";
-  std::string target;  // path and query, encoded
-  std::string body = {};
-  // Empty means JSON, or a merge patch for a PATCH.
-  std::string content_type = {};
-  Duration timeout = 2s;      // for each node that is tried
-  std::stop_token stop = {};  // cancels the request
-  std::string accept = {};    // empty means JSON
-};
-
-struct Reply {
-  std::string node;   // the route that was used last
-  int status = 0;     // of HTTP; 0 if no answer arrived
-  std::string body;   // if no answer arrived, the reason
-  bool sent = false;  // if false, no node has seen the request, so it had no effect
-  std::vector<std::string> warnings = {};  // the values of the Warning headers
-
-  bool ok() const { return status / 100 == 2; }
-  // Returns a sentence for the user: the message of the Status, or why no answer arrived.
-  std::string failure() const;
-  // Returns failure() with the code of the status, or with `unavailable` if no answer arrived.
-  Status error() const;
-};
+using client::Reply;
+using client::Request;
 
 class Connections {
  public:
@@ -65,23 +42,17 @@ class Connections {
   // sent, unless the caller states that it is `idempotent`. Returns the last reply.
   Reply send_any(const Request& request, const std::string& preferred = "",
                  bool idempotent = false);
-  // Sends a GET whose answer is a stream, such as a watch or a log, and calls `on_line` for each
-  // line of a successful answer, on another thread. Blocks until the stream ends, request.timeout
-  // has passed, request.stop is requested or `on_line` returns false.
+  // Calls ApiClient::stream() on the route to this node.
   Reply stream(const std::string& node, const Request& request,
                const std::function<bool(std::string_view)>& on_line);
 
  private:
-  struct Route {
-    std::string name;
-    std::unique_ptr<http::Client> client;
-  };
   size_t index_of(const std::string& node) const;
-  void keep_answering(std::vector<Route> candidates);
+  void keep_answering(std::vector<client::ApiClient> candidates);
 
   std::vector<std::string> members_;
   std::vector<std::string> routes_;
-  std::vector<Route> clients_;  // the last one is `server`
+  std::vector<client::ApiClient> clients_;  // the last one is `server`
   std::atomic<size_t> answered_last_ = 0;
 };
 

@@ -61,7 +61,7 @@ Result<chaos::RunRequest> read_run_request(const Arguments& arguments) {
 Status find_run_cluster(const Arguments& arguments, chaos::RunRequest& request) {
   SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
   SHOAL_ASSIGN(const auto call, cluster.api());
-  request.kubeconfig = call.kubeconfig;
+  request.kubeconfig = call.text;
   request.context = call.context;
   if (cluster.local_record()) request.local_cluster = cluster.local_record()->plan.name;
   return {};

@@ -16,7 +16,6 @@ namespace shoal::cli {
 namespace {
 
 constexpr Duration power_on_patience = 10s;
-constexpr int first_answer_ms = 1000;
 
 // The address of a local cluster can lead to a node that is paused.
 Result<std::unique_ptr<chaos::Connections>> connect_to_any_node(ClusterAccess& cluster) {
@@ -24,10 +23,11 @@ Result<std::unique_ptr<chaos::Connections>> connect_to_any_node(ClusterAccess& c
   if (const auto& record = cluster.local_record())
     for (const auto& node : record->nodes) {
       const std::string context = record->plan.name + "-" + node.plan.name;
-      if (local::call_api({call.kubeconfig, context, "GET", "/version", first_answer_ms}).ok())
-        return chaos::Connections::open(call.kubeconfig, context);
+      if (client::send_once({call.text, context}, {.target = "/version", .timeout = 1s}).status !=
+          0)
+        return chaos::Connections::open(call.text, context);
     }
-  return chaos::Connections::open(call.kubeconfig, call.context);
+  return chaos::Connections::open(call.text, call.context);
 }
 
 // Nodes that were just powered on need a moment, and may still have other faults.

@@ -29,7 +29,7 @@ std::string https_url(const std::string& host, uint16_t port) {
 }
 
 Result<std::vector<std::string>> connection_variables(const Arguments& arguments,
-                                                      const local::Access& access,
+                                                      const client::Access& access,
                                                       const std::string& folder) {
   SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
   std::string servers = https_url(access.host, access.port);

@@ -65,7 +65,7 @@ Result<RunningUi> start_ui(const Arguments& arguments, const http::ServerOptions
   RunningUi running;
   SHOAL_ASSIGN(running.cluster, UiCluster::open(call));
   chaos::RunRequest defaults;
-  defaults.kubeconfig = call.kubeconfig;
+  defaults.kubeconfig = call.text;
   defaults.context = call.context;
   if (const auto& record = access.local_record()) defaults.local_cluster = record->plan.name;
   running.chaos = std::make_shared<UiChaos>(std::move(defaults), arguments.get("out"));

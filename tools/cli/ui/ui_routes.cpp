@@ -7,8 +7,8 @@
 #include "actors/net/http/uri.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "tools/cli/why.hpp"
+#include "tools/client/kubeconfig.hpp"
 #include "tools/machines/local/kill_report.hpp"
-#include "tools/machines/local/kubeconfig.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -33,10 +33,10 @@ Result<json::Value> read_live(const ui::Get& get, const std::string& path) {
 
 }  // namespace
 
-Result<std::shared_ptr<UiCluster>> UiCluster::open(const local::ApiCall& call) {
+Result<std::shared_ptr<UiCluster>> UiCluster::open(const client::Kubeconfig& call) {
   auto cluster = std::make_shared<UiCluster>();
-  SHOAL_ASSIGN(const auto access, local::access_of(call.kubeconfig, call.context));
-  SHOAL_ASSIGN(cluster->connections_, chaos::Connections::open(call.kubeconfig, call.context));
+  SHOAL_ASSIGN(const auto access, client::access_of(call.text, call.context));
+  SHOAL_ASSIGN(cluster->connections_, chaos::Connections::open(call.text, call.context));
   cluster->reconnected_ = std::chrono::steady_clock::now();
   cluster->call_ = call;
   cluster->context_ = access.context;
@@ -59,7 +59,7 @@ void UiCluster::look_for_new_nodes() {
     return;
   reconnected_ = now;
   reconnecting_ = std::async(std::launch::async, [this, old = connections_] {
-    auto opened = chaos::Connections::open(call_.kubeconfig, call_.context);
+    auto opened = chaos::Connections::open(call_.text, call_.context);
     if (!opened.ok()) return;
     const auto& routes = (*opened)->routes();
     if (routes[0] == chaos::Connections::server || std::ranges::includes(old->routes(), routes))
@@ -141,15 +141,12 @@ Result<json::Value> UiCluster::actors(const http::Query& query) {
 Result<json::Value> UiCluster::kill(const http::Query& query) {
   const std::string path = parameter_of(query, "path");
   if (path.empty()) return Status(Code::bad_request, "name the actor with the parameter path");
-  const auto send = [&](const std::string& method,
-                        const std::string& target) -> Result<local::ApiAnswer> {
-    const auto reply = connections()->send_any({.method = method,
-                                                .target = target,
-                                                .timeout = ui_request_timeout,
-                                                .stop = stop_.get_token()},
-                                               path.substr(0, path.find('/')));
-    if (reply.status == 0) return reply.error();
-    return local::ApiAnswer{reply.status, reply.body};
+  const auto send = [&](const std::string& method, const std::string& target) {
+    return connections()->send_any({.method = method,
+                                    .target = target,
+                                    .timeout = ui_request_timeout,
+                                    .stop = stop_.get_token()},
+                                   path.substr(0, path.find('/')));
   };
   SHOAL_ASSIGN(const auto report, local::kill_actor(send, path, ui_recovery_wait));
   return json::parse(local::to_json(report));

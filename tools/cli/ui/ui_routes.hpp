@@ -6,7 +6,7 @@
 #include <mutex>
 
 #include "tools/chaos/workload/connections.hpp"
-#include "tools/machines/local/api.hpp"
+#include "tools/client/api_client.hpp"
 #include "tools/operations/ui/objects.hpp"
 #include "tools/operations/ui/site.hpp"
 
@@ -14,7 +14,7 @@ namespace shoal::cli {
 
 class UiCluster {
  public:
-  static Result<std::shared_ptr<UiCluster>> open(const local::ApiCall& call);
+  static Result<std::shared_ptr<UiCluster>> open(const client::Kubeconfig& call);
 
   // Makes all present and future requests fail at once.
   void cancel_requests() { stop_.request_stop(); }
@@ -37,7 +37,7 @@ class UiCluster {
   Result<std::vector<ui::Resource>> known_resources(const ui::Get& get);
   Result<ui::Resource> named_resource(const ui::Get& get, const http::Query& query);
 
-  local::ApiCall call_;
+  client::Kubeconfig call_;
   std::string context_, namespace_;
   std::stop_source stop_;
 

@@ -3,10 +3,10 @@
 #include <filesystem>
 #include <fstream>
 
+#include "tools/client/kubeconfig.hpp"
 #include "tools/machines/install/doctor_report.hpp"
 #include "tools/machines/install/own_machine.hpp"
 #include "tools/machines/install/user_kubeconfig.hpp"
-#include "tools/machines/local/kubeconfig.hpp"
 
 namespace shoal::install {
 namespace {
@@ -25,9 +25,9 @@ contexts: [{name: "123", context: {cluster: old, user: old}}]
 preferences: {}
 )";
   const auto merged = *merge_kubeconfig(present, issued_for("new"), "shoal-1");
-  EXPECT_EQ(local::access_of(merged, "")->host, "new");
-  EXPECT_EQ(local::access_of(merged, "")->token, "secret");
-  EXPECT_EQ(local::access_of(merged, "123")->host, "old");
+  EXPECT_EQ(client::access_of(merged, "")->host, "new");
+  EXPECT_EQ(client::access_of(merged, "")->token, "secret");
+  EXPECT_EQ(client::access_of(merged, "123")->host, "old");
   EXPECT_NE(merged.find(R"(name: "123")"), merged.npos);
   EXPECT_NE(merged.find(R"(token: "true")"), merged.npos);
 }
@@ -55,7 +55,7 @@ users:
   for (const auto& text : {*merge_kubeconfig("", issued, "shoal-1"), *plain_kubeconfig(issued)}) {
     EXPECT_EQ(text.find("evil"), text.npos) << text;
     EXPECT_NE(text.find(" server: https://new:6443\n"), text.npos) << text;
-    const auto access = local::access_of(text, "");
+    const auto access = client::access_of(text, "");
     ASSERT_TRUE(access.ok()) << text;
     EXPECT_EQ(access->server_name + access->ca_pem + access->certificate_pem + access->key_pem,
               "apiabc");

@@ -6,9 +6,8 @@
 
 #include "schema/base/files.hpp"
 #include "schema/base/sha256.hpp"
+#include "tools/client/api_client.hpp"
 #include "tools/machines/install/user_kubeconfig.hpp"
-#include "tools/machines/local/api.hpp"
-#include "tools/machines/local/kubeconfig.hpp"
 #include "tools/machines/local/record.hpp"
 
 namespace shoal::install {
@@ -18,10 +17,8 @@ constexpr Duration api_address_patience = std::chrono::seconds(15);
 constexpr int exit_key_of_user = 3;  // of `shoal backup key`
 
 Status try_api(const std::string& kubeconfig) {
-  const auto answer = local::call_api(
-      {.kubeconfig = kubeconfig, .context = "", .target = "/readyz", .timeout_ms = 3000});
-  if (answer.ok() && answer->status == 200) return {};
-  return {Code::unavailable, answer.ok() ? local::failure_of(*answer) : answer.status().message()};
+  const auto reply = client::send_once({kubeconfig}, {.target = "/readyz", .timeout = 3s});
+  return reply.ok() ? Status() : Status(Code::unavailable, reply.failure());
 }
 
 // Behind NAT, the workstation reaches a node only at the address that ssh uses.
@@ -35,7 +32,7 @@ Result<std::string> working_kubeconfig(remote::Machine& first, const CreateReque
     const auto other = first.run("shoal kubeconfig --server " + remote::shell_quoted(*host));
     if (other.ok() && try_api(*other).ok()) return other;
   }
-  SHOAL_ASSIGN(const auto access, local::access_of(usual, ""));
+  SHOAL_ASSIGN(const auto access, client::access_of(usual, ""));
   say(
       fmt::format("warning: the cluster runs, but this machine cannot reach its API at {}:{} ({}). "
                   "Check the DNS name, the routes and the firewalls on the way",
@@ -46,14 +43,12 @@ Result<std::string> working_kubeconfig(remote::Machine& first, const CreateReque
 // `shoal join` does this for other nodes, but has no credentials on a worker.
 void note_destination(const std::string& kubeconfig, const CreatedNode& worker,
                       const ProgressCallback& say) {
-  const auto answer = local::call_api(
-      {.kubeconfig = kubeconfig,
-       .context = "",
-       .method = "PATCH",
-       .target = "/api/v1/nodes/" + worker.name,
-       .merge_patch = fmt::format(R"({{"metadata":{{"annotations":{{"shoal.dev/ssh":{}}}}}}})",
-                                  local::json_quoted(worker.destination))});
-  if (answer.ok() && answer->status == 200) return;
+  const std::string patch =
+      fmt::format(R"({{"metadata":{{"annotations":{{"shoal.dev/ssh":{}}}}}}})",
+                  local::json_quoted(worker.destination));
+  const client::Request request{
+      .method = "PATCH", .target = "/api/v1/nodes/" + worker.name, .body = patch, .timeout = 5s};
+  if (client::send_once({kubeconfig}, request).ok()) return;
   say(
       fmt::format("warning: the cluster has not recorded how to log in to {}; name {} for `shoal "
                   "upgrade apply`",
@@ -82,7 +77,7 @@ Status write_user_credentials(remote::Machine& first, const CreateRequest& reque
                               const ProgressCallback& say, CreatedCluster& cluster) {
   cluster.context = fmt::format("{}{:.8}", context_prefix, cluster.id);
   SHOAL_ASSIGN(const auto issued, working_kubeconfig(first, request, say));
-  SHOAL_ASSIGN(const auto access, local::access_of(issued, ""));
+  SHOAL_ASSIGN(const auto access, client::access_of(issued, ""));
   cluster.server = fmt::format("https://{}:{}", access.host, access.port);
   SHOAL_TRY(add_to_kubeconfig(request.kubeconfig, issued, cluster.context));
   SHOAL_TRY(save_recovery_key(first, request.kubeconfig, cluster));

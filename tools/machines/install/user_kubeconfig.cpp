@@ -8,7 +8,7 @@
 #include "schema/base/files.hpp"
 #include "schema/base/text.hpp"
 #include "schema/codec/yaml/yaml.hpp"
-#include "tools/machines/local/kubeconfig.hpp"
+#include "tools/client/kubeconfig.hpp"
 
 namespace shoal::install {
 namespace {
@@ -16,12 +16,12 @@ namespace {
 namespace fs = std::filesystem;
 
 // Adds or replaces a cluster, a user and the current context.
-Result<std::string> with_context(const std::string& present, const local::IssuedKubeconfig& issued,
+Result<std::string> with_context(const std::string& present, const client::IssuedKubeconfig& issued,
                                  const std::string& name, const std::string& user) {
-  SHOAL_ASSIGN(json::Value config, local::parse_kubeconfig(present));
-  local::set_entry(config, "cluster", name, issued.cluster);
-  local::set_entry(config, "user", user, issued.user);
-  local::set_context(config, name, user);
+  SHOAL_ASSIGN(json::Value config, client::parse_kubeconfig(present));
+  client::set_entry(config, "cluster", name, issued.cluster);
+  client::set_entry(config, "user", user, issued.user);
+  client::set_context(config, name, user);
   config.set("current-context", name);
   return yaml::print(config);
 }
@@ -45,13 +45,13 @@ std::string default_kubeconfig_path() {
 }
 
 Result<std::string> plain_kubeconfig(const std::string& issued) {
-  SHOAL_ASSIGN(const auto from, local::parse_issued_kubeconfig(issued));
+  SHOAL_ASSIGN(const auto from, client::parse_issued_kubeconfig(issued));
   return with_context("", from, from.name, from.name + "-admin");
 }
 
 Result<std::string> merge_kubeconfig(const std::string& present, const std::string& issued,
                                      const std::string& name) {
-  SHOAL_ASSIGN(const auto from, local::parse_issued_kubeconfig(issued));
+  SHOAL_ASSIGN(const auto from, client::parse_issued_kubeconfig(issued));
   return with_context(present, from, name, name);
 }
 
@@ -69,7 +69,7 @@ Status check_kubeconfig(const std::string& path) {
   if (!fs::exists(target, error)) return {};
   if (!fs::is_regular_file(target, error)) return refusal("it is not a regular file");
   SHOAL_ASSIGN(const auto present, read_whole_file(target));
-  const auto config = local::parse_kubeconfig(present);
+  const auto config = client::parse_kubeconfig(present);
   return config.ok() ? Status() : refusal(config.status().message());
 }
 

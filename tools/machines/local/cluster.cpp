@@ -14,7 +14,7 @@
 #include "node/network/child/child.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/lookup.hpp"
-#include "tools/machines/local/api.hpp"
+#include "tools/client/members.hpp"
 #include "tools/machines/local/cgroups.hpp"
 #include "tools/machines/local/containerd.hpp"
 #include "tools/machines/local/kubeconfig.hpp"
@@ -48,14 +48,6 @@ Status still_runs(const NodeRecord& node) {
   if (is_alive(node.guard)) return {};
   return Status(Code::unavailable, fmt::format("{} has ended. The last lines of its log:\n{}",
                                                node.plan.name, last_lines(node_log(node.plan))));
-}
-
-ApiCall call_node(const std::string& kubeconfig, const ClusterPlan& plan, const NodePlan& node) {
-  ApiCall call;
-  call.kubeconfig = kubeconfig;
-  call.context = plan.name + "-" + node.name;
-  call.timeout_ms = 2000;
-  return call;
 }
 
 Status prepare_machine(const ClusterRecord& record, const Progress& progress) {
@@ -119,21 +111,20 @@ Status start_first(ClusterRecord& record, const UpOptions& options, const Progre
 
 Status wait_ready(const ClusterRecord& record, const NodeRecord& node, const UpOptions& options) {
   SHOAL_ASSIGN(std::string kubeconfig, read_whole_file(record.kubeconfig()));
-  ApiCall call = call_node(kubeconfig, record.plan, node.plan);
-  call.target = "/readyz";
+  const auto get = [&](const std::string& target) {
+    return client::send_once({kubeconfig, record.plan.name + "-" + node.plan.name},
+                             {.target = target});
+  };
   std::string last = "no answer";
   auto ready = [&] {
-    auto answer = call_api(call);
-    last = answer.ok() ? failure_of(*answer) : answer.status().message();
-    if (!answer.ok() || answer->status != 200) return false;
+    const client::Reply reply = get("/readyz");
+    last = reply.failure();
+    if (!reply.ok()) return false;
     if (fs::exists(kubeconfig_of(node)) || std::ranges::count(options.flags, "--api-only"))
       return true;
     // A replica has answered for this worker.
-    ApiCall get = call;
-    get.target = "/api/v1/nodes/" + node.plan.name;
-    answer = call_api(get);
     last = "its Node is not Ready";
-    return answer.ok() && is_ready_node(answer->body);
+    return is_ready_node(get("/api/v1/nodes/" + node.plan.name).body);
   };
   Status status = wait_until(node.plan.name + " ready", options.ready_timeout_s, ready,
                              [&] { return still_runs(node); });
@@ -346,14 +337,11 @@ pid_t shoald_of(const NodeRecord& node) {
   return 0;
 }
 
-std::vector<Peer> peers_of(const ClusterRecord& record) {
+std::vector<client::Peer> peers_of(const ClusterRecord& record) {
   auto kubeconfig = read_whole_file(record.kubeconfig());
   if (!kubeconfig.ok()) return {};
-  ApiCall call;
-  call.kubeconfig = *kubeconfig;
-  call.context = record.plan.name;
-  auto peers = list_peers(call);
-  return peers.ok() ? std::move(*peers) : std::vector<Peer>();
+  auto peers = client::list_peers({*kubeconfig, record.plan.name});
+  return peers.ok() ? std::move(*peers) : std::vector<client::Peer>();
 }
 
 }  // namespace shoal::local

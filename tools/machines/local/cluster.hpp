@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/machines/local/api.hpp"
+#include "tools/client/members.hpp"
 #include "tools/machines/local/record.hpp"
 
 namespace shoal::local {
@@ -54,6 +54,6 @@ Status refresh_kubeconfig(const ClusterRecord& record);
 pid_t shoald_of(const NodeRecord& node);  // 0 if it is not running
 
 // Empty if no node answers.
-std::vector<Peer> peers_of(const ClusterRecord& record);
+std::vector<client::Peer> peers_of(const ClusterRecord& record);
 
 }  // namespace shoal::local

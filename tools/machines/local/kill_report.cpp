@@ -43,9 +43,8 @@ class Seen {
 using Subtree = std::map<std::string, Seen>;
 
 Result<Subtree> read_subtree(const SendRequest& send, const std::string& path) {
-  SHOAL_ASSIGN(const auto answer,
-               send("GET", actors_path + "?under=" + http::percent_encode(path, true)));
-  if (answer.status != 200) return Status(Code::unavailable, failure_of(answer));
+  const auto answer = send("GET", actors_path + "?under=" + http::percent_encode(path, true));
+  if (!answer.ok()) return Status(Code::unavailable, answer.failure());
   SHOAL_ASSIGN(const auto list, json::parse(answer.body));
   Subtree actors;
   for (const auto& item : json::list_at(list, "items")) {
@@ -119,8 +118,8 @@ Result<KillReport> kill_actor(const SendRequest& send, const std::string& path, 
   const bool measures = before.ok() && before->contains(path);
   const auto answer =
       send("DELETE", actors_path + "/" + http::percent_encode(actor_name(path), false));
-  if (answer.ok() && answer->status / 100 != 2)
-    return Status(answer->status == 404 ? Code::not_found : Code::unavailable, failure_of(*answer));
+  if (answer.status != 0 && !answer.ok())
+    return Status(answer.status == 404 ? Code::not_found : Code::unavailable, answer.failure());
   KillReport report{path};
   const auto deadline = std::chrono::steady_clock::now() + wait;
   for (Duration pause = first_pause; measures; pause = std::min(2 * pause, pause_max)) {
@@ -130,7 +129,7 @@ Result<KillReport> kill_actor(const SendRequest& send, const std::string& path, 
     std::this_thread::sleep_for(pause);
   }
   // The death of a listener closes the connection that would have carried the answer.
-  if (!answer.ok() && report.actors.empty()) return answer.status();
+  if (!answer.ok() && report.actors.empty()) return answer.error();
   return report;
 }
 

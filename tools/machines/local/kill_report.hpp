@@ -8,12 +8,12 @@
 #include <vector>
 
 #include "schema/base/time.hpp"
-#include "tools/machines/local/api.hpp"
+#include "tools/client/api_client.hpp"
 
 namespace shoal::local {
 
 using SendRequest =
-    std::function<Result<ApiAnswer>(const std::string& method, const std::string& target)>;
+    std::function<client::Reply(const std::string& method, const std::string& target)>;
 
 // The times are those of ActorStatus.lastDeath.
 struct KilledActor {

@@ -18,12 +18,12 @@ std::string died(int micros, std::string steps) {
   return fmt::format(R"("time":"2026-01-01T00:00:00.{:06}Z",{})", micros, steps);
 }
 
-ApiAnswer list(const std::string& items) {
-  return {200, R"({"items":[)" + items + "]}"};
+client::Reply list(const std::string& items) {
+  return {.status = 200, .body = R"({"items":[)" + items + "]}"};
 }
 
 // Gives the answers in order, and repeats the last one.
-Result<KillReport> kill_with(std::deque<Result<ApiAnswer>> answers, Duration wait = 1min) {
+Result<KillReport> kill_with(std::deque<client::Reply> answers, Duration wait = 1min) {
   const auto send = [&](const std::string&, const std::string&) {
     auto answer = answers.front();
     if (answers.size() > 1) answers.pop_front();
@@ -32,7 +32,7 @@ Result<KillReport> kill_with(std::deque<Result<ApiAnswer>> answers, Duration wai
   return kill_actor(send, "n1/a", wait);
 }
 
-const ApiAnswer deleted{200, "{}"};
+const client::Reply deleted{.status = 200};
 const std::string all_steps = R"("detectSeconds":0.0001,"restartSeconds":0.002,"workSeconds":0.02)";
 
 TEST(KillActor, waits_for_the_last_child_of_a_supervisor) {
@@ -52,24 +52,24 @@ TEST(KillActor, waits_for_the_last_child_of_a_supervisor) {
 }
 
 TEST(KillActor, does_not_take_an_earlier_death_for_its_own) {
-  const ApiAnswer old = list(actor("n1/a", "A", 2, died(7, all_steps)));
+  const client::Reply old = list(actor("n1/a", "A", 2, died(7, all_steps)));
   const auto report = kill_with({old, deleted, old}, 1ns);
   EXPECT_TRUE(report->pending);
   EXPECT_EQ(to_json(*report), R"({"killed":"n1/a","recovered":false,"actors":[]})");
 }
 
 TEST(KillActor, a_lost_answer_is_an_error_only_if_the_actor_has_not_died) {
-  const ApiAnswer before = list(actor("n1/a", "A", 1));
-  const Status lost(Code::unavailable, "connection closed");
-  const ApiAnswer after = list(actor("n1/a", "A", 2, died(0, all_steps)));
+  const client::Reply before = list(actor("n1/a", "A", 1));
+  const client::Reply lost{.body = "connection closed"};
+  const client::Reply after = list(actor("n1/a", "A", 2, died(0, all_steps)));
   EXPECT_TRUE(kill_with({before, lost, lost, after})->recovered);
   EXPECT_FALSE(kill_with({before, lost, before}, 1ns).ok());
 }
 
 TEST(KillActor, kills_without_the_permission_to_list_and_reports_a_refusal) {
-  EXPECT_EQ(to_text(*kill_with({ApiAnswer{403, ""}, deleted})),
+  EXPECT_EQ(to_text(*kill_with({client::Reply{.status = 403}, deleted})),
             "Killed n1/a. Its recovery was not measured.\n");
-  EXPECT_EQ(kill_with({list(""), ApiAnswer{404, ""}}).status().code(), Code::not_found);
+  EXPECT_EQ(kill_with({list(""), client::Reply{.status = 404}}).status().code(), Code::not_found);
 }
 
 }  // namespace

@@ -3,8 +3,6 @@
 
 #include <string>
 
-#include "actors/net/http/client/client.hpp"
-#include "schema/base/json/value.hpp"
 #include "schema/base/result.hpp"
 #include "tools/machines/local/plan.hpp"
 
@@ -14,37 +12,5 @@ namespace shoal::local {
 // context NAME, which is the current context and reaches any live node, and contexts NAME-n1,
 // NAME-n2, … for single nodes. Pure.
 Result<std::string> host_kubeconfig(const std::string& admin, const ClusterPlan& plan);
-
-// The parts of a kubeconfig that a client needs, decoded to PEM.
-struct Access {
-  std::string ca_pem;
-  std::string certificate_pem;
-  std::string key_pem;  // secret
-  std::string token;    // secret
-  std::string host;
-  uint16_t port = 0;
-  std::string server_name;  // the name in the server's certificate, if it is not `host`
-  std::string namespace_;
-  std::string context;  // its name
-};
-// An empty context means the current one. The credentials must be embedded in the kubeconfig.
-Result<Access> access_of(const std::string& kubeconfig, const std::string& context);
-http::ClientOptions client_options(const Access& access);
-
-// An empty text yields a kubeconfig without entries. Errors never quote the text.
-Result<json::Value> parse_kubeconfig(const std::string& text);
-// Adds or replaces the entry with this name. `kind` is "cluster", "user" or "context".
-void set_entry(json::Value& config, const std::string& kind, const std::string& name,
-               json::Value content);
-// Makes the context `name` refer to the cluster `name` and to the user. Its other fields stay.
-void set_context(json::Value& config, const std::string& name, const std::string& user);
-
-// The address and the embedded credentials of the first cluster and user of a kubeconfig that a
-// node has issued. Other fields could make kubectl run a program or send a file.
-struct IssuedKubeconfig {
-  std::string name;  // of the cluster
-  json::Value cluster, user;
-};
-Result<IssuedKubeconfig> parse_issued_kubeconfig(const std::string& text);
 
 }  // namespace shoal::local

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "schema/base/ipv4.hpp"
+#include "tools/client/kubeconfig.hpp"
 #include "tools/machines/local/kubeconfig.hpp"
 #include "tools/machines/local/launch.hpp"
 #include "tools/machines/local/network.hpp"
@@ -128,8 +129,8 @@ TEST(Kubeconfig, has_a_context_for_the_cluster_and_one_for_each_node) {
   auto plan = plan_cluster(cluster_options(2, true));
   auto config = host_kubeconfig(admin, *plan);
   ASSERT_TRUE(config.ok());
-  auto any = access_of(*config, "demo");
-  auto second = access_of(*config, "demo-n2");
+  auto any = client::access_of(*config, "demo");
+  auto second = client::access_of(*config, "demo-n2");
   ASSERT_TRUE(any.ok() && second.ok());
   EXPECT_EQ(any->port, plan->forward_port);
   EXPECT_EQ(second->port, plan->nodes[1].forward_port);
@@ -148,7 +149,7 @@ TEST(Kubeconfig, a_malformed_file_is_refused_without_repeating_its_secrets) {
     EXPECT_EQ(config.status().message().find("S3"), std::string::npos);
   }
   auto config = host_kubeconfig(admin, *plan);
-  EXPECT_FALSE(access_of(*config, "demo-n7").ok());
+  EXPECT_FALSE(client::access_of(*config, "demo-n7").ok());
 }
 
 }  // namespace

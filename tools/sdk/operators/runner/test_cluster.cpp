@@ -8,8 +8,6 @@
 #include "actors/net/http/uri.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
-#include "tools/machines/local/api.hpp"
-#include "tools/machines/local/kubeconfig.hpp"
 #include "tools/sdk/operators/runner/logged_process.hpp"
 
 namespace shoal::operators {
@@ -103,10 +101,10 @@ Status TestCluster::connect() {
   if (!client_) {
     SHOAL_ASSIGN(const auto kubeconfig,
                  read_whole_file(folder_ + "/cluster/data/admin.kubeconfig"));
-    SHOAL_ASSIGN(const auto admin, local::access_of(kubeconfig, ""));
-    access_ = local::client_options(admin);
+    SHOAL_ASSIGN(const auto admin, client::access_of(kubeconfig, ""));
+    access_ = client::client_options(admin);
     access_.connect_timeout = cluster_start_max;  // an overloaded machine must not add faults
-    client_ = std::make_unique<http::Client>(access_);
+    client_ = std::make_unique<client::ApiClient>(access_);
   }
   SHOAL_TRY(call("GET", "/readyz"));
   SHOAL_TRY(call("GET", "/api/v1/namespaces/default/serviceaccounts/default"));
@@ -118,18 +116,13 @@ Status TestCluster::connect() {
 
 Result<json::Value> TestCluster::call(const std::string& method, const std::string& target,
                                       const json::Value& body, std::string_view content_type) {
-  http::ClientRequest request{.method = method, .target = target};
+  client::Request request{method, target, body.is_null() ? "" : json::print(body),
+                          std::string(content_type), 30s};
   if (target == "/api" || target == "/apis")
-    request.headers.add("accept",
-                        "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList");
-  if (!body.is_null()) {
-    request.headers.add("content-type", std::string(content_type));
-    request.body = Bytes::copy(json::print(body));
-  }
-  SHOAL_ASSIGN(const auto response, client_->send(std::move(request)));
-  if (response.status < 300) return json::parse_or_null(response.body.view());
-  return Status(Code::invalid,
-                local::failure_of({response.status, std::string(response.body.view())}));
+    request.accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
+  const client::Reply reply = client_->send(request);
+  if (reply.ok()) return json::parse_or_null(reply.body);
+  return Status(reply.status == 0 ? Code::unavailable : Code::invalid, reply.failure());
 }
 
 Result<uint64_t> TestCluster::revision() {

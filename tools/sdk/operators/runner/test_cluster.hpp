@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "actors/net/http/client/client.hpp"
+#include "tools/client/api_client.hpp"
 #include "tools/sdk/operators/analysis/trace.hpp"
 #include "tools/sdk/project/process.hpp"
 #include "tools/sdk/scenario/scenario.hpp"
@@ -54,7 +54,7 @@ class TestCluster {
   const std::string folder_;
   std::unique_ptr<project::Process> process_;
   http::ClientOptions access_;
-  std::unique_ptr<http::Client> client_;
+  std::unique_ptr<client::ApiClient> client_;
   // By apiVersion and kind. The entries without an apiVersion are the preferred ones.
   std::map<std::pair<std::string, std::string>, Resource> resources_;
 };

@@ -1,0 +1,56 @@
+#include "tools/client/members.hpp"
+
+#include "actors/net/http/uri.hpp"
+#include "schema/base/json/lookup.hpp"
+
+namespace shoal::client {
+namespace {
+
+Result<json::Array> live_objects(const Kubeconfig& kubeconfig, const std::string& resource,
+                                 Duration timeout) {
+  const Reply reply =
+      send_once(kubeconfig, {.target = "/apis/shoal.dev/v1alpha1/" + resource, .timeout = timeout});
+  if (!reply.ok()) return Status(Code::unavailable, reply.failure());
+  auto list = json::parse(reply.body, {.size_max_bytes = http::response_bytes_max});
+  json::Value* items = list.ok() ? list->find("items") : nullptr;
+  if (items && items->is_array()) return std::move(items->elements());
+  return Status(Code::internal, "the answer is not a list of " + resource);
+}
+
+}  // namespace
+
+Result<std::vector<Peer>> list_peers(const Kubeconfig& kubeconfig) {
+  SHOAL_ASSIGN(const auto items, live_objects(kubeconfig, "peers", list_timeout));
+  std::vector<Peer> peers;
+  for (const auto& item : items) {
+    const json::Value& status = json::at(item, "status");
+    Peer& peer = peers.emplace_back();
+    peer.name = json::text_at(item, {"metadata", "name"});
+    peer.role = json::text_at(status, "role");
+    peer.address = json::text_at(status, "address");
+    peer.leader = peer.role == "Leader";
+    peer.connected = json::at(status, "connected") != json::Value(false);
+    peer.health = json::text_at(status, "health");
+    peer.controllers = json::texts_at(status, {"controllers"});
+  }
+  return peers;
+}
+
+Result<std::vector<ActorView>> list_actors(const Kubeconfig& kubeconfig, const std::string& node,
+                                           Duration timeout) {
+  const std::string query = node.empty() ? "" : "?under=" + http::percent_encode(node, false);
+  SHOAL_ASSIGN(const auto items, live_objects(kubeconfig, "actors" + query, timeout));
+  std::vector<ActorView> actors;
+  for (const auto& item : items) {
+    const json::Value& status = json::at(item, "status");
+    ActorView& actor = actors.emplace_back();
+    actor.path = json::text_at(status, "path");
+    actor.state = json::text_at(status, "state");
+    actor.restarts = json::integer_at(status, "restarts");
+    actor.mailbox = json::integer_at(status, "mailboxDepth");
+    actor.age_s = json::number_at(status, {"ageSeconds"});
+  }
+  return actors;
+}
+
+}  // namespace shoal::client
