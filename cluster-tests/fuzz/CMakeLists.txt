@@ -12,7 +12,7 @@ set(sources actors/api/oidc/authentication_config.cpp
             actors/routing/http_route.cpp actors/routing/route.cpp actors/api/writes/webhook/review.cpp
             node/network/ingress/acme/order.cpp node/runtime/cri/messages/responses.cpp cluster-tests/fuzz/canary_fuzz.cpp
             tools/chaos/plan/fault_template.cpp tools/chaos/plan/fields.cpp tools/chaos/plan/game_day.cpp
-            tools/chaos/run/json_tokens.cpp tools/chaos/run/packed_list.cpp tools/chaos/run/read_run.cpp)
+            tools/chaos/run/packed_list.cpp tools/chaos/run/read_run.cpp)
 set(their_modules oidc rest cluster_rules autoscaler_controller cronjob_controller routing webhook acme
                   dns_records cri_messages chaos_plan chaos_verdict)
 

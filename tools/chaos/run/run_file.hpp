@@ -22,7 +22,7 @@ void write_run(const Run& run, const TextSink& sink);
 // Writes only the calls, one in each line, for other linearizability checkers.
 void export_history(const Run& run, const TextSink& sink);
 
-// Accepts any bytes. Code::bad_request: the text is damaged or of another version; the message says
+// Accepts any bytes. It fails if the text is damaged or of another version; the message says
 // where. A Run that it returns can be judged.
 Result<Run> read_run(const TextSource& source);
 Result<Run> read_run(std::string_view text);

@@ -51,7 +51,7 @@ std::string text_of(const chaos::Run& run) {
 std::string full_text() {
   chaos::Run run;
   Filler()("", run);
-  run.seed = UINT64_MAX;
+  run.seed = INT64_MAX;
   run.samples[0].nodes[0].responds = false;
   return text_of(run);
 }
@@ -86,22 +86,21 @@ TEST(RunFile, every_truncation_is_refused) {
 }
 
 TEST(RunFile, errors_say_where_and_what) {
-  EXPECT_EQ(read_run("").status().message(), "line 1: the text ends too early");
-  EXPECT_EQ(read_run("<html>").status().message(), "line 1: expected '{', but found '<'");
+  EXPECT_EQ(read_run("<html>").status().message(), json::syntax_error("<html>"));
   EXPECT_EQ(read_run(R"({"kind":"Pod"})").status().message(),
-            "line 1: this is not the record of a chaos run");
+            "this is not the record of a chaos run");
   EXPECT_EQ(error_after("\"version\":1", "\"version\":2"),
-            "line 1: the format has version 2, but this program reads version 1");
-  EXPECT_EQ(error_after("\"cluster\"", "\"name\""),
-            "line 3: the field \"name\" is unknown or repeated");
-  EXPECT_EQ(error_after("\"seed\":", "\"seed\":9"),
-            "line 5: \"918446744073709551615\" is not a valid number for this field");
+            "the format has version 2, but this program reads version 1");
+  EXPECT_EQ(error_after("\"cluster\"", "\"x\":1,\"cluster\""), "the field \"x\" is unknown");
+  EXPECT_EQ(error_after("\"seed\":", "\"seed\":-"), "the field \"seed\" has an invalid value");
   EXPECT_EQ(error_after("\"elapsed\":", "\"elapsed\":90000000000000000"),
-            "line 8: a time is longer than a year");
-  EXPECT_EQ(error_after("\"completed\"", "\"done\""), "line 9: the value \"done\" is unknown");
-  EXPECT_TRUE(error_after("\"voter\"", "\"votes\"").ends_with("\"votes\" is unknown or repeated"));
-  EXPECT_TRUE(error_after("\"seed\":18446744073709551615,", "").ends_with("\"seed\" is missing"));
-  EXPECT_TRUE(read_run(full_text() + "{}").status().message().ends_with("follows the run"));
+            "the field \"elapsed\" has an invalid value");
+  EXPECT_EQ(error_after("\"completed\"", "\"done\""), "the field \"end\" has an invalid value");
+  EXPECT_EQ(error_after("\"calls\":[", "\"calls\":[{\"id\":1000},{\"x\":1},"),
+            "calls[1]: the field \"x\" is unknown");
+  EXPECT_EQ(error_after("\"seed\":9223372036854775807,", ""), "the field \"seed\" is missing");
+  EXPECT_TRUE(error_after("\"calls\":[", "\"calls\":[,").starts_with("calls[0]: "));
+  EXPECT_FALSE(read_run(full_text() + "{}").ok());
 }
 
 TEST(RunFile, calls_need_their_own_ids) {

@@ -30,7 +30,7 @@ Status read_run_parameters(const http::Query& query, chaos::RunRequest& request)
   SHOAL_ASSIGN(const auto seconds, number_parameter(query, "seconds", ui_run_seconds_max));
   request.length = std::chrono::seconds(seconds);
   if (query.has("seed")) {
-    SHOAL_ASSIGN(request.seed, number_parameter(query, "seed", UINT64_MAX));
+    SHOAL_ASSIGN(request.seed, number_parameter(query, "seed", INT64_MAX));
   }
   for (const auto text : query.find_all("probe")) {
     SHOAL_ASSIGN(const auto probe, chaos::parse_probe(text));
