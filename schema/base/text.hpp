@@ -1,7 +1,9 @@
 #pragma once
 // Small functions on text. They know only ASCII and ignore the locale. Pure.
 
+#include <charconv>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +18,15 @@ std::string_view trim(std::string_view text);
 // Returns the parts between the separators, also empty ones; an empty text has one part. The
 // parts point into `text`.
 std::vector<std::string_view> split_at(std::string_view text, char separator);
+
+// Returns nothing unless the whole text is a decimal number that fits into an Integer.
+template <class Integer>
+std::optional<Integer> parse_integer(std::string_view text) {
+  Integer number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
 
 // Returns two lower-case digits for each byte.
 std::string to_hex(std::string_view bytes);

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 #include <boost/program_options.hpp>
-#include <charconv>
 #include <fstream>
 
+#include "schema/base/text.hpp"
 #include "schema/model/api/time.hpp"
 
 namespace shoal::cli {
@@ -77,9 +77,7 @@ std::vector<std::string> Arguments::all(const std::string& name) const {
 
 Result<int> Arguments::number(const std::string& name) const {
   std::string text = get(name);
-  int value = 0;
-  auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error == std::errc() && end == text.data() + text.size()) return value;
+  if (const auto value = parse_integer<int>(text)) return *value;
   return Status(Code::bad_request, fmt::format("--{} takes a number, not '{}'", name, text));
 }
 

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <map>
 #include <thread>
 
@@ -11,6 +10,7 @@
 #include "schema/base/files.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/base/text.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/raft_view.hpp"
@@ -81,9 +81,8 @@ Result<std::vector<RaftAnswer>> ask_all_nodes(const ClusterAccess& cluster) {
 }
 
 Result<LogIndex> index_of(const std::string& word) {
-  uint64_t index = 0;
-  const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), index);
-  if (error != std::errc() || end != word.data() + word.size() || index == 0)
+  const uint64_t index = parse_integer<uint64_t>(word).value_or(0);
+  if (index == 0)
     return Status(Code::bad_request, fmt::format("'{}' is not the number of an entry", word));
   return LogIndex{index};
 }

@@ -1,7 +1,5 @@
 #include "tools/chaos/workload/caller_log.hpp"
 
-#include <charconv>
-
 #include "schema/base/text.hpp"
 
 namespace shoal::chaos {
@@ -14,17 +12,12 @@ constexpr Duration steady_for = 1500ms, steady_within = 300ms;
 constexpr Duration report_gap_max = 1500ms;
 constexpr size_t call_error_bytes_max = 120;
 
-std::optional<uint64_t> count_in(std::string_view word) {
-  uint64_t count = 0;
-  const auto [end, error] = std::from_chars(word.begin(), word.end(), count);
-  return error == std::errc() && end == word.end() ? std::optional(count) : std::nullopt;
-}
-
 // /proc/uptime has two decimals.
 std::optional<Duration> uptime_in(std::string_view word) {
   const auto parts = split_at(word, '.');
   if (parts.size() != 2 || parts[0].size() > 9 || parts[1].size() != 2) return std::nullopt;
-  const auto seconds = count_in(parts[0]), hundredths = count_in(parts[1]);
+  const auto seconds = parse_integer<uint64_t>(parts[0]),
+             hundredths = parse_integer<uint64_t>(parts[1]);
   if (!seconds || !hundredths) return std::nullopt;
   return std::chrono::milliseconds(*seconds * 1000 + *hundredths * 10);
 }
@@ -45,7 +38,7 @@ std::optional<CallerEvent> caller_event(std::string_view line,
     return event;
   }
   if (words.size() < 8 || words[3] != "call") return std::nullopt;
-  const auto target = count_in(words[4]);
+  const auto target = parse_integer<uint64_t>(words[4]);
   const auto asked = uptime_in(words[5]), answered = uptime_in(words[6]);
   if (!target || !asked || !answered || *answered < *asked) return std::nullopt;
   event.target = *target;
@@ -71,14 +64,14 @@ std::optional<Duration> CallerLog::steady_lag() const {
 std::vector<CallerEvent> CallerLog::read(std::string_view line, Duration arrived) {
   const auto words = split_at(line, ' ');
   auto event = caller_event(line, words);
-  if (!event || !count_in(words[1]) || !uptime_in(words[2])) return {};
+  if (!event || !parse_integer<uint64_t>(words[1]) || !uptime_in(words[2])) return {};
   const Duration written = *uptime_in(words[2]);
   if (words[0] != container_) {  // the machine may have restarted too
     *this = CallerLog();
     container_ = words[0];
   }
-  if (*count_in(words[1]) <= number_) return {};
-  number_ = *count_in(words[1]);
+  if (*parse_integer<uint64_t>(words[1]) <= number_) return {};
+  number_ = *parse_integer<uint64_t>(words[1]);
   if (held_.size() == caller_lines_held_max) held_.pop_front();
   held_.push_back({written, arrived - written, std::move(*event)});
 

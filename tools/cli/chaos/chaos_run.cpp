@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <charconv>
 #include <filesystem>
 
 #include "schema/base/files.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/base/text.hpp"
 #include "schema/model/api/time.hpp"
 #include "tools/chaos/runner/preflight.hpp"
 #include "tools/cli/chaos/chaos_commands.hpp"
@@ -44,9 +44,8 @@ Result<chaos::RunRequest> read_run_request(const Arguments& arguments) {
     request.length = Duration(length->ns());
   }
   if (const std::string text = arguments.get("seed"); arguments.has("seed")) {
-    int64_t seed = -1;
-    const char* end = text.data() + text.size();
-    if (std::from_chars(text.data(), end, seed).ptr != end || seed < 0)
+    const int64_t seed = parse_integer<int64_t>(text).value_or(-1);
+    if (seed < 0)
       return Status(Code::bad_request,
                     fmt::format("--seed takes a number from 0 to {}, not '{}'", INT64_MAX, text));
     request.seed = seed;

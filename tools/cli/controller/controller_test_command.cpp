@@ -3,10 +3,10 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 
 #include "schema/base/json/writer.hpp"
+#include "schema/base/text.hpp"
 #include "tools/cli/controller/controller_commands.hpp"
 #include "tools/machines/local/processes.hpp"
 
@@ -42,9 +42,8 @@ Result<int> start_controller_test(const Arguments& arguments) {
   if (arguments.has("output") && !arguments.json())
     return Status(Code::bad_request, "the only output format is json");
   const std::string digits = arguments.get("seed");
-  int64_t seed = -1;
-  const char* end = digits.data() + digits.size();
-  if (std::from_chars(digits.data(), end, seed).ptr != end || seed < 0)
+  const int64_t seed = parse_integer<int64_t>(digits).value_or(-1);
+  if (seed < 0)
     return Status(Code::bad_request, "--seed must be a whole number that is not negative");
   SHOAL_ASSIGN(const int64_t timeout, arguments.seconds("timeout"));
   if (timeout < 2 || timeout > 3600)

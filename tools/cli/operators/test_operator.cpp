@@ -12,6 +12,7 @@
 #include "schema/model/api/time.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/machines/local/processes.hpp"
+#include "tools/machines/remote/ssh.hpp"
 #include "tools/sdk/operators/runner/isolation.hpp"
 #include "tools/sdk/operators/runner/search.hpp"
 
@@ -114,24 +115,16 @@ Result<std::string> new_log_folder(const Arguments& arguments) {
   return local::errno_status("cannot create a folder in " + parent.string());
 }
 
-std::string quoted_for_shell(const std::string& word) {
-  if (!word.empty() && word.find_first_of(" \t\n\"'`$&|;<>()*?[]{}\\#~!") == std::string::npos)
-    return word;
-  std::string text = "'";
-  for (const char c : word) text += c == '\'' ? "'\\''" : std::string(1, c);
-  return text + "'";
-}
-
 std::string repeat_command(const Arguments& arguments, const operators::Plan& plan) {
   std::string text =
-      "shoal test-operator --scenario " + quoted_for_shell(arguments.get("scenario"));
+      "shoal test-operator --scenario " + remote::shell_quoted(arguments.get("scenario"));
   if (arguments.has("host-network")) text += " --host-network";
   for (const auto& option : test_operator_command().options)
     if ((option.name == "quiet-period" || option.name == "patience") &&
         arguments.get(option.name) != option.otherwise)
       text += " --" + option.name + " " + arguments.get(option.name);
   text += " --plan " + operators::print_plan(plan) + " --";
-  for (const auto& word : arguments.rest()) text += " " + quoted_for_shell(word);
+  for (const auto& word : arguments.rest()) text += " " + remote::shell_quoted(word);
   return text;
 }
 

@@ -2,11 +2,11 @@
 
 #include <fmt/chrono.h>
 
-#include <charconv>
 #include <filesystem>
 #include <thread>
 
 #include "schema/base/json/lookup.hpp"
+#include "schema/base/text.hpp"
 #include "tools/chaos/plan/game_day.hpp"
 #include "tools/chaos/workload/probe.hpp"
 #include "tools/cli/chaos/chaos_commands.hpp"
@@ -18,10 +18,8 @@ namespace {
 constexpr uint64_t ui_run_seconds_max = 24 * 3600;
 
 Result<uint64_t> number_parameter(const http::Query& query, const std::string& name, uint64_t max) {
-  const auto text = query.find(name);
-  uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error == std::errc() && end == text.data() + text.size() && number <= max) return number;
+  const auto number = parse_integer<uint64_t>(query.find(name));
+  if (number && *number <= max) return *number;
   return Status(Code::bad_request, fmt::format("{} must be a whole number up to {}", name, max));
 }
 
