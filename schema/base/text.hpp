@@ -28,6 +28,12 @@ std::optional<Integer> parse_integer(std::string_view text) {
   return number;
 }
 
+using TableRow = std::vector<std::string>;
+// Returns a line for each row, with two spaces between the columns. `alignment` has an 'r' for
+// each column that is right-aligned, such as "lrr"; the others are left-aligned. The last cell of a
+// row does not widen a left-aligned column, so a short row can end with a long remark.
+std::string format_table(const std::vector<TableRow>& rows, std::string_view alignment = "");
+
 // Returns two lower-case digits for each byte.
 std::string to_hex(std::string_view bytes);
 // Returns 16 lower-case digits.

@@ -53,5 +53,15 @@ TEST(Sha256, equals_that_of_others) {
             "c2a908d98f5df987ade41b5fce213067efbcc21ef2240212a41e54b5e7c28ae5");
 }
 
+TEST(Text, aligns_the_columns_of_a_table) {
+  EXPECT_EQ(format_table({{"NODE", "ROLE", "TERM", "NOTE"},
+                          {"n1", "Leader", "7", ""},
+                          {"worker", "does not answer"}},
+                         "llr"),
+            "NODE    ROLE    TERM  NOTE\n"
+            "n1      Leader     7\n"
+            "worker  does not answer\n");
+}
+
 }  // namespace
 }  // namespace shoal

@@ -3,11 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include "schema/base/text.hpp"
 
 namespace shoal::cli {
 namespace {
 
-constexpr size_t table_columns_max = 100;
+constexpr size_t controllers_width_max = 80;
 
 std::string api_of(const local::NodePlan& node) {
   return fmt::format("https://127.0.0.1:{}", node.forward_port);
@@ -25,12 +26,6 @@ std::string api_of(const client::Peer& peer) {
 
 std::string state_of(const client::Peer& peer) {
   return peer.connected ? "running" : "unreachable";
-}
-
-size_t name_width(Peers peers) {
-  size_t width = 6;
-  for (const auto& peer : peers) width = std::max(width, peer.name.size());
-  return width;
 }
 
 client::Peer peer_of(const local::NodeRecord& node, Peers peers) {
@@ -73,14 +68,13 @@ std::string cluster_json(const local::ClusterRecord& record, Peers peers) {
 }
 
 std::string cluster_table(const local::ClusterRecord& record, Peers peers) {
-  constexpr const char* row = "{:<6} {:<11} {:<7} {:<7} {:>8} {:<14} {}\n";
-  std::string text = fmt::format(row, "NODE", "STATE", "ROLE", "HEALTH", "PID", "ADDRESS", "API");
+  std::vector<TableRow> rows = {{"NODE", "STATE", "ROLE", "HEALTH", "PID", "ADDRESS", "API"}};
   for (const auto& node : record.nodes) {
     const auto peer = peer_of(node, peers);
-    text += fmt::format(row, node.plan.name, state_of(node), peer.role, peer.health,
-                        local::shoald_of(node), node.plan.address, api_of(node.plan));
+    rows.push_back({node.plan.name, state_of(node), peer.role, peer.health,
+                    std::to_string(local::shoald_of(node)), node.plan.address, api_of(node.plan)});
   }
-  return text + controllers_table(peers);
+  return format_table(rows, "llllr") + controllers_table(peers);
 }
 
 std::string members_json(Peers peers) {
@@ -94,13 +88,10 @@ std::string members_json(Peers peers) {
 }
 
 std::string members_table(Peers peers) {
-  constexpr const char* row = "{:<{}} {:<11} {:<7} {:<7} {}\n";
-  const size_t width = name_width(peers);
-  std::string text = fmt::format(row, "NODE", width, "STATE", "ROLE", "HEALTH", "API");
+  std::vector<TableRow> rows = {{"NODE", "STATE", "ROLE", "HEALTH", "API"}};
   for (const auto& peer : peers)
-    text +=
-        fmt::format(row, peer.name, width, state_of(peer), peer.role, peer.health, api_of(peer));
-  return text + controllers_table(peers);
+    rows.push_back({peer.name, state_of(peer), peer.role, peer.health, api_of(peer)});
+  return format_table(rows) + controllers_table(peers);
 }
 
 std::string promotion_advice(Peers peers) {
@@ -118,19 +109,17 @@ std::string promotion_advice(Peers peers) {
 }
 
 std::string controllers_table(Peers peers) {
-  const size_t width = name_width(peers);
-  std::string text;
+  std::vector<TableRow> rows = {TableRow{"NODE", "CONTROLLERS"}};
   for (const auto& peer : peers) {
-    if (peer.controllers.empty()) continue;
-    std::string line = fmt::format("{:<{}}", peer.name, width);
+    std::string name = peer.name;  // only in the node's first row
     for (const auto& shard : peer.controllers) {
-      if (line.size() > width && line.size() + 1 + shard.size() > table_columns_max)
-        text += std::exchange(line, std::string(width, ' ')) + "\n";
-      line += " " + shard;
+      if (name.empty() && rows.back()[1].size() + shard.size() < controllers_width_max)
+        rows.back()[1] += " " + shard;
+      else
+        rows.push_back({std::exchange(name, ""), shard});
     }
-    text += line + "\n";
   }
-  return text.empty() ? "" : fmt::format("\n{:<{}} CONTROLLERS\n{}", "NODE", width, text);
+  return rows.size() == 1 ? "" : "\n" + format_table(rows);
 }
 
 }  // namespace shoal::cli

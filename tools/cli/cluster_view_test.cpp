@@ -14,8 +14,8 @@ TEST(ClusterView, lists_the_controllers_of_each_node_in_lines_of_limited_length)
   peers[1].name = "n2";
   peers[2].name = "worker-3";
   peers[2].controllers = {"deployment-0", "scheduler"};
-  EXPECT_EQ(controllers_table(peers), "\nNODE     CONTROLLERS\nn1       job-0\n         " +
-                                          long_name + "\nworker-3 deployment-0 scheduler\n");
+  EXPECT_EQ(controllers_table(peers), "\nNODE      CONTROLLERS\nn1        job-0\n          " +
+                                          long_name + "\nworker-3  deployment-0 scheduler\n");
 }
 
 TEST(ClusterView, advises_a_promotion_while_too_few_replicas_work) {

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "schema/base/json/lookup.hpp"
+#include "schema/base/text.hpp"
 #include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
@@ -78,18 +79,18 @@ std::string or_dash(const std::string& word) {
 }
 
 std::string nodes_table(const std::vector<RaftAnswer>& answers) {
-  auto out = fmt::format("{:<8} {:<13} {:>6} {:<8} {:<8} {:>9} {:>9} {:>9} {:>9}\n", "NODE", "ROLE",
-                         "TERM", "VOTE", "LEADER", "FIRST", "LAST", "COMMITTED", "APPLIED");
+  using std::to_string;
+  std::vector<TableRow> rows = {
+      {"NODE", "ROLE", "TERM", "VOTE", "LEADER", "FIRST", "LAST", "COMMITTED", "APPLIED"}};
   for (const auto& answer : answers) {
-    auto report = read(answer.item);
-    if (report)
-      out += fmt::format("{:<8} {:<13} {:>6} {:<8} {:<8} {:>9} {:>9} {:>9} {:>9}\n", report->node,
-                         report->role, report->term, or_dash(report->vote), or_dash(report->leader),
-                         report->first, report->last, report->committed, report->applied);
+    if (const auto report = read(answer.item))
+      rows.push_back({report->node, report->role, to_string(report->term), or_dash(report->vote),
+                      or_dash(report->leader), to_string(report->first), to_string(report->last),
+                      to_string(report->committed), to_string(report->applied)});
     else
-      out += fmt::format("{:<8} does not answer: {}\n", answer.node, answer.why);
+      rows.push_back({answer.node, "does not answer: " + answer.why});
   }
-  return out;
+  return format_table(rows, "llrllrrrr");
 }
 
 // "zones of the voters: a n1 n4; b n2; c n3"
@@ -119,14 +120,13 @@ std::string group_text(const NodeReport& report) {
 
 std::string peers_table(const NodeReport& leader) {
   if (leader.peers.empty()) return "";
-  auto out = fmt::format("\n{:<8} {:<12} {:>9} {:>7} {:>9} {:<7}\n", "PEER", "STATE", "MATCH",
-                         "LAG", "IN FLIGHT", "ACTIVE");
+  std::vector<TableRow> rows = {{"PEER", "STATE", "MATCH", "LAG", "IN FLIGHT", "ACTIVE"}};
   for (const auto& peer : leader.peers) {
-    auto state = peer.snapshot ? fmt::format("Snapshot@{}", peer.snapshot) : peer.state;
-    out += fmt::format("{:<8} {:<12} {:>9} {:>7} {:>9} {:<7}\n", peer.name, state, peer.match,
-                       peer.lag, peer.in_flight, peer.active ? "yes" : "no");
+    const auto state = peer.snapshot ? fmt::format("Snapshot@{}", peer.snapshot) : peer.state;
+    rows.push_back({peer.name, state, std::to_string(peer.match), std::to_string(peer.lag),
+                    std::to_string(peer.in_flight), peer.active ? "yes" : "no"});
   }
-  return out;
+  return "\n" + format_table(rows, "llrrr");
 }
 
 // Returns the number of voters that the leader has heard from recently, including itself.

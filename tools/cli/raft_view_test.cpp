@@ -37,7 +37,7 @@ TEST(RaftView, a_leader_that_hears_a_majority_is_named) {
                          silent("n3")});
   EXPECT_TRUE(view.led);
   EXPECT_EQ(view.verdict, "n2 leads term 3 and hears 2 of 3 voters");
-  EXPECT_NE(view.text.find("n3       does not answer: connection refused"), std::string::npos);
+  EXPECT_NE(view.text.find("n3    does not answer: connection refused"), std::string::npos);
 }
 
 TEST(RaftView, a_leader_without_a_majority_is_reported_as_unable_to_write) {

@@ -4,6 +4,7 @@
 
 #include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/rules/join_token.hpp"
+#include "schema/base/text.hpp"
 #include "schema/model/api/time.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
@@ -51,13 +52,13 @@ Status run_token_create(const Arguments& arguments) {
 
 Status run_token_list(const Arguments& arguments) {
   SHOAL_ASSIGN(const auto tokens, ask_tokens(arguments, cluster::ListTokens{}));
-  std::string table = fmt::format("{:<10} {:<8} {}\n", "ID", "ROLE", "EXPIRES"), objects;
+  std::vector<TableRow> rows = {{"ID", "ROLE", "EXPIRES"}};
+  std::string objects;
   for (const auto& token : tokens) {
-    table += fmt::format("{:<10} {:<8} {}\n", token.id, cluster::join_role_name(token.role),
-                         expiry_of(token));
+    rows.push_back({token.id, std::string(cluster::join_role_name(token.role)), expiry_of(token)});
     objects += (objects.empty() ? "{" : ",{") + token_members(token) + "}";
   }
-  print(arguments.json() ? "[" + objects + "]\n" : table);
+  print(arguments.json() ? "[" + objects + "]\n" : format_table(rows));
   return {};
 }
 

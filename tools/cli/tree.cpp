@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "schema/base/text.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/client/members.hpp"
@@ -18,11 +19,11 @@ std::string age_text(double seconds) {
   return fmt::format("{:.0f}h", seconds / 3600);
 }
 
-std::string line_of(const client::ActorView& actor) {
+TableRow actor_row(const client::ActorView& actor) {
   auto depth = std::count(actor.path.begin(), actor.path.end(), '/');
   std::string label = std::string(2 * depth, ' ') + actor.path.substr(actor.path.rfind('/') + 1);
-  return fmt::format("{:<52} {:<12} {:>8} {:>8} {:>8}\n", label, actor.state, actor.restarts,
-                     actor.mailbox, age_text(actor.age_s));
+  return {label, actor.state, std::to_string(actor.restarts), std::to_string(actor.mailbox),
+          age_text(actor.age_s)};
 }
 
 std::string json_of(const client::ActorView& actor) {
@@ -43,17 +44,13 @@ Status run_tree(const Arguments& arguments) {
         [](char x, char y) { return (x == '/' ? '\0' : x) < (y == '/' ? '\0' : y); });
   };
   std::sort(actors.begin(), actors.end(), before);
-  std::string text;
+  std::vector<TableRow> rows = {{"ACTOR", "STATE", "RESTARTS", "MAILBOX", "AGE"}};
+  std::string objects;
   for (const auto& actor : actors) {
-    text += arguments.json() ? (text.empty() ? "[" : ",\n ") + json_of(actor) : line_of(actor);
+    rows.push_back(actor_row(actor));
+    objects += (objects.empty() ? "" : ",\n ") + json_of(actor);
   }
-  if (arguments.json()) {
-    print((text.empty() ? "[" : text) + "]\n");
-  } else {
-    print(fmt::format("{:<52} {:<12} {:>8} {:>8} {:>8}\n", "ACTOR", "STATE", "RESTARTS", "MAILBOX",
-                      "AGE") +
-          text);
-  }
+  print(arguments.json() ? "[" + objects + "]\n" : format_table(rows, "llrrr"));
   return {};
 }
 

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "schema/base/json/writer.hpp"
+#include "schema/base/text.hpp"
 #include "tools/cli/cluster_view.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/machines/local/containerd.hpp"
@@ -61,21 +63,15 @@ Status run_down(const Arguments& arguments) {
 }
 
 Status run_list(const Arguments& arguments) {
-  std::string text = arguments.json() ? "["
-                                      : fmt::format("{:<20} {:>5} {:<10} {}\n", "NAME", "NODES",
-                                                    "RUNTIME", "KUBECONFIG");
-  bool first = true;
+  std::vector<TableRow> rows = {{"NAME", "NODES", "RUNTIME", "KUBECONFIG"}};
+  json::Array names;
   for (const auto& name : local::cluster_names()) {
     SHOAL_ASSIGN(local::ClusterRecord record, local::load_record(name));
-    if (arguments.json()) {
-      text += (first ? "" : ",") + local::json_quoted(name);
-    } else {
-      text += fmt::format("{:<20} {:>5} {:<10} {}\n", name, record.nodes.size(), record.runtime,
-                          record.kubeconfig());
-    }
-    first = false;
+    rows.push_back(
+        {name, std::to_string(record.nodes.size()), record.runtime, record.kubeconfig()});
+    names.push_back(name);
   }
-  print(text + (arguments.json() ? "]\n" : ""));
+  print(arguments.json() ? json::print(names) + "\n" : format_table(rows, "lr"));
   return {};
 }
 

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "schema/base/json/lookup.hpp"
+#include "schema/base/text.hpp"
 #include "tools/machines/local/record.hpp"
 
 namespace shoal::cli {
@@ -58,15 +59,12 @@ Result<UpgradeView> view_upgrade(const std::vector<RaftAnswer>& answers) {
 }
 
 std::string upgrade_text(const UpgradeView& view) {
-  auto out = fmt::format("{:<12} {:<12} {:<7} {}\n", "MEMBER", "ZONE", "KNOWS", "NOTE");
-  for (const auto& member : view.members) {
-    auto line =
-        fmt::format("{:<12} {:<12} {:<7} {}", member.name, member.zone.empty() ? "-" : member.zone,
-                    fmt::format("{}-{}", member.lowest, member.highest), note_of(member));
-    out += line.substr(0, line.find_last_not_of(' ') + 1) + "\n";
-  }
-  return out + fmt::format("\nfeature level {}{}; {}\n", view.level, view.held ? ", held" : "",
-                           view.verdict);
+  std::vector<TableRow> rows = {{"MEMBER", "ZONE", "KNOWS", "NOTE"}};
+  for (const auto& member : view.members)
+    rows.push_back({member.name, member.zone.empty() ? "-" : member.zone,
+                    fmt::format("{}-{}", member.lowest, member.highest), note_of(member)});
+  return format_table(rows) + fmt::format("\nfeature level {}{}; {}\n", view.level,
+                                          view.held ? ", held" : "", view.verdict);
 }
 
 std::string upgrade_json(const UpgradeView& view) {

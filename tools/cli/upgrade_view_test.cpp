@@ -28,10 +28,10 @@ TEST(UpgradeView, the_most_recent_node_says_which_members_are_awaited) {
                                      members)});
   ASSERT_TRUE(view.ok());
   EXPECT_EQ(upgrade_text(*view),
-            "MEMBER       ZONE         KNOWS   NOTE\n"
-            "n1           -            1-2\n"
-            "n2           -            1-1     waited for\n"
-            "n3           -            1-1     declared dead; waited for\n"
+            "MEMBER  ZONE  KNOWS  NOTE\n"
+            "n1      -     1-2\n"
+            "n2      -     1-1    waited for\n"
+            "n3      -     1-1    declared dead; waited for\n"
             "\n"
             "feature level 1, held; level 2 waits for n2, n3\n");
   EXPECT_NE(upgrade_json(*view).find(R"("level":1,"held":true)"), std::string::npos);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "schema/base/text.hpp"
 #include "tools/chaos/verdict/wording.hpp"
 
 namespace shoal::chaos {
@@ -49,22 +50,14 @@ std::string spread_cell(const std::optional<DurationStats>& spread) {
 }
 
 std::string recovery_lines(const std::vector<RecoveryRow>& rows) {
-  std::vector<std::vector<std::string>> cells = {
-      {"FAULT", "TARGET", "COUNT", "DETECT", "RESTART", "USEFUL WORK", "CLIENT ERRORS"}};
+  // The empty column indents the table.
+  std::vector<TableRow> cells = {
+      {"", "FAULT", "TARGET", "COUNT", "DETECT", "RESTART", "USEFUL WORK", "CLIENT ERRORS"}};
   for (const RecoveryRow& row : rows)
-    cells.push_back({row.fault, row.target, grouped_digits(row.count), spread_cell(row.detect),
+    cells.push_back({"", row.fault, row.target, grouped_digits(row.count), spread_cell(row.detect),
                      spread_cell(row.restart), spread_cell(row.useful),
                      grouped_digits(row.client_errors)});
-  std::vector<size_t> widths(cells[0].size() - 1);
-  for (const auto& line : cells)
-    for (size_t i = 0; i < widths.size(); ++i)
-      widths[i] = std::max(widths[i], std::min<size_t>(line[i].size(), 40));
-  std::string text = "\nRecovery (median / worst):\n";
-  for (const auto& line : cells) {
-    for (size_t i = 0; i < widths.size(); ++i) text += fmt::format("  {:{}}", line[i], widths[i]);
-    text += "  " + line.back() + "\n";
-  }
-  return text;
+  return "\nRecovery (median / worst):\n" + format_table(cells);
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "schema/base/actor_path.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/base/text.hpp"
 #include "schema/model/api/time.hpp"
 
 namespace shoal::local {
@@ -160,23 +161,18 @@ std::string to_text(const KillReport& report) {
   std::string text = headline(report) + "\n";
   if (report.actors.empty()) return text;
   const size_t rows = std::min(report.actors.size(), text_rows_max);
-  size_t width = 5;
-  for (size_t at = 0; at < rows; ++at) width = std::max(width, report.actors[at].path.size());
-  const auto add_row = [&](auto path, auto generation, auto detected, auto started, auto working) {
-    text += fmt::format("{:{}}  {:10}  {:9}  {:9}  {}\n", path, width, generation, detected,
-                        started, working);
-  };
   const auto cell = [](std::optional<double> time) { return time ? format_seconds(*time) : "-"; };
-  text += "\n";
-  add_row("ACTOR", "GENERATION", "DETECTED", "RESTARTED", "WORKING");
+  std::vector<TableRow> table = {{"ACTOR", "GENERATION", "DETECTED", "RESTARTED", "WORKING"}};
   for (size_t at = 0; at < rows; ++at) {
     const KilledActor& actor = report.actors[at];
-    add_row(actor.path,
-            actor.restart_s ? fmt::format("{} -> {}", actor.generation_before, actor.generation)
-                            : actor.state,
-            cell(actor.detect_s), cell(actor.restart_s),
-            cell(actor.work_s) + (actor.idle ? " (idle)" : ""));
+    table.push_back({actor.path,
+                     actor.restart_s
+                         ? fmt::format("{} -> {}", actor.generation_before, actor.generation)
+                         : actor.state,
+                     cell(actor.detect_s), cell(actor.restart_s),
+                     cell(actor.work_s) + (actor.idle ? " (idle)" : "")});
   }
+  text += "\n" + format_table(table);
   if (rows < report.actors.size())
     text += fmt::format("... and {} more; -o json lists all\n", report.actors.size() - rows);
   return text;

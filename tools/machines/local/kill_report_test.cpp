@@ -45,10 +45,10 @@ TEST(KillActor, waits_for_the_last_child_of_a_supervisor) {
   ASSERT_TRUE(report.ok());
   EXPECT_EQ(to_text(*report),
             "Killed n1/a (Supervisor) and 2 actors below it. Recovered in 25 ms.\n\n"
-            "ACTOR   GENERATION  DETECTED   RESTARTED  WORKING\n"
-            "n1/a    1 -> 2      0.10 ms    2.00 ms    20 ms\n"
-            "n1/a/b  1 -> 2      0.10 ms    2.00 ms    20 ms (idle)\n"
-            "n1/a/c  gone        -          -          -\n");
+            "ACTOR   GENERATION  DETECTED  RESTARTED  WORKING\n"
+            "n1/a    1 -> 2      0.10 ms   2.00 ms    20 ms\n"
+            "n1/a/b  1 -> 2      0.10 ms   2.00 ms    20 ms (idle)\n"
+            "n1/a/c  gone        -         -          -\n");
 }
 
 TEST(KillActor, does_not_take_an_earlier_death_for_its_own) {

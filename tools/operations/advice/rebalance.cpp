@@ -7,6 +7,7 @@
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/base/text.hpp"
 #include "schema/kinds/apps/apps.hpp"
 #include "storage/objects/pod_move.hpp"
 #include "tools/operations/advice/scheduler_dry_run.hpp"
@@ -110,11 +111,10 @@ std::vector<PodMove> plan_rebalance(const objects::View& view, const std::string
 
 std::string to_text(const std::vector<PodMove>& moves) {
   if (moves.empty()) return "No move would improve the balance.\n";
-  constexpr std::string_view row = "{:<48} {:<16} {}\n";
-  std::string text = fmt::format(row, "POD", "FROM", "TO");
+  std::vector<TableRow> rows = {{"POD", "FROM", "TO"}};
   for (const auto& move : moves)
-    text += fmt::format(row, move.namespace_ + "/" + move.name, move.from, move.to);
-  return text;
+    rows.push_back({move.namespace_ + "/" + move.name, move.from, move.to});
+  return format_table(rows);
 }
 
 std::string to_json(const std::vector<PodMove>& moves) {

@@ -4,6 +4,7 @@
 
 #include "schema/base/base64.hpp"
 #include "schema/base/json/lookup.hpp"
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/cells.hpp"
 
 namespace shoal::backup {
@@ -174,15 +175,11 @@ json::Value settings_json(const Settings& settings) {
 }
 
 std::string backups_table(const Backups& backups, int64_t now_s) {
-  constexpr const char* row = "{:<{}} {:<7} {:>9} {:<9} {}\n";
-  size_t width = 6;
-  for (const auto& backup : backups) width = std::max(width, backup.node.size());
-  std::string text = fmt::format(row, "NODE", width, "AGE", "SIZE", "TRIAL", "FILE");
+  std::vector<TableRow> rows = {{"NODE", "AGE", "SIZE", "TRIAL", "FILE"}};
   for (const auto& backup : backups)
-    text +=
-        fmt::format(row, backup.node, width, duration_text(age_s(backup, now_s)),
-                    size_text(backup.bytes), backup.tried ? "restored" : "untried", backup.name());
-  return text;
+    rows.push_back({backup.node, duration_text(age_s(backup, now_s)), size_text(backup.bytes),
+                    backup.tried ? "restored" : "untried", backup.name()});
+  return format_table(rows, "llr");
 }
 
 json::Value backups_json(const Backups& backups, int64_t now_s) {

@@ -59,32 +59,23 @@ class TreePrinter {
       const auto parent = effects_.find(step.parent);
       (parent == effects_.end() ? roots_ : parent->second).push_back(&step);
       effects_.try_emplace(step.revision);
-      node_width_ = std::max(node_width_, step.node.size());
-      writer_width_ = std::max(writer_width_, writer_of(step).size());
     }
   }
 
   std::string print() && {
-    add_line("TIME (UTC)", "DELAY", "NODE", "ACTOR", "WRITE");
     for (const Step* root : roots_) {
       add_step(*root, "", "", 0);
       while (!deferred_.empty()) {
         const Step& step = *deferred_.front();
         deferred_.pop_front();
-        add_line("", "", "", "", fmt::format("[{}] continues:", ++continued_));
+        rows_.push_back({"", "", "", "", fmt::format("[{}] continues:", ++continued_)});
         add_effects(step, "", 0);
       }
     }
-    return std::move(text_);
+    return format_table(rows_, "lr");
   }
 
  private:
-  void add_line(std::string_view time, std::string_view delay, std::string_view node,
-                std::string_view writer, std::string_view words) {
-    text_ += fmt::format("{:<12} {:>8}  {:<{}}  {:<{}}  {}\n", time, delay, node, node_width_,
-                         writer, writer_width_, words);
-  }
-
   void add_step(const Step& step, const std::string& branch, const std::string& indent,
                 size_t depth) {
     const bool defers = depth == timeline_depth_max && !effects_[step.revision].empty();
@@ -95,7 +86,7 @@ class TreePrinter {
       deferred_.push_back(&step);
       words += fmt::format(" -> [{}]", continued_ + deferred_.size());
     }
-    add_line(time_of_day(step.time), delay, printable(step.node), writer_of(step), words);
+    rows_.push_back({time_of_day(step.time), delay, printable(step.node), writer_of(step), words});
     if (!defers) add_effects(step, indent, depth);
   }
 
@@ -112,8 +103,7 @@ class TreePrinter {
   std::map<int64_t, std::vector<const Step*>> effects_;
   std::deque<const Step*> deferred_;
   size_t continued_ = 0;
-  size_t node_width_ = 4, writer_width_ = 5;
-  std::string text_;
+  std::vector<TableRow> rows_ = {{"TIME (UTC)", "DELAY", "NODE", "ACTOR", "WRITE"}};
 };
 
 }  // namespace

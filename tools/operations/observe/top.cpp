@@ -103,20 +103,24 @@ std::string shortened(const std::string& name, size_t width) {
   return name.substr(0, width - 2 - tail) + ".." + name.substr(name.size() - tail);
 }
 
-constexpr const char* top_line = "{:<{}} {:>8} {:>7} {:>7} {:>7} {:>6} {:>8} {:>8}  {}\n";
 constexpr size_t top_numbers_width = 71, top_name_width_min = 24;
 
-std::string row_line(const TopRow& row, const std::string& name, size_t width, double window_s) {
+TableRow top_cells(const TopRow& row, const std::string& name, double window_s) {
   const auto mean = [&](double seconds) {
     return row.messages ? short_duration(per_message(seconds, row)) : "-";
   };
   const std::string restarts = row.restarts
                                    ? fmt::format("{} (+{})", row.total_restarts, row.restarts)
                                    : std::to_string(row.total_restarts);
-  return fmt::format(top_line, shortened(name, width), width,
-                     with_tenths(static_cast<double>(row.messages) / window_s), mean(row.waited_s),
-                     mean(row.handling_s), row.mailbox, with_tenths(100 * row.cpu_s / window_s),
-                     short_duration(row.total_cpu_s), restarts, printable(row.state));
+  return {name,
+          with_tenths(static_cast<double>(row.messages) / window_s),
+          mean(row.waited_s),
+          mean(row.handling_s),
+          std::to_string(row.mailbox),
+          with_tenths(100 * row.cpu_s / window_s),
+          short_duration(row.total_cpu_s),
+          restarts,
+          printable(row.state)};
 }
 
 void write_numbers(const TopRow& row, double window_s, json::Writer& out) {
@@ -171,15 +175,16 @@ Top compute_top(Actors before, Actors after, double window_s, const TopOptions& 
 }
 
 std::string top_text(const Top& top, bool by_kind, size_t columns) {
-  std::vector<std::string> names;
-  size_t width = 5;
+  const size_t name_width =
+      columns ? std::max(columns, top_numbers_width + top_name_width_min) - top_numbers_width
+              : SIZE_MAX;
+  std::vector<TableRow> rows = {{by_kind ? "KIND" : "ACTOR", "MSG/S", "WAIT", "HANDLE", "MAILBOX",
+                                 "CPU%", "CPU TIME", "RESTARTS", "STATE"}};
   for (const TopRow& row : top.rows) {
-    names.push_back(printable(row.name) + (by_kind ? fmt::format(" ({})", row.actors) : ""));
-    width = std::max(width, names.back().size());
+    const std::string name =
+        printable(row.name) + (by_kind ? fmt::format(" ({})", row.actors) : "");
+    rows.push_back(top_cells(row, shortened(name, name_width), top.window_s));
   }
-  if (columns)
-    width = std::min(width,
-                     std::max(columns, top_numbers_width + top_name_width_min) - top_numbers_width);
   const TopRow& total = top.total;
   std::string text = fmt::format(
       "{} actors over {}s: {} messages/s, {}% of a core, {} waiting, {} restarts\n", total.actors,
@@ -187,11 +192,7 @@ std::string top_text(const Top& top, bool by_kind, size_t columns) {
       with_tenths(100 * total.cpu_s / top.window_s), total.mailbox, total.restarts);
   if (!top.silent.empty())
     text += printable(fmt::format("No answer from {}", fmt::join(top.silent, ", "))) + "\n";
-  text += fmt::format(top_line, by_kind ? "KIND" : "ACTOR", width, "MSG/S", "WAIT", "HANDLE",
-                      "MAILBOX", "CPU%", "CPU TIME", "RESTARTS", "STATE");
-  for (size_t i = 0; i < names.size(); ++i)
-    text += row_line(top.rows[i], names[i], width, top.window_s);
-  return text;
+  return text + format_table(rows, "lrrrrrrr");
 }
 
 std::string top_json(const Top& top, bool by_kind) {
