@@ -4,12 +4,12 @@
 #include <unistd.h>
 
 #include <cstdio>
-#include <thread>
 
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "schema/base/base64.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/backup_commands.hpp"
+#include "tools/client/poll.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -26,13 +26,13 @@ Status patch_recovery_key(ApiSession& session, json::Members data) {
 
 // A new cluster creates its key within a second. The read of the Secret brings the node up to date.
 Result<backup::Entries> await_recovery_key(ApiSession& session) {
-  const MonoTime deadline = system_clock().mono() + recovery_key_wait;
-  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
-    auto key = backup::read_secret(getter_of(session), backup::key_secret);
-    if (!key.ok() || !key->empty()) return key;
-    if (system_clock().mono() > deadline)
-      return Status(Code::unavailable, "no node has created a recovery key; see `shoal status`");
-  }
+  Result<backup::Entries> key = backup::Entries();
+  const bool ended = client::poll_until(recovery_key_wait, 100ms, [&] {
+    key = backup::read_secret(getter_of(session), backup::key_secret);
+    return !key.ok() || !key->empty();
+  });
+  if (ended) return key;
+  return Status(Code::unavailable, "no node has created a recovery key; see `shoal status`");
 }
 
 Status use_own_key(ApiSession& session, const Arguments& arguments) {

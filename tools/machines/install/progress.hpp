@@ -6,6 +6,7 @@
 
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
+#include "tools/client/poll.hpp"
 
 namespace shoal::install {
 
@@ -14,12 +15,12 @@ using ProgressCallback = std::function<void(const std::string& line)>;
 
 // Repeats `attempt` while its error is `unavailable`, and returns its last result.
 inline Status retry(Duration timeout, const std::function<Status()>& attempt) {
-  const MonoTime deadline = system_clock().mono() + timeout;
-  for (;;) {
-    const Status status = attempt();
-    if (status.code() != Code::unavailable || system_clock().mono() > deadline) return status;
-    std::this_thread::sleep_for(std::chrono::milliseconds(200));
-  }
+  Status status;
+  client::poll_until(timeout, 200ms, [&] {
+    status = attempt();
+    return status.code() != Code::unavailable;
+  });
+  return status;
 }
 
 }  // namespace shoal::install

@@ -8,13 +8,13 @@
 #include <algorithm>
 #include <climits>
 #include <filesystem>
-#include <thread>
 
 #include "node/guard/memory_folder.hpp"
 #include "node/network/child/child.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "tools/client/members.hpp"
+#include "tools/client/poll.hpp"
 #include "tools/machines/local/cgroups.hpp"
 #include "tools/machines/local/containerd.hpp"
 #include "tools/machines/local/kubeconfig.hpp"
@@ -26,22 +26,21 @@ namespace fs = std::filesystem;
 namespace {
 
 using Clock = std::chrono::steady_clock;
-constexpr auto requeue_after = std::chrono::milliseconds(20);
+constexpr auto cluster_poll_gap = std::chrono::milliseconds(20);
 constexpr int forwarder_timeout_s = 5;
 
 // Polls `done` until it returns true. An error of `meanwhile`, which is called in between, ends the
 // wait.
 Status wait_until(const std::string& what, int timeout_s, const std::function<bool()>& done,
                   const std::function<Status()>& meanwhile) {
-  auto deadline = Clock::now() + std::chrono::seconds(timeout_s);
-  while (!done()) {
-    SHOAL_TRY(meanwhile());
-    if (Clock::now() > deadline) {
-      return Status(Code::timeout, fmt::format("{}: not within {} s", what, timeout_s));
-    }
-    std::this_thread::sleep_for(requeue_after);
-  }
-  return {};
+  Status status;
+  const bool ended = client::poll_until(std::chrono::seconds(timeout_s), cluster_poll_gap, [&] {
+    if (done()) return true;
+    status = meanwhile();
+    return !status.ok();
+  });
+  return ended ? status
+               : Status(Code::timeout, fmt::format("{}: not within {} s", what, timeout_s));
 }
 
 Status still_runs(const NodeRecord& node) {

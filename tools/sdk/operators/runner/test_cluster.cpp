@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <filesystem>
-#include <thread>
 
 #include "actors/net/http/uri.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
+#include "tools/client/poll.hpp"
 #include "tools/sdk/operators/runner/logged_process.hpp"
 
 namespace shoal::operators {
@@ -18,13 +18,12 @@ constexpr std::string_view merge_patch = "application/merge-patch+json";
 
 // Calls `attempt` until it succeeds, the time is over, or it fails with `internal`.
 Status keep_trying(Duration limit, const std::function<Status()>& attempt) {
-  const MonoTime deadline = system_clock().mono() + limit;
-  for (;;) {
-    Status status = attempt();
-    if (status.ok() || status.code() == Code::internal || system_clock().mono() > deadline)
-      return status;
-    std::this_thread::sleep_for(cluster_poll_gap);
-  }
+  Status status;
+  client::poll_until(limit, cluster_poll_gap, [&] {
+    status = attempt();
+    return status.ok() || status.code() == Code::internal;
+  });
+  return status;
 }
 
 // Returns an object that has only one field, below the given keys.
