@@ -118,3 +118,11 @@ set_tests_properties(controller_runtime PROPERTIES TIMEOUT 3600)
 add_test(NAME pod_security_fixtures CONFIGURATIONS Clients
          COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/pod_security_test.py $<TARGET_FILE:shoald>)
 set_tests_properties(pod_security_fixtures PROPERTIES TIMEOUT 900)
+
+shoal_long_tests(bundles leader_kills recorded_behaviour workloads_autoscaler workloads_moves workloads_why
+                 kubectl_apply_more kubectl_certificates kubectl_daemon_sets kubectl_delete_and_wait kubectl_describe
+                 kubectl_events kubectl_faults kubectl_late_termination kubectl_many_objects
+                 kubectl_namespaces_and_config_maps kubectl_run_and_debug kubectl_scheduling
+                 kubectl_service_account_tokens kubectl_set_and_expose kubectl_signing_requests kubectl_stateful_sets)
+shoal_sample_test(recorded_behaviour
+                  COMMAND ${Python3_EXECUTABLE} -B replay --every 8 --programs $<TARGET_FILE_DIR:shoald>)

@@ -27,6 +27,7 @@ target_precompile_headers(fuzz_hooks REUSE_FROM standard_headers)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME fuzz_seeds COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/run_test.py
                                  $<TARGET_FILE_DIR:fuzz-seeds>)
+shoal_long_tests(fuzz_seeds)
 
 list(TRANSFORM sources PREPEND ${PROJECT_SOURCE_DIR}/)
 foreach(module IN LISTS parsers)

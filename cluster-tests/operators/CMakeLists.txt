@@ -4,4 +4,5 @@ add_test(NAME test_operator COMMAND ${Python3_EXECUTABLE} -B test_operator_test.
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 # It runs alone: it starts several clusters at once, and would mistake a starved operator for an
 # idle one.
-set_tests_properties(test_operator PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE LABELS long)
+set_tests_properties(test_operator PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
+shoal_long_tests(test_operator)

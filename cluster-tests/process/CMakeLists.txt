@@ -105,6 +105,17 @@ add_test(NAME soak COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/
 set_tests_properties(soak PROPERTIES TIMEOUT 1200 COST 180)
 shoal_subfolders()
 
-# Only `tools/test --long` runs the soak, and the tests that need the machine for themselves.
-set_tests_properties(soak bad_input disk_space ingress ingress_acme ingress_annotations kill_every_actor local_cluster
-                     network unclean_machines volumes PROPERTIES LABELS long)
+shoal_long_tests(access adapter_metrics api_address backup bad_input chaos_run clocks costly_requests disk_space fencing
+                 first_year harsh_places host_faults hostile_clients ingress ingress_acme ingress_annotations
+                 kill_every_actor local_cluster metrics_api moved_nodes network node_flags push quarantine raft_status
+                 recover removed_node rotation scrub short_cut snapshot soak unclean_machines volumes)
+set(python ${Python3_EXECUTABLE} -B)
+shoal_sample_test(access COMMAND ${python} access_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
+                  Tokens.test_expired_revoked_and_rotated_tokens_are_refused Commands.test_other_users_are_refused)
+shoal_sample_test(backup COMMAND ${python} backup_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
+                  Nodes.test_a_backup_of_any_node_survives_the_loss_of_all_machines)
+shoal_sample_test(chaos_run COMMAND ${python} chaos_run_test.py $<TARGET_FILE:shoal>
+                  ChaosRun.test_1_a_run_is_judged_and_can_be_checked_again)
+shoal_sample_test(hostile_clients COMMAND ${python} hostile_clients_test.py $<TARGET_FILE:shoald>
+                  HostileClientsTest.test_anonymous_clients_that_never_finish_their_bodies
+                  HostileClientsTest.test_deep_nesting HostileClientsTest.test_small_bodies_that_expand)

@@ -2,7 +2,7 @@
 
     unclean_machines_test.py SHOAL-BINARY [NAMES OF TESTS]
 
-tools/test runs only the class Handled. The others wait for periodic checks, and take about five minutes.
+tools/test --long runs only the class Handled. The others wait for periodic checks, and take about five minutes.
 Pod a runs on n1, pod b on n2. The switch between the nodes is a client outside the cluster.
 cluster-tests/process/containers/node_contract_test.py has the test for the CNI files of other programs.
 """

@@ -9,5 +9,6 @@ shoal_module(controller_table PURE
                storage_migration_controller token_secret_controller volume_protection
              TEST_LINKS controllers_testing
              TEST_EXTERNAL jemalloc
-             LONG_TESTS *ten_thousand_jobs*)
-set_tests_properties(controller_table_test PROPERTIES TIMEOUT 2400 COST 150)
+             LONG_TESTS *.may_* *half_of_its_writes_conflict* *outcomes_are_unknown* *owners_are_deleted_early*
+               *change_of_each_property* *ten_thousand_jobs*)
+set_tests_properties(controller_table_test PROPERTIES COST 100)

@@ -43,6 +43,9 @@ TEST_P(EveryController, is_needed_for_the_result_of_its_scenario) {
   without.rows = others;
   EXPECT_TRUE(testing::play(without).end_state != testing::play(scenario()).end_state);
 }
+TEST_P(EveryController, survives_one_trial_of_each_fault) {
+  EXPECT_EQ(testing::try_each_fault_once(scenario()), "");
+}
 TEST_P(EveryController, may_crash_after_each_write) {
   EXPECT_EQ(testing::crash_after_each_write(scenario()), "");
 }

@@ -72,4 +72,15 @@ std::string lose_outcomes(const Scenario& scenario) {
   return judge(scenario, lost_outcomes);
 }
 
+std::string try_each_fault_once(const Scenario& scenario) {
+  return judge(scenario, [](const Reach& reach) {
+    std::vector<Trial> sample;
+    // The last trial, because most of the first writes only raise the epochs of the shards.
+    for (const auto trials_of : {crashes, old_views, lost_notifications, repeated_notifications,
+                                 frequent_conflicts, lost_outcomes})
+      if (const auto all = trials_of(reach); !all.empty()) sample.push_back(all.back());
+    return sample;
+  });
+}
+
 }  // namespace shoal::controllers::testing

@@ -66,6 +66,8 @@ std::string repeat_and_reorder_notifications(const Scenario& scenario);
 std::string half_of_all_writes_conflict(const Scenario& scenario);
 // The controllers never learn the outcome of some writes.
 std::string lose_outcomes(const Scenario& scenario);
+// One trial of each of the six properties above: a sample that is quick enough for every test run.
+std::string try_each_fault_once(const Scenario& scenario);
 // R6, R9: controllers always see their own writes, and write nothing for a minute when at rest.
 std::string rest_and_see_own_writes(const Scenario& scenario);
 

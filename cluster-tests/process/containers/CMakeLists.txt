@@ -21,3 +21,12 @@ add_test(NAME upstream_drivers CONFIGURATIONS Clients
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(upstream_drivers PROPERTIES FIXTURES_REQUIRED upstream_drivers TIMEOUT 1200
                      ENVIRONMENT PROGRAMS=${CMAKE_CURRENT_BINARY_DIR})
+
+shoal_long_tests(container_certificates container_device_plugins container_drivers container_fields container_full_disk
+                 container_images container_kills container_monitoring container_node_contract container_nodes
+                 container_pressure container_streams)
+shoal_sample_test(container_fields COMMAND ${Python3_EXECUTABLE} -B fields_test.py $<TARGET_FILE:shoal>
+                  Fields.test_command_environment_and_exit Fields.test_a_restricted_container
+                  Fields.test_a_sub_path_cannot_leave_its_volume)
+shoal_sample_test(container_images COMMAND ${Python3_EXECUTABLE} -B images_test.py $<TARGET_FILE:shoal>
+                  Images.test_a_tenant_cannot_get_the_pushed_image_of_another_one)

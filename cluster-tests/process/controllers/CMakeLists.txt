@@ -23,9 +23,9 @@ set_tests_properties(controller_tutorial_cpp controller_tutorial_python controll
 # These run alone. They measure a takeover, need a session that lasts, or use a cluster with a fixed name.
 set_tests_properties(controller_bad_input controller_failover controller_permissions controller_tutorial_cpp
                      controller_tutorial_python PROPERTIES RUN_SERIAL TRUE)
-set_tests_properties(controller_bad_input controller_failover controller_permissions controller_tutorial_cpp
-                     PROPERTIES LABELS long)
 # The test python_sdk also covers the examples, without a cluster.
 add_test(NAME controller_examples CONFIGURATIONS Clients COMMAND ${python} examples_test.py $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(controller_examples PROPERTIES TIMEOUT 900)
+
+shoal_long_tests(controller_bad_input controller_failover controller_permissions controller_run controller_tutorial_cpp)

@@ -11,8 +11,8 @@ namespace shoal::sim {
 namespace {
 
 class ManySeeds : public testing::TestWithParam<uint64_t> {};
-INSTANTIATE_TEST_SUITE_P(First, ManySeeds, testing::Range<uint64_t>(1001, 1004));
-INSTANTIATE_TEST_SUITE_P(Further, ManySeeds, testing::Range<uint64_t>(1004, 1021));
+INSTANTIATE_TEST_SUITE_P(First, ManySeeds, testing::Range<uint64_t>(1001, 1003));
+INSTANTIATE_TEST_SUITE_P(Further, ManySeeds, testing::Range<uint64_t>(1003, 1021));
 
 TEST_P(ManySeeds, survive_their_faults) {
   RunOptions options;

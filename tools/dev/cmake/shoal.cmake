@@ -294,6 +294,17 @@ function(shoal_add_tests MODULE FILES MESSAGES LINKS)
   set(SHOAL_TESTS ${program} PARENT_SCOPE)
 endfunction()
 
+# shoal_long_tests(test...): only `tools/test --long` runs these tests, or `tools/test -R` if it names them.
+function(shoal_long_tests)
+  set_property(TEST ${ARGN} APPEND PROPERTY LABELS long)
+endfunction()
+
+# shoal_sample_test(TEST COMMAND word...): adds TEST_sample, a part of a long test that is quick enough for every run.
+function(shoal_sample_test TEST)
+  add_test(NAME ${TEST}_sample ${ARGN} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+  set_tests_properties(${TEST}_sample PROPERTIES TIMEOUT 600)
+endfunction()
+
 # Gives the libraries and the test programs their batches and links, when all modules are known.
 function(shoal_finish)
   get_property(targets GLOBAL PROPERTY SHOAL_BATCHED_TARGETS)
