@@ -1,4 +1,4 @@
-# Fuzzers for all parsers of outside bytes (docs/how-to/fuzzing.md). Every build compiles them and runs their seeds.
+# Fuzzers for all parsers of outside bytes (docs/how-to/fuzzing.md). `tools/test --long` runs their seeds.
 # Only `run` builds fuzz-engine, which has sanitizers and coverage.
 
 # fuzz-engine compiles these modules and sources again, and takes all other code from the ordinary libraries.
@@ -18,10 +18,11 @@ set(their_modules oidc rest cluster_rules autoscaler_controller cronjob_controll
 
 shoal_module(fuzzers LINKS ${parsers} ${their_modules} apiserver cluster_admin feed_protocol node_writes golden chaos_verdict_testing
              EXTERNAL asio xxhash)
-shoal_program(fuzz-seeds SOURCES seeds_main.cpp LINKS fuzzers)
+shoal_program(fuzz-seeds ON_DEMAND SOURCES seeds_main.cpp LINKS fuzzers)
 set_property(GLOBAL PROPERTY SHOAL_LAYER_fuzzers tools)  # the table includes parsers of the command-line tool
 set_property(GLOBAL PROPERTY SHOAL_LAYER_fuzz-seeds tools)
-add_library(fuzz_hooks OBJECT engine_main.cpp)
+add_library(fuzz_hooks OBJECT EXCLUDE_FROM_ALL engine_main.cpp)
+add_dependencies(on_demand_programs fuzz_hooks)
 target_precompile_headers(fuzz_hooks REUSE_FROM standard_headers)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)

@@ -1,2 +1,2 @@
 # The baseline of bench/node.
-shoal_program(shoal-cri-baseline SOURCES baseline_main.cpp LINKS cri_runtime)
+shoal_program(shoal-cri-baseline ON_DEMAND SOURCES baseline_main.cpp LINKS cri_runtime)

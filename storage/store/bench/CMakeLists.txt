@@ -1,2 +1,2 @@
 # A benchmark of the state machine. Run it by hand: shoal-bench-store OBJECTS.
-shoal_program(shoal-bench-store SOURCES store_bench.cpp LINKS store)
+shoal_program(shoal-bench-store ON_DEMAND SOURCES store_bench.cpp LINKS store)

@@ -329,13 +329,21 @@ function(shoal_finish)
   shoal_check_layers()
 endfunction()
 
-# A program. The sources that hold its main are named here and nowhere else. SMALL: static, and compiled for size.
+add_custom_target(on_demand_programs)
+
+# A program. The sources that hold its main are named here and nowhere else.
+#   SMALL      static, and compiled for size
+#   ON_DEMAND  only long tests or benchmarks need it: it is a part of the target on_demand_programs, and not of all
 function(shoal_program NAME)
-  cmake_parse_arguments(P "SMALL" "" "SOURCES;LINKS;EXTERNAL" ${ARGN})
+  cmake_parse_arguments(P "SMALL;ON_DEMAND" "" "SOURCES;LINKS;EXTERNAL" ${ARGN})
   list(TRANSFORM P_EXTERNAL PREPEND ext_)
   add_executable(${NAME})
   list(TRANSFORM P_SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ REGEX "^[^/]")
   shoal_add_batches(${NAME} ${P_SOURCES})
+  if(P_ON_DEMAND)
+    set_target_properties(${NAME} PROPERTIES EXCLUDE_FROM_ALL TRUE)
+    add_dependencies(on_demand_programs ${NAME})
+  endif()
   if(P_SMALL)
     target_compile_options(${NAME} PRIVATE -Os -fno-rtti -fno-sanitize=all)
     target_link_options(${NAME} PRIVATE -static -s -fno-sanitize=all)
