@@ -50,7 +50,7 @@ def fill_network_tools(root):
                                "group-defined-in-image:x:50000:user-defined-in-image\n"}})
     for program in ("curl", "dig", "getent", "ip", "ss", "timeout", "wget"):
         if not shutil.which(program):
-            raise OSError(f"{program} is not installed; run tools/setup")
+            raise OSError(f"{program} is not installed; run tools/setup --for long")
         tool.install(shutil.which(program), f"usr/bin/{program}", root)
     use_bash(root)
 
