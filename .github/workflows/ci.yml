@@ -1,4 +1,5 @@
 # Tests each change and builds the packages. For a tag such as v1.2.3, it also drafts a release.
+# The long tests run every night, for tags, and when somebody starts the workflow by hand.
 name: CI
 
 on:
@@ -6,13 +7,15 @@ on:
     branches: [main]
     tags: ["v*"]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
   workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
@@ -57,7 +60,9 @@ jobs:
           path: build/packages/*.deb
           if-no-files-found: error
       - name: Test
-        run: tools/test --long
+        env:
+          IS_LONG: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag' }}
+        run: if [ "$IS_LONG" = true ]; then tools/test --long; else tools/test; fi
       - name: Build the site
         if: matrix.debian == '12' && matrix.arch == 'amd64'
         run: tools/docs
