@@ -28,6 +28,7 @@
 #include <variant>
 
 #include "schema/actor/context.hpp"
+#include "schema/actor/incarnation_ref.hpp"
 #include "schema/actor/ref.hpp"
 #include "schema/actor/reply.hpp"
 
@@ -82,6 +83,7 @@ class Actor : public ActorBase {
   explicit Actor(Context& context) : context_(context) {}
 
   void receive(const Letter& letter) final {
+    if (letter.deadline) context_.cancel(*letter.deadline);
     call_handler(static_cast<const MailLetter<Mail>&>(letter).mail);
   }
 
@@ -90,13 +92,18 @@ class Actor : public ActorBase {
   const Context& context() const { return context_; }
   Ref<Mail> self() const { return Ref<Mail>(context_.mailbox()); }
 
-  // Sends a message to this incarnation after `delay`. It is dropped if the incarnation ends before
-  // that.
+  // These are for the actor's own messages; see incarnation_ref.hpp.
+  IncarnationRef<Mail> incarnation() const { return IncarnationRef<Mail>(context_); }
   TimerId send_later(Duration delay, Mail message) {
-    auto name = detail::arm_name(message);
-    auto kept = std::make_shared<const Mail>(std::move(message));
-    return context_.later(
-        delay, [this, kept] { call_handler(*kept); }, name);
+    return incarnation().send_later(delay, std::move(message));
+  }
+  template <class Message>
+  Reply<AnswerOf<Message>> reply_as(Message message) {
+    return incarnation().reply_as(std::move(message));
+  }
+  template <class Message>
+  Reply<AnswerOf<Message>> reply_as(Message message, Duration deadline) {
+    return incarnation().reply_as(std::move(message), deadline);
   }
 
   template <class T>

@@ -26,11 +26,14 @@ TraceScope::~TraceScope() {
 }
 
 void Reentry::post(std::function<void()> job, std::string_view name) const {
-  auto mailbox = mailbox_.lock();
-  if (!mailbox) return;
-  auto letter = std::make_unique<JobLetter>(generation_, std::move(job));
+  auto letter = std::make_unique<JobLetter>(std::move(job));
   letter->name = name;
-  mailbox->post_unbounded(std::move(letter));
+  send(std::move(letter));
+}
+
+void Reentry::send(std::unique_ptr<Letter> letter) const {
+  letter->generation = generation_;
+  if (const auto mailbox = mailbox_.lock()) mailbox->post_unbounded(std::move(letter));
 }
 
 void Reentry::fail(std::string why) const {
@@ -47,12 +50,22 @@ ActorScope::~ActorScope() {
   working_for = before_;
 }
 
+TimerId Context::start_timer(Duration delay, std::function<void()> fire) {
+  return world_.timers->schedule(now() + delay, [trace = current_trace(), fire = std::move(fire)] {
+    const TraceScope scope(trace);
+    fire();
+  });
+}
+
+TimerId Context::send_later(Duration delay, std::unique_ptr<Letter> letter) {
+  const auto held = std::make_shared<std::unique_ptr<Letter>>(std::move(letter));
+  return start_timer(delay, [back = reentry(), held] { back.send(std::move(*held)); });
+}
+
 TimerId Context::later(Duration delay, std::function<void()> job, std::string_view name) {
-  auto fire = [back = reentry(), trace = current_trace(), job = std::move(job), name]() mutable {
-    TraceScope scope(trace);
-    back.post(std::move(job), name);
-  };
-  return world_.timers->schedule(now() + delay, std::move(fire));
+  auto letter = std::make_unique<JobLetter>(std::move(job));
+  letter->name = name;
+  return send_later(delay, std::move(letter));
 }
 
 }  // namespace shoal

@@ -15,7 +15,7 @@
 namespace shoal {
 
 class BlockingPool;  // schema/actor/blocking.hpp
-class Spawner;  // in actors/runtime/supervision; used by supervisors
+class Spawner;       // in actors/runtime/supervision; used by supervisors
 
 // Runs jobs in one incarnation of an actor, from any thread. Jobs that arrive after the incarnation
 // has ended are dropped, so they may capture the actor's `this`.
@@ -25,6 +25,7 @@ class Reentry {
   Reentry(std::weak_ptr<Mailbox> mailbox, uint64_t generation)
       : mailbox_(std::move(mailbox)), generation_(generation) {}
   void post(std::function<void()> job, std::string_view name = "job") const;
+  void send(std::unique_ptr<Letter> letter) const;  // for IncarnationRef
   // Ends the incarnation with an error, like Context::die().
   void fail(std::string why) const;
 
@@ -83,8 +84,12 @@ class Context {
   const std::shared_ptr<Mailbox>& mailbox() const { return world_.mailbox; }
 
   Reentry reentry() const { return {world_.mailbox, world_.generation}; }
-  // Runs `job` in this actor after `delay`, unless the incarnation ends before that.
+  // Runs `job` in this actor after `delay`, unless the incarnation ends before that. Prefer a
+  // message (incarnation_ref.hpp): a trace shows only the name of a job, and no fault can name it.
   TimerId later(Duration delay, std::function<void()> job, std::string_view name = "timer");
+  // For IncarnationRef. `fire` runs on the thread of the timers, so it must only send a letter.
+  TimerId start_timer(Duration delay, std::function<void()> fire);
+  TimerId send_later(Duration delay, std::unique_ptr<Letter> letter);
   void cancel(TimerId id) { world_.timers->cancel(id); }
 
   // Ends this incarnation with an error. The supervisor decides what happens next, usually a

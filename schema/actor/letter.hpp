@@ -1,14 +1,16 @@
 #pragma once
-// Letter: a message in a mailbox, with metadata. Only Ref creates letters and only Actor reads
-// them, so the message always has the type that the mailbox was made for. A letter does not change
-// after it was sent, except for `deaths`.
+// Letter: a message in a mailbox, with metadata. Only typed references create letters and only
+// Actor reads them, so the message always has the type that the mailbox was made for. A letter does
+// not change after it was sent, except for `deaths`.
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "schema/actor/timers.hpp"
 #include "schema/base/ids.hpp"
 #include "schema/base/time.hpp"
 #include "schema/codec/mail/described.hpp"
@@ -25,6 +27,9 @@ struct Letter {
   uint64_t cause = 0;   // the id of the message whose handler sent this one
   uint32_t deaths = 0;  // how many incarnations died while they handled it
   MonoTime posted{};
+  // If this is not 0, the letter is dropped unless the incarnation has this generation.
+  uint64_t generation = 0;
+  std::optional<TimerId> deadline;  // for an answer: the timer that its receiver must cancel
 };
 
 namespace detail {
@@ -34,17 +39,14 @@ std::string render(const mail::Type& type, const void* message);
 template <class Mail>
 struct MailLetter final : Letter {
   explicit MailLetter(Mail m) : mail(std::move(m)) {}
-  std::string render() const override {
-    return detail::render(mail::Described<Mail>::type, &mail);
-  }
+  std::string render() const override { return detail::render(mail::Described<Mail>::type, &mail); }
   Mail mail;
 };
 
-// A job for one incarnation of an actor, for example a timer or an answer. If this incarnation has
-// ended, the job is dropped, because it may refer to the actor's members.
+// A function for one incarnation of an actor. If this incarnation has ended, the job is dropped,
+// because it may refer to the actor's members.
 struct JobLetter final : Letter {
-  JobLetter(uint64_t g, std::function<void()> r) : generation(g), run(std::move(r)) {}
-  uint64_t generation;
+  explicit JobLetter(std::function<void()> r) : run(std::move(r)) {}
   std::function<void()> run;
 };
 

@@ -24,6 +24,13 @@ std::string_view arm_name(const std::variant<Arms...>& mail) {
   static constexpr std::string_view names[] = {name_of_arm<Arms>...};
   return names[mail.index()];
 }
+
+template <class Mail>
+std::unique_ptr<Letter> letter_of(Mail mail) {
+  auto made = std::make_unique<MailLetter<Mail>>(std::move(mail));
+  made->name = arm_name(made->mail);
+  return made;
+}
 }  // namespace detail
 
 // Mail is a mailbox of schema/messages: a std::variant of all messages that the actor handles. Each
@@ -37,21 +44,16 @@ class Ref {
 
   Delivery send(Mail mail) const {
     if (!mailbox_) return Delivery::refused_closed;
-    return mailbox_->post(letter(std::move(mail)));
+    return mailbox_->post(detail::letter_of(std::move(mail)));
   }
   // For messages that must not be refused and whose number is limited elsewhere, for example an
   // answer to a request.
   void send_unbounded(Mail mail) const {
-    if (mailbox_) mailbox_->post_unbounded(letter(std::move(mail)));
+    if (mailbox_) mailbox_->post_unbounded(detail::letter_of(std::move(mail)));
   }
   const std::shared_ptr<Mailbox>& mailbox() const { return mailbox_; }
 
  private:
-  static std::unique_ptr<Letter> letter(Mail mail) {
-    auto made = std::make_unique<MailLetter<Mail>>(std::move(mail));
-    made->name = detail::arm_name(made->mail);
-    return made;
-  }
   std::shared_ptr<Mailbox> mailbox_;
 };
 

@@ -3,7 +3,7 @@
 // answer; only the first answer counts. If the last copy is destroyed without an answer, because
 // the actor was stopped or the message was quarantined, the caller gets `unavailable`. Nobody waits
 // forever for a dead actor. The callback runs on the thread that answers, so it must only pass the
-// result on: with asio::post to a thread of the HTTP server, or with Actor::reply_here to an actor.
+// result on: with asio::post to a thread of the HTTP server, or with Actor::reply_as to an actor.
 
 #include <atomic>
 #include <functional>

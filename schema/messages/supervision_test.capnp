@@ -12,6 +12,7 @@ struct CounterMail $Mail.mailbox {
     finish @3 :Void;  # End normally.
     addLater @4 :AddLater;  # Add 1 when a timer fires.
     askOther @5 :AskOther;  # Report the sum of another counter.
+    otherAnswered @6 :OtherAnswered;  # That counter has answered.
   }
 }
 
@@ -30,6 +31,12 @@ struct AddLater {
 struct AskOther {
   other @0 :Mail.Ref(CounterMail);  # The counter to ask.
   reply @1 :Mail.Reply(Mail.BoxedInt32);  # Its sum.
+}
+
+struct OtherAnswered {
+  reply @0 :Mail.Reply(Mail.BoxedInt32);  # That of AskOther.
+  status @1 :Mail.Status;  # Why there is no sum.
+  value @2 :Int32;  # The sum.
 }
 
 struct EchoMail $Mail.mailbox {

@@ -249,8 +249,8 @@ bool Incarnation::handle_under_faults(const Injections::List& faults, uint8_t st
 
 void Incarnation::run(const Letter& letter) {
   const WorkMark mark(object_);
+  if (letter.generation != 0 && letter.generation != context_->generation()) return;
   auto* job = dynamic_cast<const JobLetter*>(&letter);
-  if (job && job->generation != context_->generation()) return;
   job ? job->run() : body_->receive(letter);
   has_handled_ = true;
 }

@@ -10,14 +10,14 @@ uint8_t stage_after(Effect effect) {
   return static_cast<uint8_t>(static_cast<uint8_t>(effect) + 1);
 }
 
-// A timer may have the name of a message. It is never lost or repeated, because its handler often
-// sets the next timer.
-bool is_job(const Letter& letter) {
-  return dynamic_cast<const JobLetter*>(&letter) != nullptr;
+// An actor's own timers and results are never lost or repeated, because nobody would send them
+// again and their handlers often start the next step.
+bool is_own_message(const Letter& letter) {
+  return letter.generation != 0;
 }
 
 Loss loss_of(const InjectionSpec& spec, const Letter& letter) {
-  return spec.effect == Effect::drop && !is_job(letter) ? spec.loss : Loss::redelivered;
+  return spec.effect == Effect::drop && !is_own_message(letter) ? spec.loss : Loss::redelivered;
 }
 
 }  // namespace
@@ -36,8 +36,9 @@ void Injection::begin() {
   if (!record || spec_.below) return;
   if (spec_.effect == Effect::suspend) pause(record);
   if (spec_.effect >= Effect::drop) return;
-  // A crash or a spin needs a handler to run in. No incarnation has the generation 0.
-  auto letter = std::make_unique<JobLetter>(0, nullptr);
+  // A crash or a spin needs a handler to run in. No incarnation has this generation.
+  auto letter = std::make_unique<JobLetter>(nullptr);
+  letter->generation = UINT64_MAX;
   letter->name = "fault";
   record->give_back({std::move(letter), 0}, ActorRecord::End::front);
 }
@@ -115,6 +116,15 @@ bool Injection::chooses(const Letter& letter) {
   return letter.name == spec_.message && random_.below(100) < spec_.percent;
 }
 
+// An actor relies on the order of its own results, such as those of the writes of the log.
+bool Injection::would_overtake(const std::shared_ptr<ActorRecord>& record,
+                               const Letter& letter) const {
+  if (!is_own_message(letter) || letter.name != spec_.message) return false;
+  return std::ranges::any_of(held_, [&](const Held& each) {
+    return each.receiver == record && is_own_message(*each.letter);
+  });
+}
+
 void Injection::intercept(const std::shared_ptr<ActorRecord>& record, LetterPtr& letter) {
   std::deque<Held> lost;
   const std::lock_guard lock(mutex_);
@@ -127,7 +137,10 @@ void Injection::intercept(const std::shared_ptr<ActorRecord>& record, LetterPtr&
     return;
   }
   if (!is_due(*record, letter->name) || spec_.effect == Effect::duplicate) return;
-  if (holds) return chooses(*letter) ? hold(record, letter, lost) : void();
+  if (holds) {
+    if (chooses(*letter) || would_overtake(record, *letter)) hold(record, letter, lost);
+    return;
+  }
   pause(record);
   record->give_back({std::move(letter), next}, ActorRecord::End::front);
   if (spec_.effect != Effect::slow) return;
@@ -142,8 +155,9 @@ void Injection::hold(const std::shared_ptr<ActorRecord>& record, LetterPtr& lett
   Held held{record, std::move(letter), clock_.mono() + spec_.delay};
   if (loss == Loss::silent) return lost.push_back(std::move(held));
   if (loss == Loss::merged) {
-    const auto older = std::ranges::find_if(
-        held_, [&](const Held& each) { return each.receiver == record && !is_job(*each.letter); });
+    const auto older = std::ranges::find_if(held_, [&](const Held& each) {
+      return each.receiver == record && !is_own_message(*each.letter);
+    });
     if (older != held_.end()) {
       std::swap(*older, held);
       return lost.push_back(std::move(held));
@@ -174,7 +188,7 @@ void Injection::release_due() {
 // The same letter is handled again, so both handlers share its Reply and the first answer counts.
 void Injection::duplicate(ActorRecord& record, LetterPtr& letter) {
   const std::lock_guard lock(mutex_);
-  if (ended_ || !report_.trigger || is_job(*letter) || !chooses(*letter)) return;
+  if (ended_ || !report_.trigger || is_own_message(*letter) || !chooses(*letter)) return;
   ++report_.affected;
   record.give_back({std::move(letter), stage_after(spec_.effect)}, ActorRecord::End::front);
 }

@@ -117,6 +117,7 @@ class Injection : public std::enable_shared_from_this<Injection> {
   // These need the lock.
   bool is_due(const ActorRecord& record, std::string_view message);
   bool chooses(const Letter& letter);
+  bool would_overtake(const std::shared_ptr<ActorRecord>& record, const Letter& letter) const;
   void hold(const std::shared_ptr<ActorRecord>& record, LetterPtr& letter, std::deque<Held>& lost);
   void let_go_oldest(std::deque<Held>& lost);
   void pause(const std::shared_ptr<ActorRecord>& record);

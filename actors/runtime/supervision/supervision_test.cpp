@@ -42,10 +42,8 @@ class CounterActor final : public Actor<CounterActor, CounterMail> {
   void on(const Throw&) { throw std::runtime_error("poison"); }
   void on(const Finish&) { context().stop(); }
   void on(const AddLater& m) { send_later(m.delay, Add{1}); }
-  void on(const AskOther& m) {
-    auto back = reply_here<int>(1s, [reply = m.reply](Result<int> r) { reply.answer(r); });
-    (void)m.other.send(Get{back});
-  }
+  void on(const AskOther& m) { (void)m.other.send(Get{reply_as(OtherAnswered{m.reply}, 1s)}); }
+  void on(const OtherAnswered& m) { m.reply.answer(answer_in(m)); }
 
  private:
   std::string name_;
@@ -169,6 +167,23 @@ TEST_P(Shuffled, timers_run_on_simulated_time_and_die_with_their_incarnation) {
   ASSERT_TRUE(w.system->kill("n1/a").ok());
   w.pass(2h);
   EXPECT_EQ(w.ask(a)->value(), 0);
+}
+
+TEST_P(Shuffled, an_answer_does_not_reach_the_next_incarnation) {
+  World w(GetParam());
+  auto a = make_ref<CounterActor>(), b = make_ref<CounterActor>();
+  w.system->run({}, {w.counter("a", a), w.counter("b", b)});
+  w.system->run_ready();
+  ASSERT_TRUE(w.system->suspend("n1/b").ok());
+  std::vector<Code> answers;
+  const auto note = [&](const Result<int>& sum) { answers.push_back(sum.status().code()); };
+  (void)a.send(AskOther{b, Reply<int>(note)});
+  w.system->run_ready();
+  ASSERT_TRUE(w.system->kill("n1/a").ok());
+  w.pass(500ms);
+  ASSERT_TRUE(w.system->resume("n1/b").ok());
+  w.pass(2s);
+  EXPECT_EQ(answers, std::vector<Code>{Code::unavailable});
 }
 
 TEST_P(Shuffled, a_requester_gets_an_error_if_there_is_no_answer) {

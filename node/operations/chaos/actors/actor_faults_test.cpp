@@ -246,6 +246,21 @@ TEST_P(ActorFaults, a_timer_with_the_name_of_a_message_is_neither_lost_nor_repea
   }
 }
 
+TEST_P(ActorFaults, own_messages_keep_their_order_if_a_share_of_them_is_dropped) {
+  auto drop = fault("DropMessages", "LogSaved");
+  drop.spec.percent = 50;
+  begin(drop);
+  Lines sent;
+  for (int i = 0; i < 50; ++i) {
+    auto note = std::make_unique<Note>();
+    note->name = "LogSaved";
+    note->number = i;
+    Reentry(mailbox, 1).send(std::move(note));
+    sent.push_back("LogSaved " + std::to_string(i));
+  }
+  EXPECT_EQ(after(10s), sent);
+}
+
 TEST_P(ActorFaults, a_fault_holds_a_bounded_number_of_messages) {
   begin(fault("DropMessages", "PodGone"));
   for (size_t i = 0; i <= held_letters_max; ++i) send("PodGone", static_cast<int>(i));
