@@ -26,6 +26,15 @@ struct RaftMail $Mail.mailbox {
     peerUnreachable @8 :PeerUnreachable;  # Messages to a member may have been lost.
     snapshotReport @9 :SnapshotReport;  # The transfer of a snapshot to a member has ended.
     stalled @10 :Stalled;  # The disk has stopped working, or works again.
+
+    # The actor's own messages.
+    logOpened @11 :LogOpened;  # The disk is open, so Raft can begin.
+    tick @12 :Tick;  # Raft has something to do at this time.
+    electionTimer @13 :ElectionTimer;  # A wait of a fast election has ended.
+    logSaved @14 :LogSaved;  # A write of the log has ended.
+    entriesApplied @15 :EntriesApplied;  # The state machine has applied entries.
+    pageLoaded @16 :PageLoaded;  # Old entries were read from the disk, for a follower.
+    skipSought @17 :SkipSought;  # A held replica has searched the log for a skip record.
   }
 }
 
@@ -79,12 +88,53 @@ struct Stalled {
   stalled @0 :Bool;  # The disk makes no progress or has no free space.
 }
 
+struct LogOpened {
+  status @0 :Mail.Status;  # Why the log cannot be opened.
+  instance @1 :RaftHandle;  # Raft, in the state that the disk contains.
+  applied @2 :Mail.LogIndex;  # The last entry that the state machine has applied.
+  membershipAsOf @3 :Mail.LogIndex;  # The membership of earlier entries is not known.
+}
+
+struct RaftHandle $Mail.handle("std::shared_ptr<raft::Raft>") { id @0 :UInt64; }
+
+struct Tick {
+  number @0 :UInt64;  # Counts the timers. Only the newest one has an effect.
+}
+
+struct ElectionTimer {
+  id @0 :UInt64;  # The id of the raft::Wake.
+}
+
+struct LogSaved {
+  save @0 :UInt64;  # The raft::SaveToken of the write.
+  began @1 :Mail.MonoTime;  # When it was passed to the disk.
+  status @2 :Mail.Status;  # An error ends the actor.
+}
+
+struct EntriesApplied {
+  index @0 :Mail.LogIndex;  # The last of the entries.
+  began @1 :Mail.MonoTime;  # When they were passed to the state machine.
+}
+
+struct PageLoaded {
+  from @0 :Mail.LogIndex;  # The first index that was requested.
+  entries @1 :List(Raft.Entry);  # Empty if they were compacted or cannot be read.
+}
+
+struct SkipSought {
+  found @0 :Bool;  # There is such a record, so the replica can continue.
+}
+
 struct ProposerMail $Mail.mailbox {
   # For the actor that keeps this node's transactions until their results are known.
   union {
     propose @0 :Propose;  # Replicate a transaction.
     outcomes @1 :Outcomes;  # This node's replica has applied transactions.
     leaderChanged @2 :LeaderChanged;  # Send everything that has no result to the new leader.
+
+    # The actor's own messages.
+    submitGathered @3 :Void;  # Send the transactions since the last such message to the leader.
+    checkTimeouts @4 :Void;  # Repeat overdue transactions, and give up those that have expired.
   }
 }
 
@@ -128,5 +178,16 @@ struct Origin $Mail.cpp("log::Origin") {
 }
 
 struct ScrubMail $Mail.mailbox {
-  beginScrub @0 :Void;  # Begin to verify the stored data, unless a pass is in progress.
+  union {
+    beginScrub @0 :Void;  # Begin to verify the stored data, unless a pass is in progress.
+
+    # The actor's own messages.
+    continueScrub @1 :Void;  # The pause before the next step has ended.
+    scrubbed @2 :Scrubbed;  # A step has ended.
+  }
+}
+
+struct Scrubbed {
+  status @0 :Mail.Status;  # The damage that the step has found.
+  bytes @1 :UInt64;  # How much it has read.
 }

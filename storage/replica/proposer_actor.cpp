@@ -33,9 +33,9 @@ void ProposerActor::on(const Propose& m) {
   if (metrics_ && !bytes.ok()) metrics_->failed.add();
   if (bytes.ok() && !timed_) timed_.emplace(setup_->outbox->newest(), context().now());
   if (bytes.ok() && setup_->outbox->open()) {
-    // Runs after the messages that are already in the mailbox, so that their transactions are sent
-    // in one message.
-    if (gathered_.empty()) context().reentry().post([this] { submit_gathered(); }, "submit");
+    // This message follows those that are already in the mailbox, so that their transactions are
+    // sent together.
+    if (gathered_.empty()) incarnation().send(SubmitGathered{});
     gathered_.push_back(*std::move(bytes));
   }
   measure();
@@ -66,10 +66,10 @@ void ProposerActor::on(const LeaderChanged& m) {
 void ProposerActor::check_later() {
   if (reconcile_due_ || setup_->outbox->size() == 0) return;
   reconcile_due_ = true;
-  context().later(check_every, [this] { check_timeouts(); }, "check_timeouts");
+  send_later(check_every, CheckTimeouts{});
 }
 
-void ProposerActor::check_timeouts() {
+void ProposerActor::on(const CheckTimeouts&) {
   reconcile_due_ = false;
   auto now = context().now();
   const auto before = setup_->outbox->size();
@@ -83,10 +83,6 @@ void ProposerActor::check_timeouts() {
   submit(std::move(overdue));
   measure();
   check_later();
-}
-
-void ProposerActor::submit_gathered() {
-  submit(std::exchange(gathered_, {}));
 }
 
 void ProposerActor::measure() {

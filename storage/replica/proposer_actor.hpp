@@ -40,13 +40,13 @@ class ProposerActor final : public Actor<ProposerActor, ProposerMail>, public Ru
   void on(const Propose& m);
   void on(const Outcomes& m);
   void on(const LeaderChanged& m);
+  void on(const SubmitGathered&) { submit(std::exchange(gathered_, {})); }
+  void on(const CheckTimeouts&);
 
  private:
-  void check_timeouts();
   void check_later();
   void measure();
   void submit(std::vector<Bytes> transactions);
-  void submit_gathered();
 
   bool reconcile_due_ = false;
   std::vector<Bytes> gathered_;  // sent after the waiting messages of the mailbox were processed

@@ -31,27 +31,27 @@ RaftActor::~RaftActor() {
 }
 
 Status RaftActor::start() {
-  const auto back = context().reentry();
-  const auto take = [this](PagedReader::Page page) {
-    (void)awake();
-    reader_->offer(std::move(page), [this] {
-      raft_->entries_loaded();
-      drain();
-    });
-  };
+  const auto self = incarnation();
   reader_ = std::make_shared<PagedReader>(
-      setup_->disk->reader(), *setup_->read_executor, [back, take](PagedReader::Page page) {
-        back.post(std::bind_front(take, std::move(page)), "page_loaded");
+      setup_->disk->reader(), *setup_->read_executor, [self](PagedReader::Page page) {
+        self.send(PageLoaded{page.from, std::move(page.entries)});
       });
   // Raft is created on the disk's executor, because it searches the log for memberships.
-  const auto create = [this, back, config = config(), reader = reader_](Result<raft::Start> start) {
-    if (!start.ok()) return back.fail("the log cannot be opened: " + start.status().message());
-    const auto raft = std::make_shared<std::unique_ptr<raft::Raft>>(
-        std::make_unique<raft::Raft>(config, *start, *reader));
-    back.post([this, start = *start, raft] { opened(start, std::move(*raft)); }, "opened");
+  const auto create = [self, config = config(), reader = reader_](Result<raft::Start> start) {
+    if (!start.ok()) return self.send(LogOpened{start.status()});
+    self.send(LogOpened{Status(), std::make_shared<raft::Raft>(config, *start, *reader),
+                        start->applied, start->membership_as_of});
   };
   setup_->disk->open(context().generation(), create);
   return {};
+}
+
+void RaftActor::on(const PageLoaded& m) {
+  (void)awake();
+  reader_->offer({m.from, m.entries}, [this] {
+    raft_->entries_loaded();
+    drain();
+  });
 }
 
 raft::Config RaftActor::config() {
@@ -68,10 +68,11 @@ raft::Config RaftActor::config() {
   return config;
 }
 
-void RaftActor::opened(const raft::Start& start, std::unique_ptr<raft::Raft> raft) {
-  raft_ = std::move(raft);
-  if (start.applied >= start.membership_as_of)
-    setup_->machine->began(context().generation(), raft_->membership_at(start.applied));
+void RaftActor::on(const LogOpened& m) {
+  if (!m.status.ok()) context().die("the log cannot be opened: " + m.status.message());
+  raft_ = m.instance;
+  if (m.applied >= m.membership_as_of)
+    setup_->machine->began(context().generation(), raft_->membership_at(m.applied));
   const auto& membership = raft_->membership();
   // The only voter need not wait for an election timeout, because there can be no other leader.
   if (membership.voters.size() == 1 && membership.voters[0] == setup_->id && !membership.joint())
@@ -124,15 +125,17 @@ void RaftActor::wake_in_time() {
   if (waking_ != MonoTime{} && waking_ <= due) return;
   waking_ = due;
   const TraceScope no_request({});  // otherwise, all later ticks would inherit the current one
-  context().later(
-      due - context().now(),
-      [this, waking = ++wakings_] {
-        if (waking == wakings_) on_timer();
-      },
-      "tick");
+  send_later(due - context().now(), Tick{++wakings_});
 }
 
-void RaftActor::on_timer() {
+void RaftActor::on(const ElectionTimer& m) {
+  (void)awake();
+  raft_->woken(m.id);
+  drain();
+}
+
+void RaftActor::on(const Tick& m) {
+  if (m.number != wakings_) return;
   waking_ = {};
   pass_time(2 * setup_->timing.election_ticks);
   // After a long pause of the process, most of the missed ticks are skipped.
@@ -298,15 +301,13 @@ void RaftActor::seek_skip() {
   seeking_ = true;
   sought_ = raft_->readable();
   setup_->machine->seek_skip(context().generation(), sought_,
-                             [back = context().reentry(), this](bool found) {
-                               back.post(
-                                   [this, found] {
-                                     seeking_ = false;
-                                     if (found) raft_->release();
-                                     drain();
-                                   },
-                                   "sought");
-                             });
+                             [self = incarnation()](bool found) { self.send(SkipSought{found}); });
+}
+
+void RaftActor::on(const SkipSought& m) {
+  seeking_ = false;
+  if (m.found) raft_->release();
+  drain();
 }
 
 void RaftActor::carry_out(raft::Ready ready) {
@@ -316,72 +317,52 @@ void RaftActor::carry_out(raft::Ready ready) {
   write(std::move(ready.save), std::move(ready.send_after_save));
   if (!ready.apply.empty()) {
     auto membership = raft_->membership_at(ready.apply.back().index);
-    setup_->machine->apply(
-        context().generation(), std::move(ready.apply), std::move(membership),
-        [back = context().reentry(), this, began = context().now()](LogIndex index) {
-          back.post(
-              [this, index, began] {
-                if (metrics_) metrics_->applied(context().now() - began);
-                applied(index);
-              },
-              "applied");
-        });
+    setup_->machine->apply(context().generation(), std::move(ready.apply), std::move(membership),
+                           [self = incarnation(), began = context().now()](LogIndex index) {
+                             self.send(EntriesApplied{index, began});
+                           });
   }
   answer_reads(ready.read_states);
-  if (ready.wake) {
-    context().later(
-        std::chrono::milliseconds(ready.wake->milliseconds),
-        [this, id = ready.wake->id] {
-          (void)awake();
-          raft_->woken(id);
-          drain();
-        },
-        "wake");
-  }
+  if (ready.wake)
+    send_later(std::chrono::milliseconds(ready.wake->milliseconds), ElectionTimer{ready.wake->id});
   log_first_commit();
 }
 
 void RaftActor::write(raft::Save save, std::vector<raft::Message> after) {
-  if (save.empty()) {
-    if (after.empty()) return;
-    if (last_saved_ == last_write_) {
-      for (const auto& message : after) setup_->peers->send(message);
-    } else {
-      after_.emplace_back(last_write_, std::move(after));
-    }
-    return;
+  if (!save.empty()) {
+    last_write_ = save.token;
+    ++writes_under_way_;
+    setup_->disk->write(
+        context().generation(), std::move(save),
+        [self = incarnation(), token = last_write_, began = context().now()](Status status) {
+          self.send(LogSaved{token, began, std::move(status)});
+        });
   }
-  raft::SaveToken token = last_write_ = save.token;
-  ++writes_under_way_;
-  setup_->disk->write(context().generation(), std::move(save),
-                      [back = context().reentry(), this, token, began = context().now(),
-                       after = std::move(after)](Status status) mutable {
-                        back.post(
-                            [this, token, status, began, after = std::move(after)]() mutable {
-                              if (metrics_) metrics_->save_seconds.observe(context().now() - began);
-                              saved(token, status, std::move(after));
-                            },
-                            "saved");
-                      });
+  if (last_saved_ == last_write_) {
+    for (const auto& message : after) setup_->peers->send(message);
+  } else if (!after.empty()) {
+    after_.emplace_back(last_write_, std::move(after));
+  }
 }
 
-void RaftActor::saved(raft::SaveToken token, Status status, std::vector<raft::Message> after) {
-  if (!status.ok()) context().die("the log cannot be written: " + status.message());
+void RaftActor::on(const LogSaved& m) {
+  if (metrics_) metrics_->save_seconds.observe(context().now() - m.began);
+  if (!m.status.ok()) context().die("the log cannot be written: " + m.status.message());
   (void)awake();
   --writes_under_way_;
-  last_saved_ = token;
-  for (const auto& message : after) setup_->peers->send(message);
+  last_saved_ = m.save;
   while (!after_.empty() && after_.front().first <= last_saved_) {
     for (const auto& message : after_.front().second) setup_->peers->send(message);
     after_.pop_front();
   }
-  raft_->saved(token);
+  raft_->saved(m.save);
   flush_submits();
   drain();
 }
 
-void RaftActor::applied(LogIndex index) {
-  raft_->applied(index);
+void RaftActor::on(const EntriesApplied& m) {
+  if (metrics_) metrics_->applied(context().now() - m.began);
+  raft_->applied(m.index);
   update_sole_replica();
   drain();
 }

@@ -88,18 +88,21 @@ class RaftActor final : public Actor<RaftActor, RaftMail>, public WarmsUp, publi
   void on(const PeerUnreachable& m);
   void on(const SnapshotReport& m);
   void on(const Stalled& m);
+  void on(const LogOpened& m);
+  void on(const Tick& m);
+  void on(const ElectionTimer& m);
+  void on(const LogSaved& m);
+  void on(const EntriesApplied& m);
+  void on(const PageLoaded& m);
+  void on(const SkipSought& m);
 
  private:
   raft::Config config();
-  void opened(const raft::Start& start, std::unique_ptr<raft::Raft> raft);
   bool awake();  // false: the disk is not open yet
   void pass_time(int ticks_max);
   MonoTime repeat_until() const;
   void repeat_heartbeats(std::vector<raft::RepeatedHeartbeat> repeated_heartbeats);
   void wake_in_time();
-  void on_timer();
-  void saved(raft::SaveToken token, Status status, std::vector<raft::Message> after);
-  void applied(LogIndex index);
   bool may_propose() const;
   void flush_submits();
   void drop_submits();
@@ -116,7 +119,7 @@ class RaftActor final : public Actor<RaftActor, RaftMail>, public WarmsUp, publi
 
   std::shared_ptr<const RaftSetup> setup_;
   std::shared_ptr<PagedReader> reader_;
-  std::unique_ptr<raft::Raft> raft_;  // null until the disk is open
+  std::shared_ptr<raft::Raft> raft_;  // null until the disk is open
   MonoTime ticked_{};                 // the time up to which Raft has received ticks
   MonoTime waking_{};                 // when the next timer is due
   uint64_t wakings_ = 0;  // the number of timers so far; only the newest one has an effect
@@ -127,7 +130,7 @@ class RaftActor final : public Actor<RaftActor, RaftMail>, public WarmsUp, publi
   LogIndex awaited_;                // the next entry waits until this one is committed; 0: none
   raft::SaveToken last_write_ = 0;  // the newest save that was passed to the disk
   raft::SaveToken last_saved_ = 0;
-  // Messages that wait for an earlier save, because their own Ready had nothing to save.
+  // Messages that may be sent only after a save, in the order of the saves.
   std::deque<std::pair<raft::SaveToken, std::vector<raft::Message>>> after_;
   std::map<uint64_t, Reply<LogIndex>> reads_;
   uint64_t next_read_ = 1;

@@ -28,28 +28,28 @@ void ScrubActor::wait() {
 void ScrubActor::on(const BeginScrub&) {
   if (pass_) return;
   pass_ = std::make_shared<ScrubPass>(*setup_->disk);
-  step();
+  on(ContinueScrub{});
 }
 
-void ScrubActor::step() {
-  setup_->executor->post([pass = pass_, back = context().reentry(), this] {
-    auto read = pass->step(scrub_step_bytes);
-    back.post([this, read = std::move(read)] { stepped(read); }, "scrubbed");
+void ScrubActor::on(const ContinueScrub&) {
+  setup_->executor->post([pass = pass_, self = incarnation()] {
+    const auto read = pass->step(scrub_step_bytes);
+    self.send(Scrubbed{read.status(), read.ok() ? *read : 0});
   });
 }
 
-void ScrubActor::stepped(const Result<size_t>& read) {
-  if (read.ok() && bytes_) bytes_->add(*read);
-  if (read.ok() && !pass_->done()) {
+void ScrubActor::on(const Scrubbed& m) {
+  const bool ok = m.status.ok();
+  if (bytes_) bytes_->add(m.bytes);
+  if (ok && !pass_->done()) {
     const auto pause = std::chrono::nanoseconds(std::chrono::seconds(1)) *
-                       static_cast<int64_t>(*read) / static_cast<int64_t>(scrub_bytes_per_second);
-    context().later(
-        pause, [this] { step(); }, "scrub");
+                       static_cast<int64_t>(m.bytes) / static_cast<int64_t>(scrub_bytes_per_second);
+    send_later(pause, ContinueScrub{});
     return;
   }
-  if (read.ok() && last_pass_) last_pass_->set(unix_seconds(context().wall()));
-  if (!read.ok() && damaged_) damaged_->add();
-  if (!read.ok() && setup_->on_damage) setup_->on_damage(read.status());
+  if (ok && last_pass_) last_pass_->set(unix_seconds(context().wall()));
+  if (!ok && damaged_) damaged_->add();
+  if (!ok && setup_->on_damage) setup_->on_damage(m.status);
   pass_.reset();
   wait();
 }

@@ -36,11 +36,11 @@ class ScrubActor final : public Actor<ScrubActor, ScrubMail> {
   ScrubActor(Context& context, std::shared_ptr<const ScrubSetup> setup);
   Status start() override;
   void on(const BeginScrub& m);
+  void on(const ContinueScrub&);
+  void on(const Scrubbed& m);
 
  private:
   void wait();
-  void step();
-  void stepped(const Result<size_t>& read);
 
   std::shared_ptr<const ScrubSetup> setup_;
   std::shared_ptr<ScrubPass> pass_;  // the current pass; used by the executor during a step

@@ -39,15 +39,12 @@ class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
   void on(const replica::GetStatus& m);
   void on(const replica::ChangeMembers& m) { m.reply.answer(no_replica_here()); }
   void on(const replica::TransferLeadership& m) { m.reply.answer(no_replica_here()); }
-  // Requests fail when their link does, and check() looks at the other links.
-  void on(const replica::PeerReached&) {}
-  void on(const replica::PeerRefused&) {}
-  void on(const replica::PeerUnreachable&) {}
-  // These concern only members of the Raft group.
-  void on(const replica::PeerMessage&) {}
-  void on(const replica::Submit&) {}
-  void on(const replica::SnapshotReport&) {}
-  void on(const replica::Stalled&) {}
+  // The messages without a reply concern only members of the Raft group. Here, requests fail when
+  // their link does, and check() looks at the other links.
+  template <class Message>
+  void on(const Message&) {
+    static_assert(!requires(Message m) { m.reply; }, "a request needs a handler that answers it");
+  }
 
  private:
   LogIndex applied() const { return cluster_->snapshot().applied(); }
