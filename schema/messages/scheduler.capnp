@@ -2,6 +2,7 @@
 # The messages of the scheduler's actor.
 
 using Mail = import "mail.capnp";
+using Replica = import "replica.capnp";
 $Mail.folder("actors/scheduler/runner");
 $Mail.namespace("scheduler");
 $Mail.includes(["actors/scheduler/model/explanation.hpp"]);
@@ -12,7 +13,24 @@ struct SchedulerMail $Mail.mailbox {
     # The local replica or the placement of shards has changed. The message may be lost, merged or
     # repeated.
     explain @1 :Explain;  # Say why a pod has no node.
+
+    # The actor's own messages.
+    runRound @2 :Void;  # Read the changes, and schedule the pods that are due.
+    epochRaised @3 :EpochRaised;  # The attempt to take over the shard has ended.
+    proposalEnded @4 :ProposalEnded;  # A transaction of the current round has ended.
   }
+}
+
+struct EpochRaised {
+  epoch @0 :UInt64;  # The new epoch of the shard.
+  status @1 :Mail.Status;  # Why the outcome is not known.
+  value @2 :Replica.Outcome;  # The outcome.
+}
+
+struct ProposalEnded {
+  position @0 :UInt64;  # The position of the transaction in its round.
+  status @1 :Mail.Status;  # Why the outcome is not known.
+  value @2 :Replica.Outcome;  # The outcome.
 }
 
 struct Explain {

@@ -45,6 +45,7 @@ size_t pods_of_round(const objects::View& view, const std::vector<PendingPod>& b
 struct PlannedRound {
   std::vector<PendingPod> batch;
   std::vector<Decision> decisions;
+  std::vector<Proposal> proposals;  // without their transactions, once they are proposed
   std::vector<PodReport> reports;
   MonoTime began{};
   WallTime decided{};
@@ -253,13 +254,7 @@ void SchedulerActor::reconcile() {
 void SchedulerActor::check_later(Duration delay) {
   auto& s = *state_;
   if (s.timer) context().cancel(*s.timer);
-  s.timer = context().later(
-      delay,
-      [this] {
-        state_->timer.reset();
-        reconcile();
-      },
-      "reconcile");
+  s.timer = send_later(delay, RunRound{});
 }
 
 // After this, transactions of the previous host are refused. Those committed before are part of the
@@ -271,16 +266,17 @@ void SchedulerActor::raise_epoch(const objects::View& view) {
   raise.user = scheduler_caller().user;
   raise.records.push_back(log::record::ShardEpochRaise{s.setup->shard, next, s.setup->node});
   s.raising = true;
-  auto then = [this, next](Result<store::Outcome> outcome) {
-    auto& s = *state_;
-    s.raising = false;
-    s.is_built = false;
-    if (!outcome.ok()) return check_later(after_trouble);
-    if (outcome->committed()) s.epoch = next;
-    check_later({});
-  };
   s.setup->propose(std::move(raise),
-                   reply_here<store::Outcome>(s.setup->bounds.outcome_deadline, std::move(then)));
+                   reply_as(EpochRaised{next.value}, s.setup->bounds.outcome_deadline));
+}
+
+void SchedulerActor::on(const EpochRaised& m) {
+  auto& s = *state_;
+  s.raising = false;
+  s.is_built = false;
+  if (!m.status.ok()) return check_later(after_trouble);
+  if (m.value.committed()) s.epoch = ShardEpoch{m.epoch};
+  check_later({});
 }
 
 void SchedulerActor::run_round(const objects::View& view) {
@@ -318,8 +314,9 @@ void SchedulerActor::run_round(const objects::View& view) {
                             s.setup->bounds.node_pods_max);
   if (large) combine_bindings(planned.list, large_round_nodes_per_transaction);
   park_failed(planned.impossible);
-  round.in_flight = planned.list.size();
-  for (auto& proposal : planned.list) propose(std::move(proposal));
+  round.proposals = std::move(planned.list);
+  round.in_flight = round.proposals.size();
+  for (size_t at = 0; at < round.proposals.size(); ++at) propose(at);
   if (!round.in_flight) hand_over_reports();
 }
 
@@ -342,34 +339,36 @@ void SchedulerActor::park_failed(const std::vector<std::pair<size_t, Status>>& i
   }
 }
 
-void SchedulerActor::propose(Proposal proposal) {
+void SchedulerActor::propose(size_t position) {
   auto& s = *state_;
+  Proposal& proposal = s.round.proposals[position];
   const journal::Cause cause = cause_of(proposal);
-  auto transaction = std::exchange(proposal.transaction, {});
-  auto then = [this, proposal = std::move(proposal)](Result<store::Outcome> outcome) {
-    auto& s = *state_;
-    if (proposal.binds) measure(proposal.pods, outcome);
-    if (outcome.ok() && outcome->committed()) {
-      s.record_committed(proposal);
-    } else if (!proposal.binds) {
-      // The pod is parked, and would wait for effects that this transaction does not have.
-      const auto& pod = s.round.batch[proposal.pods.front()];
-      s.scheduler_state.queue.activate(context().now(), pod_key(pod.namespace_, pod.name));
-    }
-    // Another node hosts the shard now; take over again only if the placement says so.
-    if (outcome.ok() && outcome->refusal == store::Refusal::shard_epoch) s.epoch.reset();
-    // The transaction may still be committed, and no placement sequence protects a device that
-    // several nodes can reach. A new epoch settles the question before the next allocation.
-    for (const size_t at : proposal.pods)
-      if (!outcome.ok() && !s.round.decisions[at].claims.empty()) s.epoch.reset();
-    if (!outcome.ok() || !s.epoch) s.round.trouble = true;
-    if (--s.round.in_flight) return;
-    hand_over_reports();
-    s.round.trouble ? check_later(after_trouble) : reconcile();
-  };
-  s.setup->propose(std::move(transaction),
-                   reply_here<store::Outcome>(s.setup->bounds.outcome_deadline, std::move(then)),
-                   cause);
+  s.setup->propose(std::exchange(proposal.transaction, {}),
+                   reply_as(ProposalEnded{position}, s.setup->bounds.outcome_deadline), cause);
+}
+
+void SchedulerActor::on(const ProposalEnded& m) {
+  auto& s = *state_;
+  const Proposal& proposal = s.round.proposals[m.position];
+  const Result<store::Outcome> outcome = answer_in(m);
+  if (proposal.binds) measure(proposal.pods, outcome);
+  if (outcome.ok() && outcome->committed()) {
+    s.record_committed(proposal);
+  } else if (!proposal.binds) {
+    // The pod is parked, and would wait for effects that this transaction does not have.
+    const auto& pod = s.round.batch[proposal.pods.front()];
+    s.scheduler_state.queue.activate(context().now(), pod_key(pod.namespace_, pod.name));
+  }
+  // Another node hosts the shard now; take over again only if the placement says so.
+  if (outcome.ok() && outcome->refusal == store::Refusal::shard_epoch) s.epoch.reset();
+  // The transaction may still be committed, and no placement sequence protects a device that
+  // several nodes can reach. A new epoch settles the question before the next allocation.
+  for (const size_t at : proposal.pods)
+    if (!outcome.ok() && !s.round.decisions[at].claims.empty()) s.epoch.reset();
+  if (!outcome.ok() || !s.epoch) s.round.trouble = true;
+  if (--s.round.in_flight) return;
+  hand_over_reports();
+  s.round.trouble ? check_later(after_trouble) : reconcile();
 }
 
 void SchedulerActor::measure(const std::vector<size_t>& pods,

@@ -36,7 +36,6 @@ namespace shoal::scheduler {
 using objects::PodReport;
 
 struct Profiles;
-struct Proposal;
 
 struct SchedulerBounds {
   size_t round_pods_max = 500;  // pods tried in one round
@@ -81,6 +80,9 @@ class SchedulerActor final : public Actor<SchedulerActor, SchedulerMail>, public
   bool warm() const override;  // it has taken over the shard and read the state, or is not the host
   void on(const Changed& m);
   void on(const Explain& m);
+  void on(const RunRound&) { reconcile(); }
+  void on(const EpochRaised& m);
+  void on(const ProposalEnded& m);
 
  private:
   struct State;
@@ -89,7 +91,7 @@ class SchedulerActor final : public Actor<SchedulerActor, SchedulerMail>, public
   void raise_epoch(const objects::View& view);
   void run_round(const objects::View& view);
   void park_failed(const std::vector<std::pair<size_t, Status>>& impossible);
-  void propose(Proposal proposal);
+  void propose(size_t position);
   void hand_over_reports();
   void measure(const std::vector<size_t>& pods, const Result<store::Outcome>& outcome);
 
