@@ -4,6 +4,7 @@
 using Mail = import "mail.capnp";
 using External = import "external.capnp";
 using Log = import "log.capnp";
+using Replica = import "replica.capnp";
 using Report = import "report.capnp";
 $Mail.folder("actors/controllers/runner");
 $Mail.namespace("controllers");
@@ -11,9 +12,75 @@ $Mail.includes(["actors/controllers/framework/admit.hpp",
     "actors/controllers/framework/recorded_reads.hpp"]);
 
 struct ControllerMail $Mail.mailbox {
-  changed @0 :Void;
-  # The local replica or the placement of shards has changed. The message may be lost, merged or
-  # repeated.
+  union {
+    changed @0 :Void;
+    # The local replica or the placement of shards has changed. The message may be lost, merged or
+    # repeated.
+
+    # The actor's own messages.
+    pollShard @1 :Void;  # Make up for lost notifications, and stop idle workload actors.
+    readMoreChanges @2 :ReadMoreChanges;  # Read changes without a notification.
+    epochRaised @3 :EpochRaised;  # The attempt to take over the shard has ended.
+    checkEpoch @4 :CheckEpoch;  # A pause during the takeover has ended.
+    reconcileDue @5 :Void;  # The delay of an object in the work queue has ended.
+    reconciled @6 :Reconciled;  # The answer to Reconcile.
+    workloadNotStarted @7 :WorkloadNotStarted;  # The supervisor has refused a workload actor.
+    unitEnded @8 :UnitEnded;  # The answer to the proposal of a unit.
+    writeEvents @9 :Void;  # Write a batch of Events, or continue after the webhooks have answered.
+    startProxy @10 :StartProxy;  # Try again to start the proxy of a program's actor.
+    proxyStarted @11 :ProxyStarted;  # The supervisor's answer to that.
+    publishReport @12 :Void;  # Update the ControllerReport of an external controller.
+  }
+}
+
+struct ReadMoreChanges {
+  endsPolling @0 :Bool;  # The shard has ignored notifications until now; see AdaptivePolling.
+}
+
+struct EpochRaised {
+  round @0 :UInt64;  # Counts the actor's periods of hosting. Earlier ones are ignored.
+  status @1 :Mail.Status;  # Why the outcome is not known.
+  value @2 :Replica.Outcome;  # The outcome.
+}
+
+struct CheckEpoch {
+  round @0 :UInt64;  # As in EpochRaised.
+  committed @1 :Bool;  # The new epoch is committed, and the actor waits for its replica.
+}
+
+struct Reconciled {
+  round @0 :UInt64;  # As in EpochRaised.
+  object @1 :ObjectName;  # The primary object.
+  status @2 :Mail.Status;  # Why there is no decision.
+  value @3 :Reconciliation $Mail.type("std::shared_ptr<Reconciliation>");  # The decision.
+}
+
+struct WorkloadNotStarted {
+  object @0 :ObjectName;  # The primary object of that actor.
+}
+
+struct ObjectName $Mail.cpp("controllers::ObjectName") {
+  kind @0 :Kind;  # Its kind.
+  namespace @1 :Text;  # Its namespace, if it has one.
+  name @2 :Text;  # Its name.
+}
+
+struct Kind $Mail.handle("schema::KindPtr") { id @0 :UInt64; }
+
+struct UnitEnded {
+  unit @0 :UInt64;  # Counts the proposals of the actor.
+  status @1 :Mail.Status;  # Why there is no outcome.
+  value @2 :Replica.Outcome;  # The outcome.
+}
+
+struct StartProxy {
+  path @0 :Text;  # The path of the proxy, below the controller.
+  ref @1 :Mail.Ref(ProxyMail);  # Its mailbox.
+}
+
+struct ProxyStarted {
+  proxy @0 :StartProxy;  # The proxy.
+  status @1 :Mail.Status;  # Why it has not started.
 }
 
 struct WorkloadMail $Mail.mailbox {
@@ -21,7 +88,35 @@ struct WorkloadMail $Mail.mailbox {
     reconcile @0 :Reconcile;  # Observe the object and decide what to write.
     read @1 :ProgramRead;  # The program of an external controller wants to read more.
     decision @2 :External.Decision $Mail.shared;  # That program has decided.
+
+    # The actor's own messages. It also sends itself a Reconcile that has come too early.
+    continueReconcile @3 :ContinueReconcile;  # Webhooks have answered, or a pause has ended.
+    checkDeadline @4 :CheckDeadline;  # Fail the reconcile if the program is silent for too long.
+    dropOutlines @5 :Void;  # The object has been idle for some time, so free its cache.
+    caughtUp @6 :CaughtUp;  # The replica has caught up, because admission needs a current view.
   }
+}
+
+struct ContinueReconcile {
+  number @0 :UInt64;  # Counts the reconciles of the actor.
+  step @1 :ReconcileStep;  # The next step. For a built-in controller, it is always `admit`.
+  read @2 :External.Read;  # For `serve`.
+}
+
+enum ReconcileStep {
+  ask @0;  # Send the object to the program.
+  serve @1;  # Answer a read of the program.
+  accept @2;  # Check its decision.
+  admit @3;  # Pass the writes through admission.
+}
+
+struct CaughtUp {
+  number @0 :UInt64;  # As in ContinueReconcile.
+  status @1 :Mail.Status;  # Why it has not.
+}
+
+struct CheckDeadline {
+  number @0 :UInt64;  # As in ContinueReconcile.
 }
 
 struct ProgramRead {
@@ -38,6 +133,7 @@ struct ProxyMail $Mail.mailbox {
     ended @2 :External.ActorEnded;  # The actor or its predecessor has ended.
     messageOut @3 :MessageOut;  # The actor has sent a message to another one.
     messageIn @4 :MessageIn;  # Another actor has sent a message to this one.
+    pollProxy @5 :Void;  # A timer. It makes up for lost messages.
   }
 }
 
@@ -109,10 +205,18 @@ struct Proposal $Mail.cpp("controllers::Proposal") {
   transaction @1 :Log.Transaction;  # Its writes and their preconditions.
   reports @2 :List(Report.Report);  # They become Events if the transaction is committed.
   target @3 :About;  # The object that the unit changes, if a report is about it.
-  ended @4 :ProposalAudit;  # Writes the audit log when the outcome is known.
+  audits @4 :List(PendingAudit);  # For the audit log, when the outcome is known.
 }
 
-struct ProposalAudit $Mail.handle("std::function<void(const Status&)>") { id @0 :UInt64; }
+struct PendingAudit $Mail.cpp("controllers::PendingAudit") {
+  request @0 :AuditedRequest;  # The write, as a request of the controller's service account.
+  trail @1 :AuditTrail;  # The notes of authorization and admission.
+  httpIfOk @2 :Int32;  # The status code if the transaction is committed.
+  response @3 :Text $Mail.secret;  # The written object as JSON, if the audit policy wants it.
+}
+
+struct AuditedRequest $Mail.handle("std::shared_ptr<const api::AuditedRequest>") { id @0 :UInt64; }
+struct AuditTrail $Mail.handle("std::shared_ptr<api::AuditTrail>") { id @0 :UInt64; }
 
 struct About $Mail.cpp("controllers::About") {
   apiVersion @0 :Text;  # The group and version of the object.

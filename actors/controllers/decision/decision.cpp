@@ -42,25 +42,17 @@ size_t bytes_of(const Accepted& write) {
   return bytes;
 }
 
-// Returns the function that writes the audit events of these writes.
-std::function<void(const Status&)> audit_of(std::span<const Accepted> writes) {
-  struct Pending {
-    std::shared_ptr<const AuditRecord> record;
-    int http = 0;
-    std::string response;
-  };
-  std::vector<Pending> all;
+std::vector<controllers::PendingAudit> audits_of(std::span<const Accepted> writes) {
+  std::vector<controllers::PendingAudit> all;
   for (const Accepted& write : writes) {
     if (!write.record) continue;
     const Draft& draft = *write.draft;
     const bool prints = write.record->wants_response() && write.planned.object;
-    all.push_back({write.record, draft.operation.verb == Writing::create ? 201 : 200,
+    all.push_back({write.record->request, write.record->trail,
+                   draft.operation.verb == Writing::create ? 201 : 200,
                    prints ? api::print_object(*draft.target.kind, write.planned.object, {}) : ""});
   }
-  if (all.empty()) return {};
-  return [all = std::move(all)](const Status& outcome) {
-    for (const Pending& one : all) one.record->end(outcome, one.http, one.response);
-  };
+  return all;
 }
 
 // Admits drafts and combines them into transactions.
@@ -185,7 +177,7 @@ class Committer {
       if (!merged.ok())
         return add_refusal(decided_.admitted.settled, why, api::bad_request(merged.message()));
     }
-    proposal.ended = audit_of(writes);
+    proposal.audits = audits_of(writes);
     objects::Unit& unit = decided_.plan.units.emplace_back(objects::Unit{{}, why, {}});
     for (Accepted& write : writes) {
       Draft& draft = *write.draft;

@@ -95,4 +95,8 @@ std::vector<controllers::Proposal> admit_events(const Scope& scope, const object
                                                 const objects::Plan& events,
                                                 api::WriteContext context);
 
+// Call this with Proposal::audits when the outcome of the transaction is known. Thread safe.
+void write_audits(const Audit& audit, const std::vector<controllers::PendingAudit>& writes,
+                  const Status& outcome);
+
 }  // namespace shoal::decision

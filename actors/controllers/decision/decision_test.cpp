@@ -217,8 +217,8 @@ class Story {
       for (const auto& write : proposal.transaction.writes)
         out += (write.body ? " " : " -") + write.key;
       const store::Outcome outcome = log.commit(std::move(proposal.transaction));
-      if (proposal.ended)
-        proposal.ended(outcome.committed() ? Status() : store::to_status(outcome));
+      write_audits(scope.audit, proposal.audits,
+                   outcome.committed() ? Status() : store::to_status(outcome));
       out += outcome.committed() ? "\n" : " (refused)\n";
     }
     for (const auto& refused : decided.admitted.settled.reasons)

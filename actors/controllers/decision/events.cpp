@@ -45,13 +45,17 @@ std::vector<controllers::Proposal> admit_events(const Scope& scope, const object
     std::string response;
     if (record->wants_response())
       response = api::print_object(*draft.target.kind, planned->object, {});
-    proposals.back().ended = [record, response](const Status& outcome) {
-      record->end(outcome, 201, response);
-    };
+    proposals.back().audits.push_back({record->request, record->trail, 201, std::move(response)});
   }
   if (context.webhook_calls && context.webhook_calls->is_waiting()) return {};
   for (const auto& [record, status] : refused) record->end(status, 201);
   return proposals;
+}
+
+void write_audits(const Audit& audit, const std::vector<controllers::PendingAudit>& writes,
+                  const Status& outcome) {
+  for (const auto& write : writes)
+    AuditRecord{audit, write.request, write.trail}.end(outcome, write.http_if_ok, write.response);
 }
 
 }  // namespace shoal::decision

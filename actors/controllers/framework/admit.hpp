@@ -3,7 +3,7 @@
 // same admission as client requests. Pure: the time and the seed for generated names are part of
 // the context.
 
-#include <functional>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -13,6 +13,10 @@
 #include "storage/log/transaction.hpp"
 #include "storage/objects/plan.hpp"
 
+namespace shoal::api {
+struct AuditedRequest;
+}
+
 namespace shoal::controllers {
 
 // The service account that the controller writes as.
@@ -21,13 +25,20 @@ api::Caller caller_of(const ControllerRow& row);
 // server in Kubernetes.
 std::string_view manager_of(const ControllerRow& row);
 
+// A write whose audit events wait for the outcome of its transaction.
+struct PendingAudit {
+  std::shared_ptr<const api::AuditedRequest> request;
+  std::shared_ptr<api::AuditTrail> trail;
+  int32_t http_if_ok = 0;
+  std::string response;  // JSON
+};
+
 struct Proposal {
   std::string why;
-  log::Transaction transaction;          // origin and sequence are set by the proposer
-  std::vector<objects::Report> reports;  // become Events once the transaction is committed
-  About target = {};                     // set if a report is about_target
-  // If this is set, call it with the outcome of the transaction. It writes the audit log.
-  std::function<void(const Status&)> ended = {};
+  log::Transaction transaction;           // origin and sequence are set by the proposer
+  std::vector<objects::Report> reports;   // become Events once the transaction is committed
+  About target = {};                      // set if a report is about_target
+  std::vector<PendingAudit> audits = {};  // for decision::write_audits()
 };
 
 struct Admitted {

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 #include <atomic>
-#include <functional>
+#include <optional>
 #include <utility>
 
-#include "schema/actor/context.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::controllers {
 
@@ -17,28 +17,23 @@ class AdaptivePolling {
   static constexpr uint32_t needless_reads_max = 8;
   static constexpr Duration period = std::chrono::milliseconds(25);
 
-  // `is_polling` is ShardSetup::dozes, which an earlier incarnation may have left set.
+  // `is_polling` is ShardSetup::is_polling, which an earlier incarnation may have left set.
   explicit AdaptivePolling(std::atomic<bool>& is_polling) : is_polling_(is_polling) {
     is_polling_ = false;
   }
 
   void note_concern() { concerned_ = true; }
-  // Call this after each read that has found changes. It may call `read` later.
-  void after_read(Context& context, std::function<void()> read) {
-    const MonoTime now = context.now();
+  // Call this after each read that has found changes. If it returns a delay, call end_period() and
+  // read again after that time.
+  std::optional<Duration> after_read(MonoTime now) {
     const bool is_quick = std::exchange(last_read_, now) > now - 2 * period;
     const bool is_needless = !std::exchange(concerned_, false) && is_quick;
     needless_reads_ = is_needless ? std::min(needless_reads_ + 1, needless_reads_max) : 0;
-    if (needless_reads_ < needless_reads_max || is_polling_.exchange(true)) return;
+    if (needless_reads_ < needless_reads_max || is_polling_.exchange(true)) return std::nullopt;
     // All controllers read at the same multiples of the period.
-    context.later(
-        period - now.time_since_epoch() % period,
-        [this, read = std::move(read)] {
-          is_polling_ = false;
-          read();
-        },
-        "doze");
+    return period - now.time_since_epoch() % period;
   }
+  void end_period() { is_polling_ = false; }
 
  private:
   std::atomic<bool>& is_polling_;

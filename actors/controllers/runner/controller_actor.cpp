@@ -62,7 +62,7 @@ void ControllerActor::measure() {
   // Objects that only wait for a timer do not count as backlog.
   const auto due = queue_.next_due();
   const bool only_timers = due && *due > context().now();
-  metrics_->show(only_timers ? 0 : queue_.waiting(), queue_.added(), in_flight_);
+  metrics_->show(only_timers ? 0 : queue_.waiting(), queue_.added(), in_flight_.size());
 }
 
 // Starts as many reconciles as allowed, and sets a timer for the next one that becomes due.
@@ -77,14 +77,12 @@ void ControllerActor::pump() {
   auto due = queue_.next_due();
   if (!due || (pump_at_ && *pump_at_ <= *due)) return;
   pump_at_ = *due;
-  auto delay = std::max(Duration(0), *due - context().now());
-  context().later(
-      delay,
-      [this] {
-        pump_at_.reset();
-        pump();
-      },
-      "due");
+  send_later(std::max(Duration(0), *due - context().now()), ReconcileDue{});
+}
+
+void ControllerActor::on(const ReconcileDue&) {
+  pump_at_.reset();
+  pump();
 }
 
 void ControllerActor::give_turns() {
@@ -108,11 +106,7 @@ void ControllerActor::reconcile_object(const ObjectName& name) {
   request.first_reconcile = unseen_.contains(name);
   request.epoch = epoch_.value;
   request.leader_since = check_leader();
-  auto round = round_;
-  request.reply = reply_here<ReconciliationPtr>(
-      setup_.bounds.reconcile_deadline, [this, name, round](Result<ReconciliationPtr> result) {
-        if (round == round_) on_reconciled(name, std::move(result));
-      });
+  request.reply = reply_as(Reconciled{round_, name}, setup_.bounds.reconcile_deadline);
   Job& job = jobs_[name] = {};
   job.began = context().now();
   job.pods_max = request.pods_max;
@@ -122,14 +116,15 @@ void ControllerActor::reconcile_object(const ObjectName& name) {
   workloads_->send(context(), name, std::move(request));
 }
 
-void ControllerActor::on_reconciled(const ObjectName& name, Result<ReconciliationPtr> result) {
+void ControllerActor::on(const Reconciled& m) {
+  const ObjectName& name = m.object;
   auto found = jobs_.find(name);
-  if (found == jobs_.end()) return;
-  if (!result.ok()) {
+  if (m.round != round_ || found == jobs_.end()) return;
+  if (!m.status.ok()) {
     unseen_.insert(name);  // its FactTimes are lost
     return finish(name, true);
   }
-  Reconciliation& reconciliation = **result;
+  Reconciliation& reconciliation = *m.value;
   unseen_.erase(name);
   if (!reconciliation.about.uid.empty() && !reconciliation.times.empty())
     times_[name] = std::move(reconciliation.times);
@@ -163,8 +158,8 @@ void ControllerActor::on_reconciled(const ObjectName& name, Result<Reconciliatio
 }
 
 void ControllerActor::propose_waiting() {
-  while (!proposing_.empty() && in_flight_ < setup_.bounds.units_in_flight_max) {
-    if (external_ && !external_->may_propose(in_flight_, bytes_in_flight_)) return;
+  while (!proposing_.empty() && in_flight_.size() < setup_.bounds.units_in_flight_max) {
+    if (external_ && !external_->may_propose(in_flight_.size(), bytes_in_flight_)) return;
     const ObjectName name = proposing_.take();
     auto found = jobs_.find(name);
     if (found == jobs_.end() || found->second.waiting.empty()) continue;
@@ -176,12 +171,10 @@ void ControllerActor::propose_waiting() {
               std::move(next.reports),
               written_keys(next.transaction),
               std::move(next.target),
-              written_bytes(next.transaction),
-              std::move(next.ended)};
+              written_bytes(next.transaction)};
     if (may_propose(unit, next.transaction)) {
       ++job.in_flight;
-      propose(std::make_shared<const Unit>(std::move(unit)), std::move(next.transaction),
-              job.cause);
+      propose(std::move(unit), std::move(next), job.cause);
     } else {
       job.postponed = true;
       enqueue_causes_[name] = job.cause;  // the next plan does the same work
@@ -199,26 +192,23 @@ bool ControllerActor::may_propose(const Unit& unit, const log::Transaction& tran
   return under_way_.begin(unit.name, unit.keys);
 }
 
-void ControllerActor::propose(std::shared_ptr<const Unit> unit, log::Transaction transaction,
-                              journal::Wake cause) {
-  const journal::Cause explained{cause, unit->why};
-  auto ended = unit->ended;
-  ++in_flight_;
-  bytes_in_flight_ += unit->bytes;
-  transaction.preconditions.push_back(log::precondition::AtShardEpoch{shard_, epoch_});
-  auto round = round_;
-  auto reply = reply_here<store::Outcome>(
-      setup_.bounds.outcome_deadline,
-      [this, unit = std::move(unit), round](Result<store::Outcome> result) {
-        if (round == round_) outcome(*unit, std::move(result));
-      });
-  setup_.propose(std::move(transaction), with_audit(std::move(reply), std::move(ended)), explained);
+void ControllerActor::propose(Unit unit, Proposal proposal, journal::Wake cause) {
+  const journal::Cause explained{cause, unit.why};
+  bytes_in_flight_ += unit.bytes;
+  in_flight_.emplace(++units_proposed_, std::move(unit));
+  proposal.transaction.preconditions.push_back(log::precondition::AtShardEpoch{shard_, epoch_});
+  auto reply = reply_as(UnitEnded{units_proposed_}, setup_.bounds.outcome_deadline);
+  if (external_) reply = external_->with_audit(std::move(reply), std::move(proposal.audits));
+  setup_.propose(std::move(proposal.transaction), std::move(reply), explained);
 }
 
-void ControllerActor::outcome(const Unit& unit, Result<store::Outcome> result) {
+void ControllerActor::on(const UnitEnded& m) {
+  const auto ended = in_flight_.extract(m.unit);
+  if (ended.empty()) return;  // it belongs to an earlier period of hosting
+  const Unit& unit = ended.mapped();
+  const Result<store::Outcome> result = answer_in(m);
   if (!result.ok() && is_unknown(result.status())) return lose();
   if (result.ok() && result->refusal == store::Refusal::shard_epoch) return lose();
-  --in_flight_;
   bytes_in_flight_ -= unit.bytes;
   if (result.ok() && result->committed()) committed_ = std::max(committed_, result->last);
   for (const auto& name : under_way_.end(unit.keys)) queue_.add(name, context().now());
@@ -279,6 +269,18 @@ void ControllerActor::finish(const ObjectName& name, bool failed) {
   // The next turn is given after the new pods have been counted.
   if (backpressure_.end(name)) (void)self().send(Changed{});
   pump();
+}
+
+void ControllerActor::on(const StartProxy& m) {
+  external_->on(m);
+}
+
+void ControllerActor::on(const ProxyStarted& m) {
+  external_->on(m);
+}
+
+void ControllerActor::on(const PublishReport& m) {
+  external_->on(m);
 }
 
 }  // namespace shoal::controllers

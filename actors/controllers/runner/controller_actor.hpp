@@ -44,6 +44,18 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   Status start() override;
   bool warm() const override { return phase_ == Phase::hosting || !should_host(); }
   void on(const Changed&);
+  void on(const PollShard&);
+  void on(const ReadMoreChanges& m);
+  void on(const EpochRaised& m);
+  void on(const CheckEpoch& m);
+  void on(const ReconcileDue&);
+  void on(const Reconciled& m);
+  void on(const WorkloadNotStarted& m) { workloads_->forget(m.object); }
+  void on(const UnitEnded& m);
+  void on(const WriteEvents&);
+  void on(const StartProxy& m);
+  void on(const ProxyStarted& m);
+  void on(const PublishReport&);
 
  private:
   // An object that is being reconciled or has units without an outcome.
@@ -68,12 +80,10 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
     std::vector<std::string> keys;  // the keys it writes
     About target;
     size_t bytes = 0;
-    std::function<void(const Status&)> ended;
   };
   enum class Phase : uint8_t { idle, raising, hosting };
 
   // controller_epoch.cpp: taking over and losing the shard, and reading changes
-  void poll();
   bool should_host() const;
   void check_host();
   MonoTime check_leader();
@@ -94,15 +104,12 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   void pump();
   void give_turns();
   void reconcile_object(const ObjectName& name);
-  void on_reconciled(const ObjectName& name, Result<ReconciliationPtr> result);
   void propose_waiting();
   bool may_propose(const Unit& unit, const log::Transaction& transaction);
-  void propose(std::shared_ptr<const Unit> unit, log::Transaction transaction, journal::Wake cause);
-  void outcome(const Unit& unit, Result<store::Outcome> result);
+  void propose(Unit unit, Proposal proposal, journal::Wake cause);
   void note_outcome(Job& job, const Unit& unit, const Result<store::Outcome>& result);
   void finish_if_done(const ObjectName& name);
   void finish(const ObjectName& name, bool failed);
-  void write_events();
   void write_events_later();
   bool mine(const ObjectName& name) const;
   void measure();
@@ -135,7 +142,9 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   std::map<ObjectName, FactTimes> times_;  // only for objects that have facts
   std::set<ObjectName> unseen_;            // not reconciled since this node became the host
   PlanOrder proposing_;                    // jobs with waiting proposals
-  size_t in_flight_ = 0, bytes_in_flight_ = 0;
+  std::map<uint64_t, Unit> in_flight_;     // by UnitEnded::unit
+  uint64_t units_proposed_ = 0;
+  size_t bytes_in_flight_ = 0;
   PendingWrites under_way_;
   Backpressure backpressure_;
   AdaptivePolling polling_{*shard_setup_->is_polling};

@@ -62,7 +62,7 @@ Status ControllerActor::start() {
   for (const auto* kind : row_.primaries) kinds_[objects::prefix_of(*kind, {})] = kind;
   for (const auto& watch : row_.watches)
     if (watch.kind) kinds_[objects::prefix_of(*watch.kind, {})] = watch.kind;
-  poll();
+  on(PollShard{});
   return {};
 }
 
@@ -80,7 +80,7 @@ MonoTime ControllerActor::check_leader() {
   return leader_since_;
 }
 
-void ControllerActor::poll() {
+void ControllerActor::on(const PollShard&) {
   check_leader();
   check_host();
   read_changes();
@@ -88,7 +88,7 @@ void ControllerActor::poll() {
   // All controllers poll at the same multiples of the period, so that the process wakes up only
   // once.
   const Duration every = setup_.bounds.poll;
-  context().later(every - context().now().time_since_epoch() % every, [this] { poll(); }, "poll");
+  send_later(every - context().now().time_since_epoch() % every, PollShard{});
 }
 
 bool ControllerActor::should_host() const {
@@ -110,20 +110,21 @@ void ControllerActor::raise_epoch() {
   log::Transaction transaction;
   transaction.user = row_.user();
   transaction.records.push_back(log::record::ShardEpochRaise{shard_, epoch_, setup_.node});
-  auto round = ++round_;
-  auto reply = reply_here<store::Outcome>(setup_.bounds.outcome_deadline,
-                                          [this, round](Result<store::Outcome> result) {
-                                            if (round != round_) return;
-                                            if (result.ok() && result->committed())
-                                              return hosting_if_included();
-                                            context().later(
-                                                raise_again,
-                                                [this, round] {
-                                                  if (round == round_) lose();
-                                                },
-                                                "raise again");
-                                          });
-  setup_.propose(std::move(transaction), std::move(reply));
+  setup_.propose(std::move(transaction),
+                 reply_as(EpochRaised{++round_}, setup_.bounds.outcome_deadline));
+}
+
+void ControllerActor::on(const EpochRaised& m) {
+  if (m.round != round_) return;
+  if (m.status.ok() && m.value.committed()) return hosting_if_included();
+  send_later(raise_again, CheckEpoch{round_});
+}
+
+void ControllerActor::on(const CheckEpoch& m) {
+  if (m.round != round_) return;
+  if (m.committed) return hosting_if_included();
+  if (phase_ == Phase::raising) return lose();
+  check_host();
 }
 
 // The predecessor's last writes were committed before the new epoch. A view that includes the epoch
@@ -133,13 +134,7 @@ void ControllerActor::hosting_if_included() {
   auto have = view.snapshot().shard_epoch(shard_);
   if (have > epoch_) return lose();
   if (have < epoch_) {
-    auto round = round_;
-    context().later(
-        include_again,
-        [this, round] {
-          if (round == round_) hosting_if_included();
-        },
-        "include");
+    send_later(include_again, CheckEpoch{round_, true});
     return;
   }
   phase_ = Phase::hosting;
@@ -170,19 +165,14 @@ void ControllerActor::lose() {
   unseen_.clear();
   unswept_.clear();
   proposing_ = {};
-  in_flight_ = bytes_in_flight_ = 0;
+  in_flight_.clear();
+  bytes_in_flight_ = 0;
   reads_ = nullptr;
   if (external_) external_->stand_by();
   under_way_.clear();
   backpressure_ = {};
   queue_ = WorkQueue(setup_.bounds.queue);
-  auto round = round_;
-  context().later(
-      raise_again,
-      [this, round] {
-        if (round == round_) check_host();
-      },
-      "host again");
+  send_later(raise_again, CheckEpoch{round_});
 }
 
 std::vector<ObjectName> ControllerActor::primaries(const objects::View& view) const {
@@ -240,13 +230,19 @@ void ControllerActor::read_changes() {
   std::erase_if(looked_ahead_,
                 [&](const auto& reconciliation) { return reconciliation.second <= seen_; });
   pump();
-  const auto read_on = [this] { read_changes(); };
-  if (!changes->changes.empty() && !reads_) polling_.after_read(context(), read_on);
+  if (!changes->changes.empty() && !reads_)
+    if (const auto delay = polling_.after_read(context().now()))
+      send_later(*delay, ReadMoreChanges{true});
   // Only a timer frees the thread; the actor would handle a message to itself at once.
   if (through < changes->through)
-    context().later(read_pause, read_on, "read on");
+    send_later(read_pause, ReadMoreChanges{});
   else if (more)
-    context().reentry().post(read_on, "read on");
+    incarnation().send(ReadMoreChanges{});
+}
+
+void ControllerActor::on(const ReadMoreChanges& m) {
+  if (m.ends_polling) polling_.end_period();
+  read_changes();
 }
 
 schema::KindPtr ControllerActor::watched_kind(std::string_view key, const objects::View& view) {
@@ -310,27 +306,18 @@ void ControllerActor::enqueue_changed(const ObjectName& name, Revision revision)
 void ControllerActor::write_events_later() {
   if (writing_events_ || events_.empty()) return;
   writing_events_ = true;
-  context().later(
-      setup_.bounds.write_events_every,
-      [this] {
-        writing_events_ = false;
-        write_events();
-      },
-      "events");
+  send_later(setup_.bounds.write_events_every, WriteEvents{});
 }
 
 // Also after the shard has moved, because its next host does not know these Events.
-void ControllerActor::write_events() {
+void ControllerActor::on(const WriteEvents&) {
+  if (external_) {
+    writing_events_ = !external_->write_events(*shard_setup_, events_);
+    return write_events_later();
+  }
+  writing_events_ = false;
   objects::View view = setup_.view();
   auto plan = events_.take(view, setup_.bounds.events_at_once_max);
-  if (external_) {
-    // One batch at a time, or a slow webhook would collect the calls of many.
-    writing_events_ = true;
-    return write_external_events(context(), shard_setup_, view, std::move(plan), [this] {
-      writing_events_ = false;
-      write_events_later();
-    });
-  }
   write_events_later();
   api::WriteContext write;
   write.caller = caller_of(row_);

@@ -10,7 +10,6 @@
 #include "actors/controllers/runner/external_state.hpp"
 #include "actors/controllers/runner/object_health.hpp"
 #include "actors/runtime/services/cpu.hpp"
-#include "schema/actor/actor.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/quarantine.hpp"
 #include "storage/objects/read_check.hpp"
@@ -44,12 +43,13 @@ bool may_change_specs(const external::Plan& plan) {
 }  // namespace
 
 ExternalReconcile::ExternalReconcile(Context& context, const ShardSetup& shard, ObjectName name,
-                                     Reconcile request)
+                                     Reconcile request, uint64_t number)
     : context_(context),
       shard_(shard),
       external_state_(*shard.external_state),
       name_(std::move(name)),
-      request_(std::move(request)) {
+      request_(std::move(request)),
+      number_(number) {
   result_->program.emplace();
 }
 
@@ -58,27 +58,29 @@ ExternalReconcile::~ExternalReconcile() {
   if (result_) external_state_.reconciles.release(name_);  // otherwise, the shard does that
 }
 
-void ExternalReconcile::later(Duration delay, Step step, std::string_view name) {
-  const auto due = [weak = weak_from_this(), step = std::move(step)] {
-    if (const auto self = weak.lock()) self->run(step);
-  };
-  context_.later(delay, due, name);
-}
-
-void ExternalReconcile::run(Step step) {
+void ExternalReconcile::run(const ContinueReconcile& next) {
   if (!result_) return;
   const MonoTime began = context_.now();
   if (const Duration wait = external_state_.cpu.delay(began); wait > Duration::zero())
-    return later(wait, std::move(step), "share");
+    return (void)self_.send_later(wait, next);
   const MonoTime cpu_before = thread_cpu_clock().mono();
-  step(*this);
+  switch (next.step) {
+    case ReconcileStep::ask:
+      ask();
+      break;
+    case ReconcileStep::serve:
+      serve(next.read);
+      break;
+    case ReconcileStep::accept:
+      accept();
+      break;
+    case ReconcileStep::admit:
+      admit_decision();
+      break;
+  }
   // A busy machine stretches the elapsed time, and in a simulation no time elapses.
   external_state_.cpu.charge(
       began, std::min<Duration>(context_.now() - began, thread_cpu_clock().mono() - cpu_before));
-}
-
-void ExternalReconcile::start() {
-  run(&ExternalReconcile::ask);
 }
 
 bool ExternalReconcile::is_quarantined(const objects::View& view) const {
@@ -90,7 +92,8 @@ void ExternalReconcile::ask() {
   if (request_.epoch != external_state_.to_program.epoch()) return answer();
   if (external_state_.reconciles.unanswered_bytes() >
       external_state_.options.bounds.unanswered_bytes_max)
-    return later(unanswered_recheck, &ExternalReconcile::ask, "backlog");
+    return (void)self_.send_later(unanswered_recheck,
+                                  ContinueReconcile{number_, ReconcileStep::ask});
   const objects::View view = shard_.setup->view();
   result_->revision = view.revision();
   result_->about = about_object(name_, view);
@@ -128,6 +131,7 @@ void ExternalReconcile::ask() {
 }
 
 void ExternalReconcile::check_deadline() {
+  if (id_ == 0) return;
   const auto& bounds = external_state_.options.bounds;
   const MonoTime now = context_.now();
   const uint64_t progress = external_state_.reconciles.progress(id_);
@@ -138,17 +142,15 @@ void ExternalReconcile::check_deadline() {
                 fmt::format("the program has not answered within {} s; work that takes long "
                             "belongs in an actor",
                             std::chrono::round<std::chrono::seconds>(now - asked_at_).count()));
-  const auto due = [weak = weak_from_this()] {
-    if (const auto self = weak.lock(); self && self->id_ != 0) self->check_deadline();
-  };
-  deadline_timer_ = context_.later(bounds.answer_deadline / deadline_checks, due, "deadline");
+  deadline_timer_ =
+      self_.send_later(bounds.answer_deadline / deadline_checks, CheckDeadline{number_});
 }
 
 void ExternalReconcile::on(const ProgramRead& message) {
   if (id_ == 0 || message.read.reconcile != id_ || message.number <= last_read_) return;
   last_read_ = message.number;
   serving_ = true;
-  run([read = message.read](ExternalReconcile& self) { self.serve(read); });
+  run({number_, ReconcileStep::serve, message.read});
 }
 
 void ExternalReconcile::serve(const external::Read& read) {
@@ -157,8 +159,8 @@ void ExternalReconcile::serve(const external::Read& read) {
   if (external_state_.reconciles.unanswered_bytes() >
           external_state_.options.bounds.unanswered_bytes_max &&
       !external_state_.reconciles.is_oldest(id_))
-    return later(
-        unanswered_recheck, [read](ExternalReconcile& self) { self.serve(read); }, "backlog");
+    return (void)self_.send_later(unanswered_recheck,
+                                  ContinueReconcile{number_, ReconcileStep::serve, read});
   serving_ = false;
   const WorkMark mark(component_of(shard_.row), external_state_.controller_key);
   const objects::ReadCheck readable;
@@ -178,7 +180,7 @@ void ExternalReconcile::on(const std::shared_ptr<const external::Decision>& deci
   if (id_ == 0 || decided->reconcile != id_) return;
   id_ = 0;
   decision_ = decided;
-  run(&ExternalReconcile::accept);
+  run({number_, ReconcileStep::accept});
 }
 
 void ExternalReconcile::accept() {
@@ -223,13 +225,11 @@ void ExternalReconcile::admit_decision() {
   decision::confirm_repairs(memory, request_.last.committed > 0 && request_.last.refused == 0);
   auto decided = decision::decide(external_state_.scope, reader_->view(), {newest, caught_up_},
                                   name_.namespace_, name_.name, *decision_, write_, memory);
-  if (decided.needs_current_view) return catch_up();
+  if (decided.needs_current_view)
+    return external_state_.options.catch_up(self_.reply_as(CaughtUp{number_}, catch_up_deadline));
   if (write_.webhook_calls && write_.webhook_calls->is_waiting())
-    return webhook::ask_all(shard_.setup->webhooks.webhook_dispatcher, write_.webhook_calls,
-                            context_.reentry(), [weak = weak_from_this()] {
-                              if (const auto self = weak.lock())
-                                self->run(&ExternalReconcile::admit_decision);
-                            });
+    return webhook::ask_all(shard_.setup->webhooks.webhook_dispatcher, write_.webhook_calls, self_,
+                            ContinueReconcile{number_, ReconcileStep::admit});
   if (!readable.ok()) return fail("ReadFailed", readable.status().message());
   size_t bytes = 0;
   for (const Proposal& proposal : decided.admitted.proposals)
@@ -241,19 +241,13 @@ void ExternalReconcile::admit_decision() {
   answer();
 }
 
-void ExternalReconcile::catch_up() {
-  const auto answered = [weak = weak_from_this()](const Result<Done>& current) {
-    const auto self = weak.lock();
-    if (!self) return;
-    if (!current.ok())
-      return self->fail("WriteRefused",
-                        "the owners of hosts cannot be checked, because this node "
-                        "may be behind: " +
-                            current.status().message());
-    self->caught_up_ = true;
-    self->run(&ExternalReconcile::admit_decision);
-  };
-  external_state_.options.catch_up(reply_here<Done>(context_, catch_up_deadline, answered));
+void ExternalReconcile::on(const CaughtUp& message) {
+  if (!message.status.ok())
+    return fail("WriteRefused",
+                "the owners of hosts cannot be checked, because this node may be behind: " +
+                    message.status.message());
+  caught_up_ = true;
+  run({number_, ReconcileStep::admit});
 }
 
 void ExternalReconcile::note_decided(decision::Decided decided) {

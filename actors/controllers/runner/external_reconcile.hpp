@@ -9,41 +9,42 @@
 
 #include "actors/controllers/decision/decision.hpp"
 #include "actors/controllers/runner/messages.hpp"
-#include "schema/actor/context.hpp"
+#include "schema/actor/incarnation_ref.hpp"
 
 namespace shoal::controllers {
 
-class ExternalReconcile : public std::enable_shared_from_this<ExternalReconcile> {
+class ExternalReconcile {
  public:
-  // `shard` must outlive it.
-  ExternalReconcile(Context& context, const ShardSetup& shard, ObjectName name, Reconcile request);
+  // `shard` must outlive it. Its messages to the actor carry `number`.
+  ExternalReconcile(Context& context, const ShardSetup& shard, ObjectName name, Reconcile request,
+                    uint64_t number);
   ~ExternalReconcile();
 
-  void start();
+  // Runs the step now, or sends it to the actor when the controller has its share of the CPU again.
+  void run(const ContinueReconcile& next);
+  void check_deadline();
+  void on(const CaughtUp& message);
   // These ignore messages that are for another reconcile, or that are repeated.
   void on(const ProgramRead& message);
   void on(const std::shared_ptr<const external::Decision>& decided);
 
  private:
-  using Step = std::function<void(ExternalReconcile&)>;
-  void run(Step step);
-  void later(Duration delay, Step step, std::string_view name);
   void ask();
   void serve(const external::Read& read);
-  void check_deadline();
   void accept();
   void admit_decision();
-  void catch_up();
   void note_decided(decision::Decided decided);
   bool is_quarantined(const objects::View& view) const;
   void fail(std::string_view reason, std::string_view message);
   void answer();
 
   Context& context_;
+  const IncarnationRef<WorkloadMail> self_{context_};
   const ShardSetup& shard_;
   ExternalState& external_state_;
   const ObjectName name_;
   const Reconcile request_;
+  const uint64_t number_;
   ReconciliationPtr result_ = std::make_shared<Reconciliation>();  // null once it was sent
   std::unique_ptr<decision::Reader> reader_;                       // it holds the view
   RecordedReads reads_;

@@ -205,12 +205,14 @@ void ExternalShard::start_proxy(const Proxy& proxy) {
   auto spec = worker<ProxyActor>(proxy.path, proxy.ref, external_state_, proxy.path,
                                  Ref<ControllerMail>(context_.mailbox()));
   spec.restart(Restart::transient);
-  auto started = reply_here<Done>(context_, proxy_start_deadline, [this, proxy](Result<Done> done) {
-    if (done.ok() || !external_state_->actors.has(proxy)) return;
-    stop_proxies({proxy.path});
-    context_.later(proxy_start_retry, [this, proxy] { start_proxy(proxy); }, "start actor");
-  });
+  auto started = self_.reply_as(ProxyStarted{{proxy.path, proxy.ref}}, proxy_start_deadline);
   (void)supervisor_.send(StartChild{std::move(spec), std::move(started)});
+}
+
+void ExternalShard::on(const ProxyStarted& m) {
+  if (m.status.ok() || !external_state_->actors.has({m.proxy.path, m.proxy.ref})) return;
+  stop_proxies({m.proxy.path});
+  self_.send_later(proxy_start_retry, m.proxy);
 }
 
 void ExternalShard::stop_proxies(const std::vector<std::string>& paths) {
@@ -305,13 +307,13 @@ void ExternalShard::publish() {
 }
 
 void ExternalShard::publish_later() {
-  if (std::exchange(publishing_, true)) return;
-  const auto due = [this] {
-    publishing_ = false;
-    publish();
-    if (sweeps_.once_per(context_.now(), health_sweep_period)) health_.sweep(context_.now());
-  };
-  context_.later(publish_delay, due, "report");
+  if (!std::exchange(publishing_, true)) self_.send_later(publish_delay, PublishReport{});
+}
+
+void ExternalShard::on(const PublishReport&) {
+  publishing_ = false;
+  publish();
+  if (sweeps_.once_per(context_.now(), health_sweep_period)) health_.sweep(context_.now());
 }
 
 }  // namespace shoal::controllers

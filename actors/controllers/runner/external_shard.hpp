@@ -10,7 +10,7 @@
 #include "actors/controllers/runner/messages.hpp"
 #include "actors/controllers/runner/object_health.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
-#include "schema/actor/context.hpp"
+#include "schema/actor/incarnation_ref.hpp"
 #include "schema/base/rate_limiter.hpp"
 #include "storage/objects/quarantine.hpp"
 
@@ -51,7 +51,27 @@ class ExternalShard {
   std::optional<objects::Report> finish(const ObjectName& name, const Finished& finished,
                                         WorkQueue::Done& done);
 
+  void on(const StartProxy& m) { start_proxy({m.path, m.ref}); }
+  void on(const ProxyStarted& m);
+  void on(const PublishReport&);
+
+  // external_events.cpp
+  // Returns a reply that audits the writes and then passes the outcome on. They must be audited
+  // even if the actor ends before the outcome, which a program can cause at will.
+  Reply<store::Outcome> with_audit(Reply<store::Outcome> reply,
+                                   std::vector<PendingAudit> writes) const;
+  // Proposes a batch of Events as the controller's service account, and does not wait for outcomes.
+  // Returns false if the batch waits for webhooks; the actor then gets WriteEvents, and must call
+  // this again. The batch is lost if the actor ends meanwhile.
+  bool write_events(const ShardSetup& shard, EventAggregator& events);
+
  private:
+  struct EventBatch {
+    objects::View view;
+    objects::Plan plan;
+    api::WriteContext write;
+  };
+
   void delay_suspects();
   bool follow_kinds(const objects::View& view);
   bool follow_permissions(const objects::View& view);
@@ -65,6 +85,7 @@ class ExternalShard {
   void publish_later();
 
   Context& context_;
+  const IncarnationRef<ControllerMail> self_{context_};
   WorkQueue& queue_;
   std::shared_ptr<ExternalState> external_state_;
   SupervisorRef supervisor_;
@@ -85,21 +106,7 @@ class ExternalShard {
   std::vector<FailingObject> suspects_;  // until the primary kind is known
   bool publishing_ = false;
   RateLimiter sweeps_;
+  std::unique_ptr<EventBatch> batch_;  // while it waits for webhooks
 };
-
-// external_events.cpp: writes the Events of an external controller as its service account
-// (decision::admit_events()), and audits its writes.
-
-// Passes the outcome of a write to Proposal::ended first, if that is set. The write must be audited
-// even if the actor ends before the outcome, which a program can cause at will.
-Reply<store::Outcome> with_audit(Reply<store::Outcome> reply,
-                                 std::function<void(const Status&)> audit);
-
-// `events` was planned on `view`. Calls `proposed` in the actor of `context` when the webhooks have
-// answered; it does not wait for outcomes. Events that wait for a webhook are lost if that actor
-// ends.
-void write_external_events(Context& context, std::shared_ptr<const ShardSetup> shard,
-                           objects::View view, objects::Plan events,
-                           std::function<void()> proposed);
 
 }  // namespace shoal::controllers

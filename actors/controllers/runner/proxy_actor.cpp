@@ -17,19 +17,14 @@ ProxyActor::~ProxyActor() {
 
 Status ProxyActor::start() {
   sync();
-  poll_later();
+  send_later(external_state_->options.bounds.actor_stop_grace, PollProxy{});
   return {};
 }
 
 // Makes up for lost messages, and ends the wait for an actor that does not stop.
-void ProxyActor::poll_later() {
-  context().later(
-      external_state_->options.bounds.actor_stop_grace,
-      [this] {
-        sync(true);
-        poll_later();
-      },
-      "poll");
+void ProxyActor::on(const PollProxy&) {
+  sync(true);
+  send_later(external_state_->options.bounds.actor_stop_grace, PollProxy{});
 }
 
 void ProxyActor::sync(bool force_start) {

@@ -21,10 +21,10 @@ class ProxyActor final : public Actor<ProxyActor, ProxyMail> {
   void on(const external::ActorEnded&) { sync(); }
   void on(const MessageOut& m);
   void on(const MessageIn& m);
+  void on(const PollProxy&);
 
  private:
   void sync(bool force_start = false);
-  void poll_later();
 
   std::shared_ptr<ExternalState> external_state_;
   Proxy proxy_;

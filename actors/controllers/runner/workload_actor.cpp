@@ -31,6 +31,15 @@ constexpr Duration quarantine_recheck = 500ms;
 
 }  // namespace
 
+// A plan on its way through admission.
+struct WorkloadActor::Planned {
+  objects::View view;
+  objects::Plan plan;
+  api::WriteContext context;
+  ReconciliationPtr reconciliation = std::make_shared<Reconciliation>();
+  Reply<ReconciliationPtr> reply;
+};
+
 WorkloadActor::WorkloadActor(Context& context, std::shared_ptr<const ShardSetup> shard,
                              ObjectName name, std::shared_ptr<ShardMemory> memory)
     : Actor(context),
@@ -59,8 +68,9 @@ void WorkloadActor::on(const Reconcile& m) {
   // A request of an earlier epoch must not replace a current one.
   if (m.epoch != shard_->external_state->to_program.epoch()) return;
   external_reconcile_ = nullptr;
-  external_reconcile_ = std::make_shared<ExternalReconcile>(context(), *shard_, name_, m);
-  external_reconcile_->start();
+  external_reconcile_ =
+      std::make_unique<ExternalReconcile>(context(), *shard_, name_, m, ++reconciles_);
+  external_reconcile_->run({reconciles_, ReconcileStep::ask});
 }
 
 void WorkloadActor::on(const ProgramRead& m) {
@@ -71,17 +81,24 @@ void WorkloadActor::on(const std::shared_ptr<const external::Decision>& m) {
   if (external_reconcile_) external_reconcile_->on(m);
 }
 
-// A plan on its way through admission.
-struct WorkloadActor::Planned {
-  objects::View view;
-  objects::Plan plan;
-  api::WriteContext context;
-  ReconciliationPtr reconciliation = std::make_shared<Reconciliation>();
-  Reply<ReconciliationPtr> reply;
-};
+void WorkloadActor::on(const CheckDeadline& m) {
+  if (m.number == reconciles_) external_reconcile_->check_deadline();
+}
+
+void WorkloadActor::on(const CaughtUp& m) {
+  if (m.number == reconciles_) external_reconcile_->on(m);
+}
+
+void WorkloadActor::on(const ContinueReconcile& m) {
+  if (external_reconcile_ && m.number == reconciles_) return external_reconcile_->run(m);
+  auto planned = waiting_.extract(m.number);
+  if (planned.empty()) return;
+  const WorkMark mark(component_of(*row_), stored_key(name_));
+  admit_plan(std::move(planned.mapped()), m.number);
+}
 
 void WorkloadActor::reconcile(const objects::View& view, const Reconcile& request) {
-  auto planned = std::make_shared<Planned>(Planned{view, {}, {}});
+  auto planned = std::make_unique<Planned>(Planned{view, {}, {}});
   planned->reply = request.reply;
   Reconciliation& reconciliation = *planned->reconciliation;
   reconciliation.about = about_object(name_, view);
@@ -134,7 +151,7 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
   planned->context = write_context(*setup_, inputs.now, context().random().seed());
   planned->context.caller = caller_of(*row_);
   planned->context.manager.name = manager_of(*row_);
-  admit_plan(planned);
+  admit_plan(std::move(planned), ++reconciles_);
 }
 
 void WorkloadActor::keep_outlines() {
@@ -142,7 +159,7 @@ void WorkloadActor::keep_outlines() {
   memory_->kept_bytes -= std::exchange(kept_bytes_, kept_.bytes());
   if (kept_bytes_ == 0) return;
   if ((memory_->kept_bytes += kept_bytes_) > kept_outlines_max_bytes) return drop_outlines();
-  drop_timer_ = context().later(keep_outlines_for, [this] { drop_outlines(); }, "drop outlines");
+  drop_timer_ = send_later(keep_outlines_for, DropOutlines{});
 }
 
 void WorkloadActor::drop_outlines() {
@@ -151,15 +168,15 @@ void WorkloadActor::drop_outlines() {
   drop_timer_.reset();
 }
 
-void WorkloadActor::admit_plan(const std::shared_ptr<Planned>& planned) {
+void WorkloadActor::admit_plan(std::unique_ptr<Planned> planned, uint64_t number) {
   const auto& webhook_calls = planned->context.webhook_calls;
   Admitted admitted = admit(planned->context, planned->view, planned->plan);
-  if (webhook_calls && webhook_calls->is_waiting())
-    return webhook::ask_all(setup_->webhooks.webhook_dispatcher, webhook_calls, context().reentry(),
-                            [this, planned] {
-                              const WorkMark mark(component_of(*row_), stored_key(name_));
-                              admit_plan(planned);
-                            });
+  if (webhook_calls && webhook_calls->is_waiting()) {
+    webhook::ask_all(setup_->webhooks.webhook_dispatcher, webhook_calls, incarnation(),
+                     ContinueReconcile{number, ReconcileStep::admit});
+    waiting_[number] = std::move(planned);
+    return;
+  }
   Reconciliation& reconciliation = *planned->reconciliation;
   reconciliation.proposals = std::move(admitted.proposals);
   reconciliation.settled = std::move(admitted.settled);

@@ -6,6 +6,7 @@
 // controller. For an external controller, it asks the program instead of calling functions
 // (external_reconcile.hpp).
 
+#include <map>
 #include <memory>
 
 #include "actors/controllers/framework/kept_outlines.hpp"
@@ -25,11 +26,15 @@ class WorkloadActor final : public Actor<WorkloadActor, WorkloadMail> {
   void on(const Reconcile& m);
   void on(const ProgramRead& m);
   void on(const std::shared_ptr<const external::Decision>& m);
+  void on(const ContinueReconcile& m);
+  void on(const CheckDeadline& m);
+  void on(const CaughtUp& m);
+  void on(const DropOutlines&) { drop_outlines(); }
 
  private:
   struct Planned;
   void reconcile(const objects::View& view, const Reconcile& request);
-  void admit_plan(const std::shared_ptr<Planned>& planned);
+  void admit_plan(std::unique_ptr<Planned> planned, uint64_t number);
   void keep_outlines();
   void drop_outlines();
 
@@ -43,7 +48,9 @@ class WorkloadActor final : public Actor<WorkloadActor, WorkloadMail> {
   std::shared_ptr<ShardMemory> memory_;
   size_t kept_bytes_ = 0;  // this actor's part of ShardMemory::kept_bytes
   std::optional<TimerId> drop_timer_;
-  std::shared_ptr<ExternalReconcile> external_reconcile_;
+  uint64_t reconciles_ = 0;                               // the number of the newest one
+  std::map<uint64_t, std::unique_ptr<Planned>> waiting_;  // for webhooks, by that number
+  std::unique_ptr<ExternalReconcile> external_reconcile_;
 };
 
 using WorkloadRef = Ref<WorkloadActor::Mail>;

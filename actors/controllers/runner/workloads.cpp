@@ -13,19 +13,20 @@ std::string Workloads::id_of(const ObjectName& name) const {
 WorkloadRef Workloads::start(Context& context, const ObjectName& name) {
   auto ref = make_ref<WorkloadActor>();
   auto spec = worker<WorkloadActor>(id_of(name), ref, shard_, name, memory_);
-  Reply<Done> started([ref, back = context.reentry(), this, name](Result<Done> result) {
+  const IncarnationRef<ControllerMail> self(context);
+  Reply<Done> started([ref, self, name](Result<Done> result) {
     if (result.ok()) return;
-    back.post(
-        [this, name] {
-          entries_.erase(name);
-          // An earlier actor may still run, because the request to stop it was lost.
-          (void)supervisor_.send(StopChild{id_of(name), {}});
-        },
-        "not started");
+    self.send(WorkloadNotStarted{name});
     ref.mailbox()->close();  // the actor never ran: senders of waiting messages get an error
   });
   (void)supervisor_.send(StartChild{std::move(spec), started});
   return ref;
+}
+
+void Workloads::forget(const ObjectName& name) {
+  entries_.erase(name);
+  // An earlier actor may still run, because the request to stop it was lost.
+  (void)supervisor_.send(StopChild{id_of(name), {}});
 }
 
 void Workloads::send(Context& context, const ObjectName& name, Reconcile request) {

@@ -17,6 +17,7 @@ class Workloads {
 
   // Starts the object's actor if necessary. The reply of the request reports any failure.
   void send(Context& context, const ObjectName& name, Reconcile request);
+  void forget(const ObjectName& name);  // after WorkloadNotStarted
   // Stops the actors that have been idle for some time. If there are too many, stops all idle ones.
   void passivate(MonoTime now, const std::function<bool(const ObjectName&)>& is_busy);
   ShardMemory& memory() { return *memory_; }

@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "actors/api/writes/webhook/webhook_calls.hpp"
-#include "schema/actor/context.hpp"
+#include "schema/actor/incarnation_ref.hpp"
 
 namespace shoal::webhook {
 
@@ -17,5 +17,14 @@ inline constexpr size_t reviews_at_once_max = 64;  // for each call of ask_all()
 // outlive the actor.
 void ask_all(const std::shared_ptr<WebhookDispatcher>& webhook_dispatcher,
              std::shared_ptr<WebhookCalls> webhook_calls, Reentry back, std::function<void()> then);
+
+// The same, but it sends `answered` to the calling actor at the end.
+template <class Mail, class Message>
+void ask_all(const std::shared_ptr<WebhookDispatcher>& webhook_dispatcher,
+             std::shared_ptr<WebhookCalls> webhook_calls, const IncarnationRef<Mail>& self,
+             Message answered) {
+  ask_all(webhook_dispatcher, std::move(webhook_calls), self.reentry(),
+          [self, answered] { self.send(answered); });
+}
 
 }  // namespace shoal::webhook
