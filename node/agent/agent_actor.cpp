@@ -63,7 +63,7 @@ Status AgentActor::start() {
     return true;
   });
   check_soon();
-  (void)context().later(relist_delay(setup(), context().random()), [this] { relist(); }, "relist");
+  send_later(relist_delay(setup(), context().random()), Relist{});
   return {};
 }
 
@@ -75,58 +75,61 @@ void AgentActor::on(const Changed&) {
 void AgentActor::check_soon() {
   if (std::exchange(reconcile_due_, true)) return;
   const Duration credit = reconcile_gap * (setup().simulated ? 0 : reconcile_burst);
-  (void)context().later(
-      reconciles_.delay(context().now(), credit),
-      [this] {
-        reconcile_due_ = false;
-        reconciles_.charge(context().now(), reconcile_gap);
-        reconcile();
-      },
-      "reconcile");
+  send_later(reconciles_.delay(context().now(), credit), SyncPods{});
+}
+
+void AgentActor::on(const SyncPods&) {
+  reconcile_due_ = false;
+  reconciles_.charge(context().now(), reconcile_gap);
+  reconcile();
 }
 
 void AgentActor::reconcile() {
   if (adopting_) return;  // finish_adoption() calls this function again
-  if (!caught_up_ && setup().catch_up) return catch_up();
+  // After a restart, the process starts with an older state. Pods that were bound since then are
+  // missing from it, and would be killed by mistake.
+  if (!caught_up_ && setup().catch_up) {
+    adopting_ = true;
+    return setup().catch_up(reply_as(CaughtUp{}, runtime_timeout));
+  }
   const objects::View view = setup().view();
   const auto& snapshot = view.snapshot();
   NodeEpoch epoch = snapshot.node_epoch(setup().node);
-  if (adopted_ != epoch) return adopt(epoch);
+  if (adopted_ != epoch) {
+    adopting_ = true;
+    return list_sandboxes(epoch);
+  }
   sync_pods(view);
   see_references(snapshot);
   check_node(snapshot);
 }
 
-// After a restart, the process starts with an older state. Pods that were bound since then are
-// missing from it, and would be killed by mistake.
-void AgentActor::catch_up() {
-  adopting_ = true;
-  auto answer = reply_here<Done>(runtime_timeout, [this](Result<Done> reached) {
-    if (!reached.ok()) {
-      (void)context().later(leader_retry_after, [this] { catch_up(); }, "catch up");
-      return;
-    }
-    caught_up_ = true;
-    adopting_ = false;
-    reconcile();
-  });
-  setup().catch_up(answer);
+void AgentActor::on(const CaughtUp& m) {
+  if (!m.status.ok()) return (void)send_later(leader_retry_after, RetryAdoption{});
+  caught_up_ = true;
+  on(RetryAdoption{});
+}
+
+void AgentActor::on(const RetryAdoption&) {
+  adopting_ = false;
+  reconcile();
+}
+
+void AgentActor::list_sandboxes(std::optional<NodeEpoch> adoption) {
+  const auto answer = reply_as(SandboxesListed{context().now(), adoption}, runtime_timeout);
+  ask(setup().runtime.ref, runtime::ListSandboxes{answer});
+}
+
+void AgentActor::on(const SandboxesListed& m) {
+  if (!m.adoption) return finish_relist(m);
+  if (m.status.ok()) return adopt(m);
+  send_later(retry_after, RetryAdoption{});
 }
 
 // Before the agent does anything else under a new epoch, it begins to stop pods that are not bound
 // to this node any more.
-void AgentActor::adopt(NodeEpoch epoch) {
-  adopting_ = true;
-  MonoTime asked = context().now();
-  using All = std::vector<runtime::SandboxStatus>;
-  auto answer = reply_here<All>(runtime_timeout, [this, epoch, asked](Result<All> all) {
-    if (all.ok()) return adopted(epoch, std::move(*all), asked);
-    (void)context().later(retry_after, [this, epoch] { adopt(epoch); }, "adopt");
-  });
-  ask(setup().runtime.ref, runtime::ListSandboxes{answer});
-}
-
-void AgentActor::adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> all, MonoTime asked) {
+void AgentActor::adopt(const SandboxesListed& listed) {
+  const NodeEpoch epoch = *listed.adoption;
   const objects::View view = setup().view();
   std::set<Uid> bound;
   view.snapshot().by_index("node", setup().node, [&](const store::ObjectPtr& object) {
@@ -136,9 +139,9 @@ void AgentActor::adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> al
   auto table = parts_->table->all();
   found_.clear();
   std::map<std::pair<std::string, std::string>, size_t> names;
-  for (const auto& each : all) ++names[{each.pod_namespace, each.name}];
-  for (auto& each : all) {
-    auto runtime_status = std::make_shared<const runtime::SandboxStatus>(std::move(each));
+  for (const auto& each : listed.value) ++names[{each.pod_namespace, each.name}];
+  for (const auto& each : listed.value) {
+    auto runtime_status = std::make_shared<const runtime::SandboxStatus>(each);
     parts_->table->hold_address(runtime_status->uid, runtime_status->ip);
     if (bound.contains(runtime_status->uid) || may_be_static(runtime_status->uid) ||
         stop_orphan(runtime_status,
@@ -150,10 +153,10 @@ void AgentActor::adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> al
   before_start_.clear();
   for (const auto& [id, entry] : table)
     if (auto at = found_.find(entry.uid); at != found_.end())
-      (void)entry.ref.send(PodRuntimeStatus{at->second, asked});
+      (void)entry.ref.send(PodRuntimeStatus{at->second, listed.asked});
   if (orphans_.empty()) return finish_adoption(epoch);
   epoch_ = epoch;
-  for (const auto& uid : std::set<Uid>(orphans_)) kill_orphan(uid);
+  for (const auto& uid : orphans_) on(RemoveOrphan{uid});
 }
 
 // Starts an actor for a pod whose object is gone. It stops the pod with its hooks and grace period.
@@ -167,18 +170,17 @@ bool AgentActor::stop_orphan(const RuntimeStatusPtr& orphan, size_t same_name_co
   return true;
 }
 
-void AgentActor::kill_orphan(const Uid& uid) {
-  const auto done = reply_in<Done>(context(), "killed", [this, uid](const Result<Done>& removed) {
-    if (!removed.ok() && removed.status().code() != Code::not_found) {
-      (void)context().later(retry_after, [this, uid] { kill_orphan(uid); }, "kill");
-      return;
-    }
-    parts_->table->release_address(uid);
-    if (setup().files) remove_folder(uid);
-    orphans_.erase(uid);
-    if (orphans_.empty()) finish_adoption(epoch_);
-  });
-  ask(setup().runtime.ref, runtime::RemoveSandbox{uid, done});
+void AgentActor::on(const RemoveOrphan& m) {
+  ask(setup().runtime.ref, runtime::RemoveSandbox{m.uid, reply_as(SandboxRemoved{m.uid})});
+}
+
+void AgentActor::on(const SandboxRemoved& m) {
+  if (!m.status.ok() && m.status.code() != Code::not_found)
+    return (void)send_later(retry_after, RemoveOrphan{m.uid});
+  parts_->table->release_address(m.uid);
+  if (setup().files) remove_folder(m.uid);
+  orphans_.erase(m.uid);
+  if (orphans_.empty()) finish_adoption(epoch_);
 }
 
 void AgentActor::finish_adoption(NodeEpoch epoch) {
@@ -189,24 +191,23 @@ void AgentActor::finish_adoption(NodeEpoch epoch) {
   parts_->table->adopt(epoch);
   (void)parts_->registrar.send(AgentReady{epoch});
   reconcile();
-  if (setup().files) remove_stale_folders();
+  if (!setup().files) return;
+  const auto answer = reply_as(FoldersListed{}, runtime_timeout);
+  setup().files->post(
+      "", "", [answer, pods_dir = setup().pods_dir] { answer.answer(pods_with_files(pods_dir)); });
 }
 
 // A pod without a sandbox, such as a completed one, may have been deleted while no agent ran.
-void AgentActor::remove_stale_folders() {
-  using Uids = std::vector<Uid>;
-  auto answer = reply_here<Uids>(runtime_timeout, [this](Result<Uids> stale) {
-    if (!stale.ok() || adopting_) return;
-    const objects::View view = setup().view();
-    view.snapshot().by_index("node", setup().node, [&](const store::ObjectPtr& object) {
-      std::erase(*stale, object->uid);
-      return true;
-    });
-    for (const Uid& uid : *stale)
-      if (!parts_->table->find_uid(uid) && !may_be_static(uid)) remove_folder(uid);
+void AgentActor::on(const FoldersListed& m) {
+  if (!m.status.ok() || adopting_) return;
+  std::vector<Uid> stale = m.value;
+  const objects::View view = setup().view();
+  view.snapshot().by_index("node", setup().node, [&](const store::ObjectPtr& object) {
+    std::erase(stale, object->uid);
+    return true;
   });
-  setup().files->post(
-      "", "", [answer, pods_dir = setup().pods_dir] { answer.answer(pods_with_files(pods_dir)); });
+  for (const Uid& uid : stale)
+    if (!parts_->table->find_uid(uid) && !may_be_static(uid)) remove_folder(uid);
 }
 
 // A large folder must not delay the jobs of the node itself, which have the group "".
@@ -215,34 +216,32 @@ void AgentActor::remove_folder(const Uid& uid) {
                       [folder = pod_folder(setup().pods_dir, uid)] { remove_pod_folder(folder); });
 }
 
-void AgentActor::relist() {
-  (void)context().later(relist_delay(setup(), context().random()), [this] { relist(); }, "relist");
+void AgentActor::on(const Relist&) {
+  send_later(relist_delay(setup(), context().random()), Relist{});
   seen_.clear();  // makes sure that every pod has an actor
-  MonoTime asked = context().now();
-  using All = std::vector<runtime::SandboxStatus>;
-  auto answer = reply_here<All>(runtime_timeout, [this, asked](Result<All> all) {
-    if (const auto& metrics = setup().metrics; metrics && setup().hosted_by.empty()) {
-      metrics->relist_duration.observe(context().now() - asked);
-      if (relisted_) metrics->relist_interval.observe(asked - *relisted_);
-    }
-    relisted_ = asked;
-    if (!all.ok()) return;
-    std::map<Uid, RuntimeStatusPtr> runtime_status;
-    for (auto& each : *all) {
-      auto one = std::make_shared<const runtime::SandboxStatus>(std::move(each));
-      runtime_status[one->uid] = one;
-    }
-    for (const auto& [id, entry] : parts_->table->all()) {
-      auto at = runtime_status.find(entry.uid);
-      (void)entry.ref.send(
-          PodRuntimeStatus{at == runtime_status.end() ? nullptr : at->second, asked});
-      runtime_status.erase(entry.uid);
-    }
-    // A sandbox without an actor was still being created when its actor died.
-    if (!runtime_status.empty()) adopted_.reset();
-    check_soon();
-  });
-  ask(setup().runtime.ref, runtime::ListSandboxes{answer});
+  list_sandboxes(std::nullopt);
+}
+
+void AgentActor::finish_relist(const SandboxesListed& listed) {
+  const MonoTime asked = listed.asked;
+  if (const auto& metrics = setup().metrics; metrics && setup().hosted_by.empty()) {
+    metrics->relist_duration.observe(context().now() - asked);
+    if (relisted_) metrics->relist_interval.observe(asked - *relisted_);
+  }
+  relisted_ = asked;
+  if (!listed.status.ok()) return;
+  std::map<Uid, RuntimeStatusPtr> runtime_status;
+  for (const auto& each : listed.value)
+    runtime_status[each.uid] = std::make_shared<const runtime::SandboxStatus>(each);
+  for (const auto& [id, entry] : parts_->table->all()) {
+    auto at = runtime_status.find(entry.uid);
+    (void)entry.ref.send(
+        PodRuntimeStatus{at == runtime_status.end() ? nullptr : at->second, asked});
+    runtime_status.erase(entry.uid);
+  }
+  // A sandbox without an actor was still being created when its actor died.
+  if (!runtime_status.empty()) adopted_.reset();
+  check_soon();
 }
 
 void AgentActor::sync_pods(const objects::View& view) {
@@ -444,17 +443,18 @@ void AgentActor::on(const PodGone& m) {
   auto entry = parts_->table->find(m.id);
   if (!entry || entry->uid != m.uid) return;
   if (!stopping_.insert(m.id).second) return;
-  auto reply =
-      reply_here<Done>(runtime_timeout, [this, id = m.id, uid = m.uid](const Result<Done>&) {
-        stopping_.erase(id);
-        admission_.forget(id);  // the pod's actor may have noticed the deletion first
-        parts_->table->erase(id);
-        parts_->resources->forget(uid);
-        if (parts_->prober) parts_->prober.send_unbounded(EndNetworkChecks{uid});
-        seen_.erase(id);
-        check_soon();
-      });
-  parts_->pods.send_unbounded(StopChild{m.id, reply});
+  parts_->pods.send_unbounded(
+      StopChild{m.id, reply_as(ChildStopped{m.id, m.uid}, runtime_timeout)});
+}
+
+void AgentActor::on(const ChildStopped& m) {
+  stopping_.erase(m.id);
+  admission_.forget(m.id);  // the pod's actor may have noticed the deletion first
+  parts_->table->erase(m.id);
+  parts_->resources->forget(m.uid);
+  if (parts_->prober) parts_->prober.send_unbounded(EndNetworkChecks{m.uid});
+  seen_.erase(m.id);
+  check_soon();
 }
 
 }  // namespace shoal::agent

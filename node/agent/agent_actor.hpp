@@ -30,6 +30,18 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
   void on(const PermitGranted& m) { status_writer_.add_permit(m.permit); }
   void on(const PodGone& m);
   void on(const ReadLog& m) { log_readers_.add(m); }
+  void on(const SyncPods&);
+  void on(const CaughtUp& m);
+  void on(const RetryAdoption&);
+  void on(const Relist&);
+  void on(const SandboxesListed& m);
+  void on(const RemoveOrphan& m);
+  void on(const SandboxRemoved& m);
+  void on(const FoldersListed& m);
+  void on(const ChildStopped& m);
+  void on(const StatusWritten& m) { status_writer_.on(m); }
+  void on(const ReadMoreLog& m) { log_readers_.read(m.stream); }
+  void on(const LogChunkRead& m) { log_readers_.on(m); }
 
  private:
   using RuntimeStatusPtr = std::shared_ptr<const runtime::SandboxStatus>;
@@ -43,16 +55,13 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
   void await_exits();
   void check_soon();
   void reconcile();
-  void catch_up();
-  void adopt(NodeEpoch epoch);
-  void adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> all, MonoTime asked);
+  void list_sandboxes(std::optional<NodeEpoch> adoption);
+  void adopt(const SandboxesListed& listed);
+  void finish_relist(const SandboxesListed& listed);
   bool stop_orphan(const RuntimeStatusPtr& orphan, size_t same_name_count);
-  void kill_orphan(const Uid& uid);
   void remove_folder(const Uid& uid);
   void finish_adoption(NodeEpoch epoch);
-  void remove_stale_folders();
   void allocate(const core::Pod& pod);
-  void relist();
   void sync_pods(const objects::View& view);
   bool is_seen(std::string_view id, const store::Object& object) const;
   void see_pod(const core::Pod& pod, const store::ObjectPtr& stored);

@@ -1,5 +1,6 @@
 // Tests of the actors of containers and probes, with a simulated runtime.
 
+#include "actors/runtime/supervision/injection.hpp"
 #include "node/agent/agent_world.hpp"
 #include "schema/base/log/logging.hpp"
 
@@ -44,6 +45,26 @@ TEST_P(PodActors, exist_until_the_pod_has_ended) {
   w.pass(5s);
   EXPECT_EQ(w.replica.phase("web"), "Succeeded");
   EXPECT_EQ(paths_below_web(), Texts());
+}
+
+TEST_P(PodActors, go_on_when_a_fault_that_drops_their_timers_and_results_has_ended) {
+  w.pass(1s);
+  int pods = 0;
+  for (const char* type : {"SyncPods", "SandboxCreated", "Launched"}) {
+    const auto fault = w.system->inject({.name = "drop",
+                                         .effect = Effect::drop,
+                                         .path = "n1/simulated/sim-1",
+                                         .below = true,
+                                         .message = type,
+                                         .loss = Loss::silent,
+                                         .ends = w.clock.mono() + 4s});
+    const std::string name = "web-" + std::to_string(++pods);
+    w.create(name);
+    w.pass(3s);
+    EXPECT_NE(w.replica.phase(name), "Running") << type;
+    w.pass(4s);
+    EXPECT_EQ(w.replica.phase(name), "Running") << type;
+  }
 }
 
 TEST(FinishedPods, do_not_hide_a_later_pod) {

@@ -46,7 +46,7 @@ RegistrarActor::RegistrarActor(Context& context, std::shared_ptr<const NodeParts
 Status RegistrarActor::start() {
   ready_ = parts_->table->adopted();
   requeue_in(Duration::zero());
-  renew_in(Duration::zero());
+  send_later(Duration::zero(), RenewLease{});
   return {};
 }
 
@@ -55,19 +55,9 @@ void RegistrarActor::on(const AgentReady& m) {
   reconcile();
 }
 
-void RegistrarActor::on(const NodeChanged&) {
-  reconcile();
-}
-
 void RegistrarActor::requeue_in(Duration delay) {
   if (timer_) context().cancel(*timer_);
-  timer_ = context().later(
-      delay,
-      [this] {
-        timer_.reset();
-        reconcile();
-      },
-      "reconcile");
+  timer_ = send_later(delay, CheckNode{});
 }
 
 void RegistrarActor::reconcile() {
@@ -77,30 +67,26 @@ void RegistrarActor::reconcile() {
   }
   if (!runtime_.images) return update_node();  // the capabilities of other runtimes never change
   writing_ = true;
-  using runtime::Capabilities;
-  const auto answer = reply_here<Capabilities>(capabilities_timeout, [this](auto capabilities) {
-    if (capabilities.ok()) runtime_ = std::move(*capabilities);
-    writing_ = false;
-    // The answer may be older than the change that was reported meanwhile.
-    if (std::exchange(again_, false)) return reconcile();
-    update_node();
-  });
-  ask(setup().runtime.ref, runtime::ReadCapabilities{answer});
+  ask(setup().runtime.ref,
+      runtime::ReadCapabilities{reply_as(CapabilitiesRead{}, capabilities_timeout)});
+}
+
+void RegistrarActor::on(const CapabilitiesRead& m) {
+  if (m.status.ok()) runtime_ = m.value;
+  writing_ = false;
+  // The answer may be older than the change that was reported meanwhile.
+  if (std::exchange(again_, false)) return reconcile();
+  update_node();
 }
 
 void RegistrarActor::update_node() {
   const objects::View view = setup().view();
-  auto after = [this](bool written) {
-    writing_ = false;
-    if (std::exchange(again_, false) && written) return reconcile();
-    requeue_in(written ? Duration::zero() : write_retry_after);
-  };
   auto stored = view.get<core::Node>("", setup().node);
   NodeEpoch epoch = view.snapshot().node_epoch(setup().node);
-  if (!stored) return write(operation(Verb::create, "", new_node(setup())), view, after);
+  if (!stored) return write(operation(Verb::create, "", new_node(setup())), view);
   core::Node next = *stored;
   if (correct_labels(setup(), next))
-    return write(operation(Verb::update, "", std::move(next)), view, after);
+    return write(operation(Verb::update, "", std::move(next)), view);
   // Reports Ready only under the epoch that the agent has taken over. After a restart, this has not
   // happened yet, and the stored condition is kept. It is not Ready if the node was declared dead.
   bool ready = runtime_.problem.empty() && (ready_ ? ready_ == epoch : is_ready(*stored));
@@ -109,27 +95,13 @@ void RegistrarActor::update_node() {
                             : setup().machine ? report_in(stored->status)
                                               : NodeReport{.images = stored->status.images};
   next.status = node_status(setup(), runtime_, stored->status, report, ready, context().wall());
-  auto reported = [this, after, events = node_events(stored->status, next.status),
-                   uid = stored->metadata.uid](bool written) {
-    if (written && setup().record_event)
-      for (const std::string& reason : events)
-        setup().record_event(
-            "", setup().node, uid,
-            {false, reason, "Node " + setup().node + " status is now: " + reason, {}});
-    after(written);
-  };
-  if (next.status != stored->status)
-    return write(operation(Verb::update_status, "", std::move(next)), view, reported);
-  requeue_in(check_every(setup()));
-}
-
-void RegistrarActor::renew_in(Duration delay) {
-  (void)context().later(
-      delay, [this] { renew(); }, "renew");
+  if (next.status == stored->status) return requeue_in(check_every(setup()));
+  NodeWritten then{stored->metadata.uid, node_events(stored->status, next.status)};
+  write(operation(Verb::update_status, "", std::move(next)), view, std::move(then));
 }
 
 // Each renewal schedules the next one.
-void RegistrarActor::renew() {
+void RegistrarActor::on(const RenewLease&) {
   const objects::View view = setup().view();
   std::string namespace_(lease_namespace);
   auto stored = view.get<coordination::Lease>(namespace_, setup().node);
@@ -139,33 +111,44 @@ void RegistrarActor::renew() {
   auto o = operation(stored ? Verb::update : Verb::create, namespace_, std::move(lease));
   auto planned = setup().writer.plan(setup().node, view.snapshot().node_epoch(setup().node), view,
                                      o, context().wall(), context().random().seed());
-  if (!planned.ok()) return renew_in(lease_retry);
-  if (!*planned) return renew_in(lease_renewal);
-  auto answer = reply_here<store::Outcome>(write_timeout, [this](Result<store::Outcome> result) {
-    renew_in(result.ok() && result->committed() ? next_renewal(setup(), context().now())
-                                                : lease_retry);
-  });
-  setup().writer(std::move(**planned), answer);
+  if (!planned.ok() || !*planned)
+    return (void)send_later(planned.ok() ? lease_renewal : lease_retry, RenewLease{});
+  setup().writer(std::move(**planned),
+                 reply_as(WriteEnded{namespace_ + "/" + setup().node}, write_timeout));
+}
+
+void RegistrarActor::on(const WriteEnded& m) {
+  const bool renewed = m.status.ok() && m.value.committed();
+  send_later(renewed ? next_renewal(setup(), context().now()) : lease_retry, RenewLease{});
 }
 
 void RegistrarActor::write(const objects::Operation& o, const objects::View& view,
-                           std::function<void(bool)> then) {
+                           NodeWritten then) {
   writing_ = true;
   auto planned = setup().writer.plan(setup().node, view.snapshot().node_epoch(setup().node), view,
                                      o, context().wall(), context().random().seed());
-  if (!planned.ok()) return then(false);
-  // The API server's rules may make this update a no-op, so do not retry it immediately.
-  const auto unchanged = [this] {
-    writing_ = false;
-    requeue_in(std::exchange(again_, false) ? write_retry_after : check_every(setup()));
-  };
-  if (!*planned) return unchanged();
-  auto answer = reply_here<store::Outcome>(write_timeout, [then, unchanged](auto result) {
-    const bool committed = result.ok() && result->committed();
-    if (committed && !node::has_changed(result)) return unchanged();
-    then(committed);
-  });
-  setup().writer(std::move(**planned), answer);
+  if (!planned.ok()) return on(NodeWritten{.status = planned.status()});
+  if (!*planned) return finish_unchanged();
+  setup().writer(std::move(**planned), reply_as(std::move(then), write_timeout));
+}
+
+void RegistrarActor::on(const NodeWritten& m) {
+  const bool written = m.status.ok() && m.value.committed();
+  if (written && !node::has_changed(m.value)) return finish_unchanged();
+  if (written && setup().record_event)
+    for (const std::string& reason : m.events)
+      setup().record_event(
+          "", setup().node, m.uid,
+          {false, reason, "Node " + setup().node + " status is now: " + reason, {}});
+  writing_ = false;
+  if (std::exchange(again_, false) && written) return reconcile();
+  requeue_in(written ? Duration::zero() : write_retry_after);
+}
+
+// The API server's rules may make an update a no-op, so it is not retried immediately.
+void RegistrarActor::finish_unchanged() {
+  writing_ = false;
+  requeue_in(std::exchange(again_, false) ? write_retry_after : check_every(setup()));
 }
 
 }  // namespace shoal::agent

@@ -15,16 +15,20 @@ class RegistrarActor final : public Actor<RegistrarActor, RegistrarMail> {
   RegistrarActor(Context& context, std::shared_ptr<const NodeParts> parts);
   Status start() override;
   void on(const AgentReady& m);
-  void on(const NodeChanged& m);
+  void on(const NodeChanged&) { reconcile(); }
+  void on(const CheckNode&) { reconcile(); }
+  void on(const CapabilitiesRead& m);
+  void on(const NodeWritten& m);
+  void on(const RenewLease&);
+  void on(const WriteEnded& m);
 
  private:
   void reconcile();
   void update_node();
   void requeue_in(Duration delay);
-  void renew();
-  void renew_in(Duration delay);
-  void write(const objects::Operation& operation, const objects::View& view,
-             std::function<void(bool written)> then);
+  // `then` names the Events to record if the write changes the Node.
+  void write(const objects::Operation& operation, const objects::View& view, NodeWritten then = {});
+  void finish_unchanged();
   const AgentSetup& setup() const { return *parts_->setup; }
 
   std::shared_ptr<const NodeParts> parts_;

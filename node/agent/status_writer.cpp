@@ -79,20 +79,22 @@ void StatusWriter::write(const PodStatusReport& report) {
   }
   if (!*planned) return report.reply.answer(Done{});
   ++inflight_;
-  auto answer = reply_here<store::Outcome>(
-      context_, write_timeout, [this, reply = report.reply](const Result<store::Outcome>& outcome) {
-        --inflight_;
-        if (!outcome.ok())
-          reply.answer(outcome.status());
-        else if (outcome->committed())
-          reply.answer(Done{});
-        else
-          reply.answer(store::to_status(*outcome));
-        if (outcome.ok() && outcome->refusal == store::Refusal::node_epoch)
-          (void)node_.agent.send(Changed{});
-        write_next();
-      });
-  setup().writer(std::move(**planned), answer, cause);
+  const IncarnationRef<AgentMail> self(context_);
+  setup().writer(std::move(**planned), self.reply_as(StatusWritten{report.reply}, write_timeout),
+                 cause);
+}
+
+void StatusWriter::on(const StatusWritten& m) {
+  --inflight_;
+  if (!m.status.ok())
+    m.reply.answer(m.status);
+  else if (m.value.committed())
+    m.reply.answer(Done{});
+  else
+    m.reply.answer(store::to_status(m.value));
+  if (m.status.ok() && m.value.refusal == store::Refusal::node_epoch)
+    (void)node_.agent.send(Changed{});
+  write_next();
 }
 
 }  // namespace shoal::agent

@@ -19,6 +19,7 @@ class StatusWriter {
 
   void add(const PodStatusReport& report);
   void add_permit(WritePermits::Permit permit);
+  void on(const StatusWritten& m);
 
  private:
   void write_next();

@@ -2,6 +2,8 @@
 # The actors that exist once in the agent of each node (node/agent/agent.hpp).
 
 using Mail = import "mail.capnp";
+using Calls = import "runtime.capnp";
+using Replica = import "replica.capnp";
 using Runtime = import "runtime_state.capnp";
 using Status = import "/schema/kinds/core/pod_status.capnp";
 $Mail.folder("node/agent/parts");
@@ -16,6 +18,20 @@ struct AgentMail $Mail.mailbox {
     permitGranted @3 :PermitGranted;  # The agent may begin another write.
     podGone @4 :PodGone;  # Nothing is left of a pod, so its actor can be stopped.
     readLog @5 :ReadLog;  # Stream the log of a container.
+
+    # The actor's own messages.
+    syncPods @6 :Void;  # Handle the changes since the last such message.
+    caughtUp @7 :CaughtUp;  # The replica has caught up with the leader after a start.
+    retryAdoption @8 :Void;  # The leader or the runtime had failed, so ask again.
+    relist @9 :Void;  # Compare the runtime's pods with the known ones.
+    sandboxesListed @10 :SandboxesListed;  # The runtime's pods, for an adoption or a relist.
+    removeOrphan @11 :RemoveOrphan;  # Try again to kill a pod that must not run here.
+    sandboxRemoved @12 :SandboxRemoved;  # The attempt to kill such a pod has ended.
+    foldersListed @13 :FoldersListed;  # The pods that have files on the disk.
+    childStopped @14 :ChildStopped;  # The actor of a pod has ended after PodGone.
+    statusWritten @15 :StatusWritten;  # The write for a PodStatusReport has ended.
+    readMoreLog @16 :ReadMoreLog;  # The pause of a stream of a log has ended.
+    logChunkRead @17 :LogChunkRead;  # The runtime has read the next lines for such a stream.
   }
 }
 
@@ -40,7 +56,7 @@ struct PermitGranted {
   permit @0 :Permit;  # It is returned when its last copy is destroyed.
 }
 
-struct Permit $Mail.handle("std::shared_ptr<void>") { id @0 :UInt64; }
+struct Permit $Mail.handle("std::shared_ptr<const agent::WritePermit>") { id @0 :UInt64; }
 
 struct PodGone {
   id @0 :Text;  # The id of the pod's actor.
@@ -69,10 +85,64 @@ struct LogOptions {
 
 struct Sink $Mail.handle("std::shared_ptr<agent::LogSink>") { id @0 :UInt64; }
 
+struct CaughtUp {
+  status @0 :Mail.Status;  # Why it has not.
+}
+
+struct SandboxesListed {
+  asked @0 :Mail.MonoTime;  # When the runtime was asked.
+  adoption @1 :Mail.NodeEpoch $Mail.optional;  # The agent takes over the pods under this epoch.
+  status @2 :Mail.Status;  # The runtime's error.
+  value @3 :List(Runtime.SandboxStatus);  # All its pods.
+}
+
+struct RemoveOrphan {
+  uid @0 :Text;  # The uid of the pod.
+}
+
+struct SandboxRemoved {
+  uid @0 :Text;  # The uid of the pod.
+  status @1 :Mail.Status;  # The runtime's error.
+}
+
+struct FoldersListed {
+  status @0 :Mail.Status;  # Why there is no list.
+  value @1 :List(Text);  # The uids of the pods.
+}
+
+struct ChildStopped {
+  id @0 :Text;  # The id of the actor.
+  uid @1 :Text;  # The uid of its pod.
+  status @2 :Mail.Status;  # The supervisor's error.
+}
+
+struct StatusWritten {
+  reply @0 :Mail.Reply(Mail.Done);  # That of the PodStatusReport.
+  status @1 :Mail.Status;  # Why there is no outcome.
+  value @2 :Replica.Outcome;  # The outcome.
+}
+
+struct ReadMoreLog {
+  stream @0 :UInt64;  # Counts the ReadLog messages.
+}
+
+struct LogChunkRead {
+  stream @0 :UInt64;  # As in ReadMoreLog.
+  status @1 :Mail.Status;  # The runtime's error.
+  value @2 :Calls.LogChunk;  # The lines.
+}
+
 struct RegistrarMail $Mail.mailbox {
   union {
     agentReady @0 :AgentReady;  # The agent has taken over the running pods.
     nodeChanged @1 :Void;  # The Node object or the node's measurements have changed.
+
+    # The actor's own messages.
+    checkNode @2 :Void;  # Compare the Node object with the state of the node.
+    capabilitiesRead @3 :CapabilitiesRead;  # The runtime has described itself.
+    nodeWritten @4 :NodeWritten;  # A write of the Node object has ended.
+    renewLease @5 :Void;  # Renew the Lease of the node.
+    writeEnded @6 :WriteEnded;  # That write has ended.
   }
 }
 
@@ -80,10 +150,42 @@ struct AgentReady {
   epoch @0 :Mail.NodeEpoch;  # The epoch under which it has done so.
 }
 
-struct ResourcesMail $Mail.mailbox {
-  measureNode @0 :Void;  # Measure the machine, and evict a pod if a resource is scarce.
+struct CapabilitiesRead {
+  status @0 :Mail.Status;  # The runtime's error.
+  value @1 :Calls.Capabilities;  # What it can do, and its health.
+}
+
+struct NodeWritten {
+  uid @0 :Text;  # The uid of the Node, if there are Events.
+  events @1 :List(Text);  # The reasons of the Events to record if the write has changed the Node.
+  status @2 :Mail.Status;  # Why there is no outcome.
+  value @3 :Replica.Outcome;  # The outcome.
+}
+
+struct WriteEnded {
+  object @0 :Text;  # The namespace and the name of the object.
+  status @1 :Mail.Status;  # Why there is no outcome.
+  value @2 :Replica.Outcome;  # The outcome.
 }
 
 struct StaticPodsMail $Mail.mailbox {
-  staticPodsChanged @0 :Void;  # A static pod or a mirror pod has changed.
+  union {
+    staticPodsChanged @0 :Void;  # A static pod or a mirror pod has changed.
+
+    # The actor's own messages.
+    scanManifests @1 :Void;  # Read the folder again.
+    manifestsScanned @2 :ManifestsScanned;  # It has been read.
+    sandboxesListed @3 :SandboxesListed;  # The runtime's pods, for their adoption.
+    writeEnded @4 :WriteEnded;  # A write of a mirror pod has ended.
+  }
+}
+
+struct ManifestsScanned {
+  status @0 :Mail.Status;  # Why the folder cannot be read.
+  value @1 :List(Mail.Entry(Text, ManifestFile));  # Its files, by name.
+}
+
+struct ManifestFile {
+  status @0 :Mail.Status;  # Why it cannot be read.
+  text @1 :Data $Mail.type("std::string") $Mail.secret;  # Its content.
 }

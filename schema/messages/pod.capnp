@@ -2,10 +2,12 @@
 # The actors of a pod, of its containers and of their probes (node/agent/pod/), and the prober.
 
 using Mail = import "mail.capnp";
+using Agent = import "agent.capnp";
+using Calls = import "runtime.capnp";
 using Runtime = import "runtime_state.capnp";
 $Mail.folder("node/agent/parts");
 $Mail.namespace("agent");
-$Mail.includes(["node/agent/lifecycle/probing.hpp", "node/agent/parts/handles.hpp"]);
+$Mail.includes(["node/agent/lifecycle/tracked_pod.hpp", "node/agent/parts/handles.hpp"]);
 
 # ---- The pod
 
@@ -20,6 +22,23 @@ struct PodMail $Mail.mailbox {
     stopFailed @6 :Void;  # The runtime has not stopped a container, so its known state may be wrong.
     probeChanged @7 :ProbeChanged;  # A probe has reached a threshold.
     probeRestarted @8 :ProbeRestarted;  # The actor of a probe has restarted and needs its order.
+
+    # The actor's own messages.
+    podTimer @9 :PodTimer;  # A wait has ended.
+    sandboxesListed @10 :Agent.SandboxesListed;  # The answer to ListSandboxes.
+    sandboxCreated @11 :SandboxCreated;  # The answer to RunSandbox.
+    sandboxLimited @12 :SandboxLimited;  # The answer to LimitSandbox.
+    sandboxRemoved @13 :Agent.SandboxRemoved;  # The answer to RemoveSandbox.
+    pullBegan @14 :PullBegan;  # The runtime contacts a registry.
+    imageEnsured @15 :ImageEnsured;  # The answer to EnsureImage.
+    containerResized @16 :ContainerResized;  # The answer to ResizeContainer.
+    containerRemoved @17 :ContainerRemoved;  # The answer to RemoveContainer.
+    volumesWritten @18 :VolumesWritten;  # The files of the volumes were written.
+    storageMeasured @19 :StorageMeasured;  # The pod's files were compared with its limits.
+    keyGenerated @20 :KeyGenerated;  # The key for a certificate is ready.
+    writeEnded @21 :Agent.WriteEnded;  # A write of a PodCertificateRequest has ended.
+    statusReported @22 :StatusReported;  # The answer to PodStatusReport.
+    childStopped @23 :Agent.ChildStopped;  # The actor of a container or of a probe has ended.
   }
 }
 
@@ -76,6 +95,85 @@ struct ProbeRestarted {
   kind @1 :ProbeKind;  # Which of the container's probes it is.
 }
 
+struct PodTimer {
+  wait @0 :PodWait;  # What the actor has waited for.
+  container @1 :Text;  # For `start` and `resize`.
+}
+
+enum PodWait {
+  reconcile @0;  # The time of the next reconciliation.
+  report @1;  # The time at which the status may be reported.
+  runtime @2;  # The pause after the runtime has failed to list its pods.
+  sandbox @3;  # The pause after it was unavailable for RunSandbox.
+  start @4;  # The pause after it was unavailable for StartContainer.
+  resize @5;  # The pause after a resize.
+  certificate @6;  # The pause after a step towards a certificate.
+}
+
+struct SandboxCreated {
+  status @0 :Mail.Status;  # Why it was not created.
+  value @1 :Calls.NewSandbox;  # The sandbox.
+}
+
+struct SandboxLimited {
+  began @0 :Mail.MonoTime;  # When the runtime was asked.
+  status @1 :Mail.Status;  # Its error.
+}
+
+struct PullBegan {
+  field @0 :Text;  # The container, as the field of an Event.
+  image @1 :Text;  # The image that is pulled.
+}
+
+struct ImageEnsured {
+  container @0 :Text;  # Its name.
+  field @1 :Text;  # The container, as the field of an Event.
+  image @2 :Text;  # The image that the container had at the time of the request.
+  began @3 :Mail.MonoTime;  # When the runtime was asked.
+  status @4 :Mail.Status;  # Its error.
+  value @5 :Calls.Image;  # The image.
+}
+
+struct ContainerResized {
+  container @0 :Text;  # Its name.
+  attempt @1 :UInt32;  # Its restart count.
+  resources @2 :Runtime.Resources;  # Its new limits.
+  status @3 :Mail.Status;  # The runtime's error.
+}
+
+struct ContainerRemoved {
+  container @0 :Text;  # Its name.
+  attempt @1 :UInt32;  # Its restart count.
+  status @2 :Mail.Status;  # The runtime's error.
+}
+
+struct VolumesWritten {
+  began @0 :Mail.MonoTime;  # When the work was requested.
+  status @1 :Mail.Status;  # Why it has failed.
+}
+
+struct StorageMeasured {
+  exceeded @0 :Eviction $Mail.optional;  # Absent: the pod is within its limits.
+}
+
+struct Eviction $Mail.cpp("agent::Eviction") {
+  message @0 :Text $Mail.secret;  # For the status of the pod.
+  grace @1 :Mail.Duration;  # The time until its containers are killed.
+  cause @2 :UInt8;  # An Eviction::Cause.
+}
+
+struct KeyGenerated {
+  name @0 :Text;  # The name of the PodCertificateRequest.
+  status @1 :Mail.Status;  # Why there is no key.
+  keyPem @2 :Text $Mail.secret;  # The private key.
+  request @3 :Data $Mail.type("std::string");  # The proof of its possession, in PKCS#10.
+}
+
+struct StatusReported {
+  deletion @0 :Bool;  # The report has asked for the deletion of the pod.
+  status @1 :Mail.Status;  # Why the write has failed.
+}
+
 # ---- A container
 
 struct ContainerMail $Mail.mailbox {
@@ -85,6 +183,11 @@ struct ContainerMail $Mail.mailbox {
     forgetAttempts @2 :Void;  # The pod gets a new sandbox, in which attempts may have old numbers.
     hookAnswered @3 :HookAnswered;  # From the actor itself, so that the answer survives its restart.
     stopRefused @4 :StopRefused;  # Likewise.
+
+    # The actor's own messages.
+    devicesPrepared @5 :DevicesPrepared;  # The device plugins have answered before a start.
+    launched @6 :Launched;  # The attempt to start the container has ended.
+    workDue @7 :Void;  # A hook or a stop must go on at this time.
   }
 }
 
@@ -95,6 +198,18 @@ struct StartAttempt {
 }
 
 struct LaunchHandle $Mail.handle("std::shared_ptr<const agent::Launch>") { id @0 :UInt64; }
+
+struct DevicesPrepared {
+  launch @0 :LaunchHandle;  # Identifies the order.
+  status @1 :Mail.Status;  # The error of a plugin.
+}
+
+struct Launched {
+  launch @0 :LaunchHandle;  # Identifies the order.
+  step @1 :StartStep;  # The last step that was tried.
+  status @2 :Mail.Status;  # Why it has failed.
+  value @3 :Text;  # The runtime's id of the container, if it has one.
+}
 
 struct StopAttempt {
   attempt @0 :UInt32;  # The restart count of the container.
@@ -126,7 +241,22 @@ struct ProbeMail $Mail.mailbox {
   union {
     startProbing @0 :StartProbing;  # Probe one attempt of the container. Can be repeated.
     stopProbing @1 :Void;  # Do nothing until the next order.
+
+    # The actor's own messages.
+    probeDue @2 :ProbeDue;  # Begin the next try.
+    probeAnswered @3 :ProbeAnswered;  # A try has ended.
   }
+}
+
+struct ProbeDue {
+  order @0 :UInt64;  # Counts the orders. The messages for earlier ones are ignored.
+}
+
+struct ProbeAnswered {
+  order @0 :UInt64;  # As in ProbeDue.
+  next @1 :Mail.MonoTime;  # The time of the next try.
+  status @2 :Mail.Status;  # Why there is no outcome.
+  value @3 :CheckOutcome;  # The result of the try.
 }
 
 struct StartProbing {

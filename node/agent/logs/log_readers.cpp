@@ -106,37 +106,44 @@ Handover LogReaders::Session::deliver() {
 void LogReaders::add(const ReadLog& ask) {
   auto place = find_log(setup_, setup_.view(), ask);
   if (!place.ok()) return ask.done.answer(place.status());
-  read(std::make_shared<Session>(Session{ask, std::move(*place), LogText(ask.options)}));
+  sessions_[++streams_] =
+      std::make_shared<Session>(Session{ask, std::move(*place), LogText(ask.options)});
+  read(streams_);
 }
 
-void LogReaders::read(const std::shared_ptr<Session>& session) {
-  auto again = [this, session](Duration d) {
-    (void)context_.later(d, [this, session] { read(session); }, "read_log");
-  };
-  auto end = [session](Result<Done> result) { session->ask.done.answer(std::move(result)); };
-  Handover delivered = session->deliver();
-  if (delivered == Handover::reader_busy) return again(log_reader_gap);
-  if (delivered == Handover::reader_gone || session->over) return end(Done{});
-  if (Duration pause = std::exchange(session->pause, {}); pause > Duration::zero())
-    return again(pause);
-  auto answer = reply_here<runtime::LogChunk>(
-      context_, read_timeout, [this, session, end](const Result<runtime::LogChunk>& chunk) {
-        if (!chunk.ok()) return end(chunk.status());
-        session->text.feed(std::exchange(session->offset, chunk->next_offset), chunk->bytes,
-                           session->text_out);
-        session->file = chunk->file;
-        if (const auto tail = chunk->at_end ? session->text.caught_up() : std::nullopt) {
-          session->offset = *tail;
-        } else if (chunk->at_end) {
-          session->over = !session->ask.options.follow || session->last_round;
-          session->last_round = !may_grow(setup_.view(), session->ask, session->place);
-          session->pause = log_follow_gap;
-        }
-        session->over = session->over || session->text.is_complete();
-        read(session);
-      });
-  ask(setup_.runtime.ref, runtime::ReadLogChunk{session->place.key, session->place.path,
-                                                session->offset, session->file, answer});
+void LogReaders::read(uint64_t stream) {
+  Session& session = *sessions_.at(stream);
+  const Handover delivered = session.deliver();
+  if (delivered == Handover::reader_busy)
+    return (void)self_.send_later(log_reader_gap, ReadMoreLog{stream});
+  if (delivered == Handover::reader_gone || session.over) return end(stream, Done{});
+  if (Duration pause = std::exchange(session.pause, {}); pause > Duration::zero())
+    return (void)self_.send_later(pause, ReadMoreLog{stream});
+  ask(setup_.runtime.ref,
+      runtime::ReadLogChunk{session.place.key, session.place.path, session.offset, session.file,
+                            self_.reply_as(LogChunkRead{stream}, read_timeout)});
+}
+
+void LogReaders::on(const LogChunkRead& m) {
+  if (!m.status.ok()) return end(m.stream, m.status);
+  Session& session = *sessions_.at(m.stream);
+  const runtime::LogChunk& chunk = m.value;
+  session.text.feed(std::exchange(session.offset, chunk.next_offset), chunk.bytes,
+                    session.text_out);
+  session.file = chunk.file;
+  if (const auto tail = chunk.at_end ? session.text.caught_up() : std::nullopt) {
+    session.offset = *tail;
+  } else if (chunk.at_end) {
+    session.over = !session.ask.options.follow || session.last_round;
+    session.last_round = !may_grow(setup_.view(), session.ask, session.place);
+    session.pause = log_follow_gap;
+  }
+  session.over = session.over || session.text.is_complete();
+  read(m.stream);
+}
+
+void LogReaders::end(uint64_t stream, Result<Done> result) {
+  sessions_.extract(stream).mapped()->ask.done.answer(std::move(result));
 }
 
 }  // namespace shoal::agent

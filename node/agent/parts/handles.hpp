@@ -15,6 +15,8 @@ struct Launch {
   std::vector<VolumePlan> volumes;  // without the content of files
 };
 
+class WritePermit;  // write_permits.hpp
+
 // The client's end of a log stream. The agent calls it, so it must return quickly.
 class LogSink {
  public:

@@ -21,16 +21,6 @@ inline constexpr Duration runtime_timeout = 10s;  // for read-only requests to t
 inline constexpr Duration runtime_retry = 1s;     // after the runtime was unavailable
 inline constexpr size_t pod_mailbox_max = 64;
 
-// Returns a reply whose result is passed to `then` in the actor of `context`. Unlike reply_here(),
-// it costs no timer, so use it only if the receiver has its own timeout, as the runtime has.
-template <class T>
-Reply<T> reply_in(const Context& context, std::string_view name,
-                  std::function<void(const Result<T>&)> then) {
-  return Reply<T>([back = context.reentry(), name, then = std::move(then)](Result<T> result) {
-    back.post([then, result = std::move(result)] { then(result); }, name);
-  });
-}
-
 using PodRef = Ref<PodMail>;
 class ResourceState;
 

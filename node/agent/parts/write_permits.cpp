@@ -13,7 +13,7 @@ WritePermits::Permit WritePermits::take(AgentRef agent) {
 
 WritePermits::Permit WritePermits::issue() {
   --free_;
-  return {this, [self = shared_from_this()](void*) { self->give_back(); }};
+  return std::make_shared<const WritePermit>(shared_from_this());
 }
 
 void WritePermits::give_back() {

@@ -16,7 +16,7 @@ using AgentRef = Ref<AgentMail>;
 
 class WritePermits : public std::enable_shared_from_this<WritePermits> {
  public:
-  using Permit = std::shared_ptr<void>;  // returned when its last copy is destroyed
+  using Permit = std::shared_ptr<const WritePermit>;  // returned when its last copy is destroyed
 
   explicit WritePermits(size_t permits) : free_(permits) {}
   // Returns a permit if one is free. Otherwise returns null, and sends PermitGranted to the agent
@@ -24,6 +24,7 @@ class WritePermits : public std::enable_shared_from_this<WritePermits> {
   Permit take(AgentRef agent);
 
  private:
+  friend class WritePermit;
   Permit issue();
   void give_back();
 
@@ -31,6 +32,17 @@ class WritePermits : public std::enable_shared_from_this<WritePermits> {
   size_t free_;
   std::deque<AgentRef> waiting_;
   bool granting_ = false;  // avoids recursion when a receiver returns its permit at once
+};
+
+class WritePermit {
+ public:
+  explicit WritePermit(std::shared_ptr<WritePermits> owner) : owner_(std::move(owner)) {}
+  ~WritePermit() { owner_->give_back(); }
+  WritePermit(const WritePermit&) = delete;
+  WritePermit& operator=(const WritePermit&) = delete;
+
+ private:
+  const std::shared_ptr<WritePermits> owner_;
 };
 
 }  // namespace shoal::agent

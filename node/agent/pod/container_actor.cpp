@@ -73,44 +73,43 @@ void ContainerActor::on(const StartAttempt& m) {
 
 void ContainerActor::prepare_devices() {
   if (!state_->start->prepare_devices) return launch();
-  const auto prepared = [this, planned = state_->start->launch](const Result<Done>& ready) {
-    if (!ready.ok()) return launched(planned, StartStep::devices, ready.status());
-    if (state_->start && state_->start->launch == planned) launch();
-  };
-  setup().drivers->before_start({container_->pod->uid, container_->name,
-                                 reply_here<Done>(2 * plugins::device_call_timeout, prepared)});
+  const auto prepared =
+      reply_as(DevicesPrepared{state_->start->launch}, 2 * plugins::device_call_timeout);
+  setup().drivers->before_start({container_->pod->uid, container_->name, prepared});
+}
+
+void ContainerActor::on(const DevicesPrepared& m) {
+  if (!m.status.ok()) return on(Launched{m.launch, StartStep::devices, m.status});
+  if (state_->start && state_->start->launch == m.launch) launch();
 }
 
 void ContainerActor::launch() {
   const LaunchPtr planned = state_->start->launch;
-  const auto report = [this, planned, back = context().reentry()](StartStep step,
-                                                                  Result<std::string> id) {
-    back.post([=, this] { launched(planned, step, id); }, "launched");
-  };
-  const auto answer = [report](const Result<std::string>& id) {
-    report(id.status().code() == Code::bad_request ? StartStep::create : StartStep::run, id);
-  };
   const Uid& uid = container_->pod->uid;
   if (!setup().files || planned->spec.mounts.empty())
     return ask(setup().runtime.ref,
-               runtime::StartContainer{uid, {planned, &planned->spec}, Reply<std::string>(answer)});
+               runtime::StartContainer{
+                   uid, {planned, &planned->spec}, reply_as(Launched{planned, StartStep::run})});
   setup().files->post(
       container_->pod->namespace_, uid,
-      [=, ref = setup().runtime.ref, pin = container_->node->runs_images,
+      [=, self = incarnation(), ref = setup().runtime.ref, pin = container_->node->runs_images,
        folder = pod_folder(setup().pods_dir, uid)] {
         auto spec = std::make_shared<runtime::ContainerSpec>(planned->spec);
         Status status = check_persistent_folders(planned->volumes);
         if (status.ok()) status = prepare_sub_paths(*spec, folder, pin);
-        if (!status.ok()) return report(StartStep::mounts, status);
-        ask(ref, runtime::StartContainer{uid, std::move(spec), Reply<std::string>(answer)});
+        if (!status.ok()) return self.send(Launched{planned, StartStep::mounts, status});
+        ask(ref, runtime::StartContainer{uid, std::move(spec),
+                                         self.reply_as(Launched{planned, StartStep::run})});
       });
 }
 
-void ContainerActor::launched(const LaunchPtr& planned, StartStep step,
-                              const Result<std::string>& id) {
-  if (!state_->start || state_->start->launch != planned) return;
+void ContainerActor::on(const Launched& m) {
+  if (!state_->start || state_->start->launch != m.launch) return;
   const auto order = std::move(state_->start);
-  const runtime::ContainerSpec& spec = planned->spec;
+  const Result<std::string> id = answer_in(m);
+  const bool not_created = m.step == StartStep::run && m.status.code() == Code::bad_request;
+  const StartStep step = not_created ? StartStep::create : m.step;
+  const runtime::ContainerSpec& spec = m.launch->spec;
   const std::string& field = container_->field;
   if (setup().metrics && step >= StartStep::create)
     setup().metrics->container(field.starts_with("spec.init"), id.ok());
@@ -194,8 +193,7 @@ void ContainerActor::do_due_work() {
     send_stop(std::max(stop->end - now, std::min(stop->grace, grace_after_hook)));
   if (stop && stop->retry_at) next = std::min(next, *stop->retry_at);
   if (timer_) context().cancel(*std::exchange(timer_, std::nullopt));
-  if (next != MonoTime::max())
-    timer_ = context().later(next - now, [this] { do_due_work(); }, "due");
+  if (next != MonoTime::max()) timer_ = send_later(next - now, WorkDue{});
 }
 
 void ContainerActor::continue_hook(HookRun& run) {

@@ -59,6 +59,9 @@ class ContainerActor final : public Actor<ContainerActor, ContainerMail>, public
   void on(const ForgetAttempts&);
   void on(const HookAnswered& m);
   void on(const StopRefused& m);
+  void on(const DevicesPrepared& m);
+  void on(const Launched& m);
+  void on(const WorkDue&) { do_due_work(); }
 
  private:
   using HookRun = ContainerActorState::HookRun;
@@ -66,7 +69,6 @@ class ContainerActor final : public Actor<ContainerActor, ContainerMail>, public
 
   void prepare_devices();
   void launch();
-  void launched(const LaunchPtr& launch, StartStep step, const Result<std::string>& id);
   std::unique_ptr<HookRun> plan_run(std::shared_ptr<const Hook> hook, uint32_t attempt,
                                     Duration timeout);
   void do_due_work();

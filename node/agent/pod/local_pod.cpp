@@ -32,19 +32,17 @@ void LocalPod::ask_runtime() {
 }
 
 void LocalPod::list_sandboxes() {
-  using All = std::vector<runtime::SandboxStatus>;
-  auto answer = reply_here<All>(context, runtime_timeout, [this](Result<All> all) {
-    if (!all.ok()) {
-      (void)context.later(runtime_retry, [this] { list_sandboxes(); }, "ask_runtime");
-      return;
-    }
-    asking_ = false;
-    runtime_status.reset();
-    for (auto& each : *all)
-      if (each.uid == name.uid) runtime_status = std::move(each);
-    reconcile();
-  });
-  ask(runtime(), runtime::ListSandboxes{answer});
+  ask(runtime(),
+      runtime::ListSandboxes{self.reply_as(SandboxesListed{context.now()}, runtime_timeout)});
+}
+
+void LocalPod::on(const SandboxesListed& m) {
+  if (!m.status.ok()) return (void)self.send_later(runtime_retry, PodTimer{PodWait::runtime});
+  asking_ = false;
+  runtime_status.reset();
+  for (const auto& each : m.value)
+    if (each.uid == name.uid) runtime_status = each;
+  reconcile();
 }
 
 void LocalPod::operation_completed() {
@@ -55,13 +53,12 @@ void LocalPod::operation_completed() {
 void LocalPod::requeue_in(Duration delay) {
   if (timer_ && timer_->first <= context.now() + delay) return;
   if (timer_) context.cancel(*timer_);
-  timer_ = context.later(
-      delay,
-      [this] {
-        timer_.reset();
-        reconcile();
-      },
-      "reconcile");
+  timer_ = self.send_later(delay, PodTimer{PodWait::reconcile});
+}
+
+void LocalPod::requeued() {
+  timer_.reset();
+  reconcile();
 }
 
 SpecContext LocalPod::spec_context() const {

@@ -34,22 +34,18 @@ class LocalPod {
   void refresh_tracked();
 
   void requeue_in(Duration delay);
+  void requeued();             // after PodWait::reconcile
   void operation_completed();  // notes the time, and reconciles the pod
   // Lists the runtime's pods, unless that is in progress. Nothing is decided until it has answered.
   void ask_runtime();
+  void list_sandboxes();  // after PodWait::runtime
+  void on(const SandboxesListed& m);
   bool asks_runtime() const { return asking_; }
   // Whether the runtime has completed an operation after this time.
   bool has_changed_since(MonoTime time) const { return last_operation_ >= time; }
 
-  // Returns a callback that any thread may call. It runs `then` in the actor.
-  template <class T>
-  std::function<void(T)> in_actor(std::function<void(T)> then, std::string_view what) const {
-    return [back = context.reentry(), then = std::move(then), what](T value) {
-      back.post([then, value = std::move(value)] { then(value); }, what);
-    };
-  }
-
   Context& context;
+  const IncarnationRef<PodMail> self{context};
   const NodeParts& node;
   const PodName& name;
   const std::function<void()> reconcile;
@@ -62,8 +58,6 @@ class LocalPod {
   std::string volumes_error;
 
  private:
-  void list_sandboxes();
-
   bool asking_ = false;
   MonoTime last_operation_{};
   std::optional<TimerId> timer_;

@@ -72,6 +72,25 @@ void PodActor::on(const ProbeRestarted& m) {
   reconcile();
 }
 
+void PodActor::on(const PodTimer& m) {
+  switch (m.wait) {
+    case PodWait::reconcile:
+      return pod_.requeued();
+    case PodWait::report:
+      return reporter_.end_delay();
+    case PodWait::runtime:
+      return pod_.list_sandboxes();
+    case PodWait::sandbox:
+      return sandbox_.end_pause();
+    case PodWait::start:
+      return containers_.retry_start(m.container);
+    case PodWait::resize:
+      return containers_.end_resize(m.container);
+    case PodWait::certificate:
+      return certificates_.end_pause();
+  }
+}
+
 PodPtr PodActor::own_pod(const objects::View& view) const {
   if (is_static_uid(pod_.name.uid)) return {pod_.setup().static_pods->find(pod_.name.uid)};
   auto pod = view.get<core::Pod>(pod_.name.namespace_, pod_.name.name);

@@ -26,6 +26,21 @@ class PodActor final : public Actor<PodActor, PodMail>, public WorksOnObject {
   void on(const StopFailed&);
   void on(const ProbeChanged& m) { containers_.probe_changed(m); }
   void on(const ProbeRestarted& m);
+  void on(const PodTimer& m);
+  void on(const SandboxesListed& m) { pod_.on(m); }
+  void on(const SandboxCreated& m) { sandbox_.on(m); }
+  void on(const SandboxLimited& m) { limits_.on(m); }
+  void on(const SandboxRemoved& m) { sandbox_.on(m); }
+  void on(const PullBegan& m) { containers_.on(m); }
+  void on(const ImageEnsured& m) { containers_.on(m); }
+  void on(const ContainerResized& m) { containers_.on(m); }
+  void on(const ContainerRemoved& m) { containers_.on(m); }
+  void on(const VolumesWritten& m) { volumes_.on(m); }
+  void on(const StorageMeasured& m) { limits_.on(m); }
+  void on(const KeyGenerated& m) { certificates_.on(m); }
+  void on(const WriteEnded& m) { certificates_.on(m); }
+  void on(const StatusReported& m) { reporter_.on(m); }
+  void on(const ChildStopped& m) { children_.on(m); }
 
  private:
   void reconcile();
@@ -44,7 +59,8 @@ class PodActor final : public Actor<PodActor, PodMail>, public WorksOnObject {
   LocalPod pod_;
   PodChildren children_{pod_, *state_};
   PodDrivers drivers_{pod_, state_->actor};
-  PodVolumes volumes_{pod_, drivers_};
+  PodCertificates certificates_{pod_};
+  PodVolumes volumes_{pod_, drivers_, certificates_};
   PodLimits limits_{pod_};
   PodSandbox sandbox_{pod_, state_->actor};
   PodContainers containers_{pod_, children_, volumes_, drivers_};

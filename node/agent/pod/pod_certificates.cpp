@@ -61,14 +61,16 @@ Result<Credentials> PodCertificates::credentials(const core::Pod& pod,
 
 void PodCertificates::generate_key(const std::string& name, const std::string& type) {
   step_running_ = true;
-  auto generated = [this, name](const Result<PodKey>& key) {
-    if (key.ok()) certificates_[name].set_key(*key);
-    end_step(key.status());
-  };
-  pod_.setup().generating_keys->post(
-      [type, done = pod_.in_actor<Result<PodKey>>(generated, "key")] {
-        done(generate_pod_key(type));
-      });
+  pod_.setup().generating_keys->post([name, type, self = pod_.self] {
+    auto key = generate_pod_key(type);
+    if (!key.ok()) return self.send(KeyGenerated{name, key.status()});
+    self.send(KeyGenerated{name, Status(), std::move(key->pem), std::move(key->request)});
+  });
+}
+
+void PodCertificates::on(const KeyGenerated& m) {
+  if (m.status.ok()) certificates_[m.name].set_key(PodKey{m.key_pem, m.request});
+  end_step(m.status);
 }
 
 void PodCertificates::write_request(const objects::View& view,
@@ -79,21 +81,23 @@ void PodCertificates::write_request(const objects::View& view,
       pod_.setup().writer.plan(pod_.setup().node, pod_.node.table->adopted().value_or(NodeEpoch{}),
                                view, *operation, pod_.context.wall(), pod_.context.random().seed());
   if (!write.ok() || !*write) return end_step(write.status());
-  auto written = [this](const Result<store::Outcome>& outcome) {
-    end_step(outcome.ok() && !outcome->committed() ? store::to_status(*outcome) : outcome.status());
-  };
-  pod_.setup().writer(std::move(**write),
-                      reply_here<store::Outcome>(pod_.context, write_timeout, written));
+  const WriteEnded ended{operation->namespace_ + "/" + operation->name};
+  pod_.setup().writer(std::move(**write), pod_.self.reply_as(ended, write_timeout));
+}
+
+void PodCertificates::on(const WriteEnded& m) {
+  end_step(m.status.ok() && !m.value.committed() ? store::to_status(m.value) : m.status);
 }
 
 void PodCertificates::end_step(const Status& status) {
   if (!status.ok()) pod_.events.record_problem("FailedCertificate", status.message());
-  auto resume = [this] {
-    step_running_ = false;
-    pod_.reconcile();
-  };
-  (void)pod_.context.later(status.ok() ? Duration::zero() : certificate_step_retry, resume,
-                           "certificate");
+  pod_.self.send_later(status.ok() ? Duration::zero() : certificate_step_retry,
+                       PodTimer{PodWait::certificate});
+}
+
+void PodCertificates::end_pause() {
+  step_running_ = false;
+  pod_.reconcile();
 }
 
 }  // namespace shoal::agent

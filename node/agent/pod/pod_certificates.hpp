@@ -16,6 +16,10 @@ class PodCertificates {
   Result<Credentials> credentials(const core::Pod& pod,
                                   const core::PodCertificateProjection& wanted);
 
+  void on(const KeyGenerated& m);
+  void on(const WriteEnded& m);
+  void end_pause();  // after PodWait::certificate
+
  private:
   void generate_key(const std::string& name, const std::string& type);
   void write_request(const objects::View& view, const Result<objects::Operation>& operation);

@@ -140,16 +140,17 @@ bool PodChildren::retire() {
 
 void PodChildren::stop_child(std::string id) {
   ++stops_in_flight_;
-  const auto stopped = [this](const Result<Done>& result) {
-    stop_failed_ |= !result.ok() && result.status().code() != Code::not_found;
-    if (--stops_in_flight_ > 0) return;
-    if (stop_failed_) return pod_.requeue_in(runtime_retry);
-    state_.children = std::vector<PodActorState::Child>();
-    state_.retiring = false;
-    pod_.reconcile();
-  };
-  pod_.node.pods.send_unbounded(
-      StopChild{std::move(id), reply_here<Done>(pod_.context, runtime_timeout, stopped)});
+  auto stopped = pod_.self.reply_as(ChildStopped{id, pod_.name.uid}, runtime_timeout);
+  pod_.node.pods.send_unbounded(StopChild{std::move(id), std::move(stopped)});
+}
+
+void PodChildren::on(const ChildStopped& m) {
+  stop_failed_ |= !m.status.ok() && m.status.code() != Code::not_found;
+  if (--stops_in_flight_ > 0) return;
+  if (stop_failed_) return pod_.requeue_in(runtime_retry);
+  state_.children = std::vector<PodActorState::Child>();
+  state_.retiring = false;
+  pod_.reconcile();
 }
 
 }  // namespace shoal::agent

@@ -59,6 +59,7 @@ class PodChildren {
   // reconciled again later.
   bool retire();
   bool retiring() const { return state_.retiring; }
+  void on(const ChildStopped& m);
 
  private:
   PodActorState::Child* find(const std::string& container) const;

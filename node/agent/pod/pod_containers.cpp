@@ -119,11 +119,7 @@ void PodContainers::start_failed(const StartFailed& m) {
   tracked->post_start_running = false;
   if (m.error.code() == Code::unavailable || m.error.code() == Code::not_found) {
     // The runtime or the sandbox is gone. The container is not at fault, so there is no backoff.
-    auto retry = [this, name = m.container] {
-      end_start(*find_tracked(pod_.tracked, name));
-      pod_.ask_runtime();
-    };
-    return (void)pod_.context.later(runtime_retry, retry, "retry");
+    return (void)pod_.self.send_later(runtime_retry, PodTimer{PodWait::start, m.container});
   }
   tracked->image = {};
   ++tracked->start_failures;
@@ -132,6 +128,11 @@ void PodContainers::start_failed(const StartFailed& m) {
   tracked->start_reason = reason_for(m.step);
   end_start(*tracked);
   pod_.operation_completed();
+}
+
+void PodContainers::retry_start(const std::string& container) {
+  end_start(*find_tracked(pod_.tracked, container));
+  pod_.ask_runtime();
 }
 
 void PodContainers::exited(const runtime::ContainerExited& exited) {
@@ -190,30 +191,34 @@ void PodContainers::stop(const StopContainer& stop, const core::Pod* pod) {
 void PodContainers::resize(const StartContainer& resize, const core::Pod& pod) {
   find_tracked(pod_.tracked, resize.name)->resizing = true;
   const runtime::Resources resources = resources_of(*pod_.find_container(pod, resize.name));
-  auto resized = [this, resize, resources](const Result<Done>& result) {
-    const Status status = result.status();
-    find_tracked(pod_.tracked, resize.name)->resize_error = status.message();
-    if (status.ok() && pod_.runtime_status)
-      for (auto& run : pod_.runtime_status->containers)
-        if (run.name == resize.name && run.attempt == resize.attempt) run.resources = resources;
-    auto over = [this, resize] {
-      find_tracked(pod_.tracked, resize.name)->resizing = false;
-      pod_.reconcile();
-    };
-    (void)pod_.context.later(status.ok() ? Duration::zero() : resize_retry, over, "resized");
-    pod_.operation_completed();
-  };
-  ask(pod_.runtime(), runtime::ResizeContainer{pod_.key(resize.name, resize.attempt), resources,
-                                               reply_in<Done>(pod_.context, "resized", resized)});
+  const auto resized = pod_.self.reply_as(ContainerResized{resize.name, resize.attempt, resources});
+  ask(pod_.runtime(),
+      runtime::ResizeContainer{pod_.key(resize.name, resize.attempt), resources, resized});
+}
+
+void PodContainers::on(const ContainerResized& m) {
+  find_tracked(pod_.tracked, m.container)->resize_error = m.status.message();
+  if (m.status.ok() && pod_.runtime_status)
+    for (auto& run : pod_.runtime_status->containers)
+      if (run.name == m.container && run.attempt == m.attempt) run.resources = m.resources;
+  pod_.self.send_later(m.status.ok() ? Duration::zero() : resize_retry,
+                       PodTimer{PodWait::resize, m.container});
+  pod_.operation_completed();
+}
+
+void PodContainers::end_resize(const std::string& container) {
+  find_tracked(pod_.tracked, container)->resizing = false;
+  pod_.reconcile();
 }
 
 void PodContainers::remove(const StartContainer& remove) {
-  const auto removed = [this, remove](const Result<Done>& result) {
-    if (pod_.runtime_status && (result.ok() || result.status().code() == Code::not_found))
-      note_removed(*pod_.runtime_status, remove.name, remove.attempt);
-  };
-  ask(pod_.runtime(), runtime::RemoveContainer{pod_.key(remove.name, remove.attempt),
-                                               reply_in<Done>(pod_.context, "forgotten", removed)});
+  const auto removed = pod_.self.reply_as(ContainerRemoved{remove.name, remove.attempt});
+  ask(pod_.runtime(), runtime::RemoveContainer{pod_.key(remove.name, remove.attempt), removed});
+}
+
+void PodContainers::on(const ContainerRemoved& m) {
+  if (pod_.runtime_status && (m.status.ok() || m.status.code() == Code::not_found))
+    note_removed(*pod_.runtime_status, m.container, m.attempt);
 }
 
 void PodContainers::request_image(const core::Pod& pod, const core::Container& container,
@@ -228,28 +233,27 @@ void PodContainers::request_image(const core::Pod& pod, const core::Container& c
         fmt::format("Unable to retrieve some image pull secrets ({}); attempting to "
                     "pull the image may not succeed.",
                     fmt::join(unusable, ", ")));
-  const std::string field = field_of(pod, container.name), image = container.image;
-  const auto record = pod_.in_actor<std::string>(
-      [this, field](const std::string& name) {
-        pod_.events.record(false, "Pulling", "Pulling image \"" + name + "\"", field);
-      },
-      "pulling");
-  const Reply<Done> pulling([record, name = tracked.reference](const Result<Done>& began) {
-    if (began.ok()) record(name);
-  });
+  const std::string field = field_of(pod, container.name);
+  const Reply<Done> pulling(
+      [self = pod_.self, began = PullBegan{field, tracked.reference}](const Result<Done>& result) {
+        if (result.ok()) self.send(began);
+      });
   const auto answered =
-      reply_in<runtime::Image>(pod_.context, "image",
-                               [this, field, image, name = container.name,
-                                began = pod_.context.now()](const Result<runtime::Image>& answer) {
-                                 TrackedImage& current = find_tracked(pod_.tracked, name)->image;
-                                 if (current.name != image || !current.requested)
-                                   return;  // the pod has changed since
-                                 note_image(current, answer, pod_.context.now());
-                                 if (pod_.runtime_status)
-                                   report_image(current, answer, pod_.context.now() - began, field);
-                                 pod_.reconcile();
-                               });
+      pod_.self.reply_as(ImageEnsured{container.name, field, container.image, pod_.context.now()});
   ask(pod_.runtime(), runtime::EnsureImage{std::move(request), pulling, answered});
+}
+
+void PodContainers::on(const PullBegan& m) {
+  pod_.events.record(false, "Pulling", "Pulling image \"" + m.image + "\"", m.field);
+}
+
+void PodContainers::on(const ImageEnsured& m) {
+  TrackedImage& current = find_tracked(pod_.tracked, m.container)->image;
+  if (current.name != m.image || !current.requested) return;  // the pod has changed since
+  const Result<runtime::Image> answer = answer_in(m);
+  note_image(current, answer, pod_.context.now());
+  if (pod_.runtime_status) report_image(current, answer, pod_.context.now() - m.began, m.field);
+  pod_.reconcile();
 }
 
 void PodContainers::report_image(const TrackedImage& image, const Result<runtime::Image>& answer,

@@ -25,6 +25,12 @@ class PodContainers {
   void post_start_ended(const PostStartEnded& m);
   void probe_changed(const ProbeChanged& m);
   void exited(const runtime::ContainerExited& exited);
+  void on(const PullBegan& m);
+  void on(const ImageEnsured& m);
+  void on(const ContainerResized& m);
+  void on(const ContainerRemoved& m);
+  void retry_start(const std::string& container);  // after PodWait::start
+  void end_resize(const std::string& container);   // after PodWait::resize
 
  private:
   void request_image(const core::Pod& pod, const core::Container& container,

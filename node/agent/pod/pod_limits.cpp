@@ -58,17 +58,17 @@ void PodLimits::limit_sandbox(const core::Pod& pod) {
   const auto wanted =
       pod_.tracked.sandbox_removing ? std::nullopt : sandbox_limits(pod_.input(&pod));
   if (std::exchange(applied_, wanted) == wanted || !wanted) return;
-  const auto limited = [this, began = pod_.context.now()](const Result<Done>& result) {
-    const Status status = result.status();
-    if (pod_.setup().metrics)
-      pod_.setup().metrics->cgroup_update.observe(pod_.context.now() - began);
-    if (status.ok()) return;
-    applied_.reset();
-    pod_.events.record_problem("FailedCreatePodContainer",
-                               "unable to ensure pod container exists: " + status.message());
-  };
-  ask(pod_.runtime(), runtime::LimitSandbox{pod_.name.uid, *wanted,
-                                            reply_in<Done>(pod_.context, "limited", limited)});
+  const auto limited = pod_.self.reply_as(SandboxLimited{pod_.context.now()});
+  ask(pod_.runtime(), runtime::LimitSandbox{pod_.name.uid, *wanted, limited});
+}
+
+void PodLimits::on(const SandboxLimited& m) {
+  if (pod_.setup().metrics)
+    pod_.setup().metrics->cgroup_update.observe(pod_.context.now() - m.began);
+  if (m.status.ok()) return;
+  applied_.reset();
+  pod_.events.record_problem("FailedCreatePodContainer",
+                             "unable to ensure pod container exists: " + m.status.message());
 }
 
 void PodLimits::check_storage(const PodPtr& pod) {
@@ -77,24 +77,24 @@ void PodLimits::check_storage(const PodPtr& pod) {
   if (const Duration left = measured_ + measure_gap - pod_.context.now(); left > Duration::zero())
     return pod_.requeue_in(left);
   measuring_ = true;
-  const auto judge = [this](const PodUsage& usage) {
-    measuring_ = false;
-    measured_ = pod_.context.now();
-    const auto exceeded = exceeded_storage_limit(usage);
-    if (exceeded && !pod_.tracked.eviction) pod_.node.resources->evict(pod_.name.uid, *exceeded);
-    pod_.reconcile();
-  };
   const Reply<std::vector<runtime::ContainerStats>> reply(
-      [pod, done = pod_.in_actor<PodUsage>(judge, "measured"), machine = pod_.setup().machine,
+      [pod, self = pod_.self, machine = pod_.setup().machine,
        executor = pod_.setup().counting_files](const auto& stats) {
-        executor->post([pod, done, machine, stats] {
+        executor->post([pod, self, machine, stats] {
           PodUsage usage{pod.value};
           add_stats(usage, stats);
           machine->measure_files(usage);
-          done(std::move(usage));
+          self.send(StorageMeasured{exceeded_storage_limit(usage)});
         });
       });
   ask(pod_.runtime(), runtime::ReadStats{pod_.name.uid, reply});
+}
+
+void PodLimits::on(const StorageMeasured& m) {
+  measuring_ = false;
+  measured_ = pod_.context.now();
+  if (m.exceeded && !pod_.tracked.eviction) pod_.node.resources->evict(pod_.name.uid, *m.exceeded);
+  pod_.reconcile();
 }
 
 }  // namespace shoal::agent

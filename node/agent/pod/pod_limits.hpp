@@ -19,6 +19,9 @@ class PodLimits {
   // The next call of enforce() applies the limits again.
   void forget_applied() { applied_.reset(); }
 
+  void on(const SandboxLimited& m);
+  void on(const StorageMeasured& m);
+
  private:
   void begin_eviction(const Eviction& eviction);
   void limit_sandbox(const core::Pod& pod);

@@ -111,13 +111,12 @@ bool PodReporter::waits_for_answer() {
 // It has a timer of its own, which is cancelled if the status is sent earlier.
 void PodReporter::reconcile_after_delay() {
   if (delay_) return;
-  delay_ = pod_.context.later(
-      report_after_ - pod_.context.now(),
-      [this] {
-        delay_.reset();
-        pod_.reconcile();
-      },
-      "report");
+  delay_ = pod_.self.send_later(report_after_ - pod_.context.now(), PodTimer{PodWait::report});
+}
+
+void PodReporter::end_delay() {
+  delay_.reset();
+  pod_.reconcile();
 }
 
 void PodReporter::report(const core::Pod& pod, bool address_is_urgent) {
@@ -161,24 +160,24 @@ void PodReporter::send(std::shared_ptr<const core::PodStatus> status, std::strin
   if (delay_) pod_.context.cancel(*std::exchange(delay_, std::nullopt));
   if (is_static_uid(pod_.name.uid)) return store_locally(status.get());
   in_flight_ = true;
-  auto reply =
-      reply_here<Done>(pod_.context, report_timeout, [this, remove = !status](Result<Done> result) {
-        in_flight_ = false;
-        report_after_ = pod_.context.now() + status_write_gap;
-        pod_.tracked.report_failed = !result.ok() && result.status().code() != Code::conflict;
-        const bool held_back = std::exchange(held_back_, false);
-        // The pause prevents a busy loop if the deletion has changed nothing.
-        if (result.ok() && remove) return pod_.requeue_in(status_write_gap);
-        // Otherwise the agent notifies this actor when it sees the new status.
-        if (result.ok()) return held_back ? pod_.reconcile() : void();
-        // The write failed because the object has changed or there is no leader. The next check
-        // uses the current state.
-        pod_.requeue_in(result.status().code() == Code::conflict ? Duration(10ms)
-                                                                 : Duration(500ms));
-      });
+  auto reply = pod_.self.reply_as(StatusReported{!status}, report_timeout);
   (void)pod_.node.agent.send(PodStatusReport{pod_.name.namespace_, pod_.name.name, pod_.name.uid,
                                              std::move(status), std::move(based_on),
                                              std::move(reply)});
+}
+
+void PodReporter::on(const StatusReported& m) {
+  in_flight_ = false;
+  report_after_ = pod_.context.now() + status_write_gap;
+  pod_.tracked.report_failed = !m.status.ok() && m.status.code() != Code::conflict;
+  const bool held_back = std::exchange(held_back_, false);
+  // The pause prevents a busy loop if the deletion has changed nothing.
+  if (m.status.ok() && m.deletion) return pod_.requeue_in(status_write_gap);
+  // Otherwise the agent notifies this actor when it sees the new status.
+  if (m.status.ok()) return held_back ? pod_.reconcile() : void();
+  // The write failed because the object has changed or there is no leader. The next check uses the
+  // current state.
+  pod_.requeue_in(m.status.code() == Code::conflict ? Duration(10ms) : Duration(500ms));
 }
 
 void PodReporter::record_problems(const core::Pod& pod, const core::PodStatus& status) {

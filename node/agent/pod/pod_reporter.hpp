@@ -22,6 +22,9 @@ class PodReporter {
   void report(const core::Pod& pod, bool address_is_urgent);
   void request_deletion();
 
+  void on(const StatusReported& m);
+  void end_delay();  // after PodWait::report
+
  private:
   void log_status(const core::PodStatus& status);
   void record_problems(const core::Pod& pod, const core::PodStatus& status);

@@ -75,12 +75,7 @@ void PodSandbox::run(const core::Pod& pod) {
   pod_.tracked.sandbox_starting = true;
   SpecContext where = pod_.spec_context();
   if (!pod_.node.runs_images) where.pod_ip = pod_.node.table->claim_address(pod_.name.uid);
-  const auto answer =
-      reply_in<runtime::NewSandbox>(pod_.context, "sandbox", [this](const auto& made) {
-        if (!made.ok()) return failed(made.status());
-        pod_.needs_images = made->needs_images;
-        created(made->ip);
-      });
+  const auto answer = pod_.self.reply_as(SandboxCreated{});
   runtime::SandboxSpec spec = sandbox_spec(pod, where);
   for (const auto& init : pod.spec.initContainers)
     if (pod_.setup().simulated && init.restartPolicy != "Always")
@@ -96,12 +91,14 @@ void PodSandbox::run(const core::Pod& pod) {
       runtime::RunSandbox{std::make_shared<runtime::SandboxSpec>(std::move(spec)), answer});
 }
 
-void PodSandbox::created(const std::string& address) {
+void PodSandbox::on(const SandboxCreated& m) {
+  if (!m.status.ok()) return failed(m.status);
+  pod_.needs_images = m.value.needs_images;
   runtime::SandboxStatus made;
   made.uid = pod_.name.uid;
   made.pod_namespace = pod_.name.namespace_;
   made.name = pod_.name.name;
-  made.ip = address;
+  made.ip = m.value.ip;
   made.ready = true;
   made.created = pod_.context.wall();
   pod_.runtime_status = std::move(made);
@@ -121,11 +118,7 @@ void PodSandbox::failed(const Status& why) {
   if (pod_.setup().metrics) pod_.setup().metrics->sandbox_errors.add();
   if (why.code() == Code::unavailable) {
     // The pod is not at fault, so there is no backoff.
-    auto retry = [this] {
-      pod_.tracked.sandbox_starting = false;
-      pod_.reconcile();
-    };
-    (void)pod_.context.later(runtime_retry, retry, "retry");
+    pod_.self.send_later(runtime_retry, PodTimer{PodWait::sandbox});
   } else {
     pod_.tracked.sandbox_starting = false;
     ++pod_.tracked.sandbox_failures;
@@ -134,18 +127,23 @@ void PodSandbox::failed(const Status& why) {
   pod_.operation_completed();
 }
 
+void PodSandbox::end_pause() {
+  pod_.tracked.sandbox_starting = false;
+  pod_.reconcile();
+}
+
 void PodSandbox::remove() {
   pod_.tracked.sandbox_removing = true;
-  const auto removed = [this](const Result<Done>& result) {
-    const Status status = result.status();
-    pod_.tracked.sandbox_removing = false;
-    if (!status.ok() && status.code() != Code::not_found) return pod_.requeue_in(runtime_retry);
-    if (pod_.setup().logs_pods()) log_info("pod_stopped", {{"pod", pod_.name.text()}});
-    pod_.runtime_status.reset();
-    pod_.operation_completed();
-  };
   ask(pod_.runtime(),
-      runtime::RemoveSandbox{pod_.name.uid, reply_in<Done>(pod_.context, "removed", removed)});
+      runtime::RemoveSandbox{pod_.name.uid, pod_.self.reply_as(SandboxRemoved{pod_.name.uid})});
+}
+
+void PodSandbox::on(const SandboxRemoved& m) {
+  pod_.tracked.sandbox_removing = false;
+  if (!m.status.ok() && m.status.code() != Code::not_found) return pod_.requeue_in(runtime_retry);
+  if (pod_.setup().logs_pods()) log_info("pod_stopped", {{"pod", pod_.name.text()}});
+  pod_.runtime_status.reset();
+  pod_.operation_completed();
 }
 
 // The host ports are open while the pod has its sandbox, also after a restart of this process.

@@ -20,8 +20,11 @@ class PodSandbox {
   void remove();
   void keep_host_ports(const core::Pod* pod);
 
+  void on(const SandboxCreated& m);
+  void on(const SandboxRemoved& m);
+  void end_pause();  // after PodWait::sandbox
+
  private:
-  void created(const std::string& address);
   void failed(const Status& why);
 
   LocalPod& pod_;

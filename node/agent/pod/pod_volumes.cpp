@@ -26,18 +26,11 @@ Status change_groups(const std::vector<VolumePlan>& plans, const std::weak_ptr<v
 
 }  // namespace
 
-PodVolumes::PodVolumes(LocalPod& pod, const PodDrivers& drivers)
+PodVolumes::PodVolumes(LocalPod& pod, const PodDrivers& drivers, PodCertificates& certificates)
     : pod_(pod),
       drivers_(drivers),
-      certificates_(pod),
-      fetcher_(pod.setup().tokens, [this, back = pod.context.reentry()] {
-        back.post(
-            [this] {
-              stale_ = true;
-              pod_.reconcile();
-            },
-            "token");
-      }) {}
+      certificates_(certificates),
+      fetcher_(pod.setup().tokens, [self = pod.self] { self.send(ReconcilePod{true}); }) {}
 
 void PodVolumes::write(const core::Pod& pod, const objects::View& view) {
   if (!pod_.setup().files || pod.spec.volumes.empty()) {
@@ -101,13 +94,9 @@ Result<std::vector<VolumePlan>> PodVolumes::plan(const core::Pod& pod, const obj
 }
 
 void PodVolumes::send(std::vector<VolumePlan> plans) {
-  auto done = pod_.in_actor<Status>(
-      [this, began = pod_.context.now()](const Status& status) {
-        if (pod_.setup().metrics)
-          pod_.setup().metrics->volumes_written(pod_.context.now() - began, status.ok());
-        written(status);
-      },
-      "volumes");
+  const auto done = [self = pod_.self, began = pod_.context.now()](const Status& status) {
+    self.send(VolumesWritten{began, status});
+  };
   wanted_ = std::make_shared<bool>();
   auto write = [plans = std::move(plans), done, wanted = std::weak_ptr(wanted_), name = pod_.name,
                 executor = pod_.setup().changing_groups, tmpfs = pod_.node.runs_images,
@@ -122,7 +111,10 @@ void PodVolumes::send(std::vector<VolumePlan> plans) {
   pod_.setup().files->post(pod_.name.namespace_, pod_.name.uid, std::move(write));
 }
 
-void PodVolumes::written(const Status& status) {
+void PodVolumes::on(const VolumesWritten& m) {
+  const Status& status = m.status;
+  if (pod_.setup().metrics)
+    pod_.setup().metrics->volumes_written(pod_.context.now() - m.began, status.ok());
   state_ = status.ok() ? State::ready : State::missing;
   if (status.ok()) backoff_ = {};
   if (status.ok() || !wanted_) return pod_.reconcile();

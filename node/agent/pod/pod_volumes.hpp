@@ -10,9 +10,10 @@ namespace shoal::agent {
 
 class PodVolumes {
  public:
-  PodVolumes(LocalPod& pod, const PodDrivers& drivers);
+  PodVolumes(LocalPod& pod, const PodDrivers& drivers, PodCertificates& certificates);
 
   void write(const core::Pod& pod, const objects::View& view);
+  void on(const VolumesWritten& m);
   void mark_stale() { stale_ = true; }
   // Call this when drivers have provided paths that the plans lack. No container starts without
   // them.
@@ -29,13 +30,12 @@ class PodVolumes {
   bool is_due();
   Result<std::vector<VolumePlan>> plan(const core::Pod& pod, const objects::View& view);
   void send(std::vector<VolumePlan> plans);
-  void written(const Status& status);
   Result<std::string> token(const core::Pod& pod, const objects::View& view,
                             const core::ServiceAccountTokenProjection& wanted);
 
   LocalPod& pod_;
   const PodDrivers& drivers_;
-  PodCertificates certificates_;
+  PodCertificates& certificates_;
   PodTokens tokens_;
   node::TokenFetcher fetcher_;
   bool awaits_token_ = false;  // a token has been requested from a replica

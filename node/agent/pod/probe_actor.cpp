@@ -47,33 +47,32 @@ void ProbeActor::on(const StopProbing&) {
 }
 
 void ProbeActor::probe_at(MonoTime time) {
-  const auto due = [this, order = orders_] {
-    if (order == orders_) probe();
-  };
-  timer_ = context().later(std::max(time - context().now(), Duration::zero()), due, "probe");
+  timer_ = send_later(std::max(time - context().now(), Duration::zero()), ProbeDue{orders_});
 }
 
-void ProbeActor::probe() {
+void ProbeActor::on(const ProbeDue& m) {
+  if (m.order != orders_) return;
   const MonoTime next = context().now() + plan_->period;
   // A startup probe that has passed only waits until the pod's actor knows that.
   if (kind_ == ProbeKind::startup && streak_.verdict.passed) {
     report();
     return probe_at(next);
   }
-  const auto ended = [this, order = orders_, next](const Result<CheckOutcome>& outcome) {
-    if (order != orders_) return;
-    if (outcome.ok())
-      count(*outcome);
-    else  // this says nothing about the container, so it does not count
-      events_.record_problem("Unhealthy",
-                             title_of(kind_) + " probe errored and resulted in unknown state: " +
-                                 outcome.status().message(),
-                             container_->field);
-    report();
-    probe_at(next);
-  };
   container_->run(plan_->check, attempt_, plan_->timeout,
-                  reply_here<CheckOutcome>(plan_->timeout + 3 * runtime_timeout, ended));
+                  reply_as(ProbeAnswered{orders_, next}, plan_->timeout + 3 * runtime_timeout));
+}
+
+void ProbeActor::on(const ProbeAnswered& m) {
+  if (m.order != orders_) return;
+  if (m.status.ok())
+    count(m.value);
+  else  // this says nothing about the container, so it does not count
+    events_.record_problem(
+        "Unhealthy",
+        title_of(kind_) + " probe errored and resulted in unknown state: " + m.status.message(),
+        container_->field);
+  report();
+  probe_at(m.next);
 }
 
 void ProbeActor::count(const CheckOutcome& outcome) {

@@ -13,10 +13,11 @@ class ProbeActor final : public Actor<ProbeActor, ProbeMail>, public WorksOnObje
   Status start() override;
   void on(const StartProbing& m);
   void on(const StopProbing&);
+  void on(const ProbeDue& m);
+  void on(const ProbeAnswered& m);
 
  private:
   void probe_at(MonoTime time);
-  void probe();
   void count(const CheckOutcome& outcome);
   void report();
   const AgentSetup& setup() const { return *container_->node->setup; }

@@ -33,8 +33,8 @@ Status ResourcesActor::start() {
     report_ = report_in(node->status);
   for (const auto& condition : report_.pressures) history_.resume(condition, context().now());
   publish();
-  list_images();
-  check_shutdown();
+  on(RefreshImages{});
+  on(CheckShutdown{});
   on(MeasureNode{});
   return {};
 }
@@ -47,18 +47,16 @@ ResourcesActor::Pods ResourcesActor::active_pods() const {
   return pods;
 }
 
-void ResourcesActor::list_images() {
-  using runtime::ImageList;
-  auto answer = reply_here<ImageList>(image_call_timeout, [this](Result<ImageList> list) {
-    if (list.ok()) image_folder_ = list->folder;
-    (void)context().later(
-        image_folder_ ? list_images_every : measure_node_every, [this] { list_images(); },
-        "list images");
-    if (!list.ok()) return;
-    report_.images = node_images(std::move(*list));
-    publish();
-  });
-  ask(setup().runtime.ref, runtime::ListImages{answer});
+void ResourcesActor::on(const RefreshImages&) {
+  ask(setup().runtime.ref, runtime::ListImages{reply_as(ImagesListed{}, image_call_timeout)});
+}
+
+void ResourcesActor::on(const ImagesListed& m) {
+  if (m.status.ok()) image_folder_ = m.value.folder;
+  send_later(image_folder_ ? list_images_every : measure_node_every, RefreshImages{});
+  if (!m.status.ok()) return;
+  report_.images = node_images(m.value);
+  publish();
 }
 
 void ResourcesActor::publish() {
@@ -81,15 +79,14 @@ void ResourcesActor::on(const MeasureNode&) {
     }
   }
   await_victim();
-  setup().measuring->post([this, back = context().reentry(), machine = setup().machine,
-                           pods = active_pods(), folder = image_folder_] {
-    back.post([this, levels = machine->levels(folder),
-               cgroups = machine->configure_cgroups(pods)] { measured(levels, cgroups); },
-              "measured");
+  setup().measuring->post([self = incarnation(), machine = setup().machine, pods = active_pods(),
+                           folder = image_folder_] {
+    self.send(NodeMeasured{machine->levels(folder), machine->configure_cgroups(pods)});
   });
 }
 
-void ResourcesActor::measured(const Levels& levels, const Status& cgroups) {
+void ResourcesActor::on(const NodeMeasured& m) {
+  const auto& [levels, cgroups] = m;
   send_later(measure_node_every, MeasureNode{});
   if (!cgroups.ok() && cgroups.message() != cgroup_error_)
     warn("FailedNodeAllocatableEnforcement", cgroups.message());
@@ -111,7 +108,7 @@ void ResourcesActor::measured(const Levels& levels, const Status& cgroups) {
   if (victim_ && shortage_->grace_max < victim_->grace) victim_.reset();
   // Only pods with an actor are ranked, and they get their actors just after the adoption.
   const bool sees_all_pods = adopted_at_ && context().now() >= *adopted_at_ + measure_node_every;
-  if (!victim_ && sees_all_pods && reclaiming_.insert(signal).second) reclaim(signal);
+  if (!victim_ && sees_all_pods && reclaiming_.try_emplace(signal).second) reclaim(signal);
 }
 
 // Pods that were evicted for their own limits, or before a restart, also make room.
@@ -139,31 +136,27 @@ void ResourcesActor::reclaim(Signal signal) {
   const bool images_help = signal >= Signal::image_bytes ||
                            (is_disk(signal) && shortage_->images == ImageLocation::same_disk);
   if (!images_help || std::exchange(images_removed_, true)) return collect_stats(signal);
-  auto done = reply_here<Done>(image_call_timeout,
-                               [this, signal](const Result<Done>&) { reclaiming_.erase(signal); });
-  ask(setup().runtime.ref, runtime::RemoveUnusedImages{done});
+  ask(setup().runtime.ref,
+      runtime::RemoveUnusedImages{reply_as(ImagesRemoved{signal}, image_call_timeout)});
 }
 
 void ResourcesActor::collect_stats(Signal signal) {
-  using Stats = std::vector<runtime::ContainerStats>;
   Pods pods = active_pods();
   std::erase_if(pods, [](const auto& pod) { return is_critical(*pod); });
   if (pods.empty()) reclaiming_.erase(signal);
-  const auto all = std::make_shared<std::vector<PodUsage>>();
   for (const auto& pod : pods) {
-    auto answer = reply_here<Stats>(pod_stats_timeout,
-                                    [=, this, count = pods.size()](const Result<Stats>& stats) {
-                                      add_stats(all->emplace_back(PodUsage{pod}), stats);
-                                      if (all->size() == count)
-                                        measure_pods(signal, std::move(*all));
-                                    });
+    const auto answer = reply_as(StatsRead{signal, pod, pods.size()}, pod_stats_timeout);
     ask(setup().runtime.ref, runtime::ReadStats{pod->metadata.uid, answer});
   }
 }
 
-void ResourcesActor::measure_pods(Signal signal, std::vector<PodUsage> pods) {
-  Executor& executor = is_disk(signal) ? *setup().counting_files : *setup().measuring;
-  executor.post([=, this, back = context().reentry(), machine = setup().machine]() mutable {
+void ResourcesActor::on(const StatsRead& m) {
+  std::vector<PodUsage>& all = reclaiming_[m.signal];
+  add_stats(all.emplace_back(PodUsage{m.pod}), answer_in(m));
+  if (all.size() < m.candidates) return;
+  Executor& executor = is_disk(m.signal) ? *setup().counting_files : *setup().measuring;
+  executor.post([self = incarnation(), machine = setup().machine, signal = m.signal,
+                 pods = std::exchange(all, {})]() mutable {
     for (PodUsage& pod : pods) {
       if (is_disk(signal)) {
         machine->measure_files(pod);
@@ -172,11 +165,13 @@ void ResourcesActor::measure_pods(Signal signal, std::vector<PodUsage> pods) {
         machine->measure_cgroup(pod);
       }
     }
-    back.post([this, signal, pods] { evict_one(signal, pods); }, "evict");
+    self.send(PodsMeasured{signal, std::move(pods)});
   });
 }
 
-void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
+void ResourcesActor::on(const PodsMeasured& m) {
+  const Signal signal = m.signal;
+  std::vector<PodUsage> pods = m.pods;
   reclaiming_.erase(signal);
   await_victim();
   if (victim_ || !shortage_ || shortage_->signal != signal) return;
@@ -224,10 +219,8 @@ ResourcesActor::Pods ResourcesActor::pods_to_shut_down() const {
   return pods;
 }
 
-void ResourcesActor::check_shutdown() {
-  (void)context().later(
-      poll_delay(context().now(), check_shutdown_every), [this] { check_shutdown(); },
-      "check shutdown");
+void ResourcesActor::on(const CheckShutdown&) {
+  send_later(poll_delay(context().now(), check_shutdown_every), CheckShutdown{});
   const auto began = setup().shutdown->began();
   if (!began) return;
   report_.shutting_down = true;

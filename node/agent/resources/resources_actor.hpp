@@ -5,6 +5,7 @@
 
 #include "node/agent/parts/node_parts.hpp"
 #include "node/agent/resources/resource_state.hpp"
+#include "node/agent/resources/resources.capnp.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::agent {
@@ -15,6 +16,13 @@ class ResourcesActor final : public Actor<ResourcesActor, ResourcesMail> {
       : Actor(context), parts_(std::move(parts)) {}
   Status start() override;
   void on(const MeasureNode&);
+  void on(const NodeMeasured& m);
+  void on(const RefreshImages&);
+  void on(const ImagesListed& m);
+  void on(const ImagesRemoved& m) { reclaiming_.erase(m.signal); }
+  void on(const StatsRead& m);
+  void on(const PodsMeasured& m);
+  void on(const CheckShutdown&);
 
  private:
   using Pods = std::vector<std::shared_ptr<const core::Pod>>;
@@ -28,19 +36,14 @@ class ResourcesActor final : public Actor<ResourcesActor, ResourcesMail> {
   };
 
   Pods active_pods() const;
-  void list_images();
   void publish();
-  void measured(const Levels& levels, const Status& cgroups);
   void await_victim();
   void manage_reserve();
   void reclaim(Signal signal);
   void collect_stats(Signal signal);
-  void measure_pods(Signal signal, std::vector<PodUsage> pods);
-  void evict_one(Signal signal, std::vector<PodUsage> pods);
   bool postpone_eviction(const std::vector<PodUsage>& pods, const PodUsage& chosen);
   bool knows_pods() const;
   Pods pods_to_shut_down() const;
-  void check_shutdown();
   void warn(const char* reason, std::string message);
   const AgentSetup& setup() const { return *parts_->setup; }
 
@@ -49,8 +52,9 @@ class ResourcesActor final : public Actor<ResourcesActor, ResourcesMail> {
   NodeReport report_;
   std::optional<std::string> image_folder_;  // nothing until the runtime has answered
   std::string cgroup_error_;
-  std::optional<Shortage> shortage_;       // according to the last measurement
-  std::set<Signal> reclaiming_;            // resources that are being reclaimed now
+  std::optional<Shortage> shortage_;  // according to the last measurement
+  // The resources that are being reclaimed now, with the pods that the runtime has measured.
+  std::map<Signal, std::vector<PodUsage>> reclaiming_;
   bool images_removed_ = false;            // since the last eviction for the current shortage
   std::optional<MonoTime> reserves_kept_;  // when they were last created, after the last shortage
   std::optional<Victim> victim_;

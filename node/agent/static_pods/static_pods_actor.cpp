@@ -12,13 +12,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
-Result<std::string> read_manifest(const fs::path& path) {
+ManifestFile read_manifest(const fs::path& path) {
   std::error_code error;
-  if (!fs::is_regular_file(path, error)) return Status(Code::invalid, "it is not a regular file");
+  if (!fs::is_regular_file(path, error)) return {Status(Code::invalid, "it is not a regular file")};
   std::string text = shim::read_file(path, manifest_bytes_max + 1);
-  if (text.empty()) return Status(Code::invalid, "it is empty or cannot be read");
-  if (text.size() > manifest_bytes_max) return Status(Code::too_large, "it is larger than 1 MiB");
-  return text;
+  if (text.empty()) return {Status(Code::invalid, "it is empty or cannot be read")};
+  if (text.size() > manifest_bytes_max) return {Status(Code::too_large, "it is larger than 1 MiB")};
+  return {Status(), std::move(text)};
 }
 
 constexpr Duration scan_manifests_every = 1s;
@@ -46,7 +46,7 @@ Status StaticPodsActor::start() {
   if (pods().folder().empty())
     pods().mark_loaded();
   else
-    scan();
+    on(ScanManifests{});
   return {};
 }
 
@@ -56,48 +56,51 @@ void StaticPodsActor::on(const StaticPodsChanged&) {
   keep_mirrors();
 }
 
-void StaticPodsActor::scan() {
-  const auto scanned = [this](const Result<Manifests>& manifests) {
-    (void)context().later(scan_manifests_every, [this] { scan(); }, "scan");
-    if (manifests.ok())
-      see_files(*manifests);
-    else
-      warn("InvalidStaticPod", pods().folder() + ": " + manifests.status().message());
-    on(StaticPodsChanged{});
-  };
-  setup().files->post("", "", [scanned, back = context().reentry(), folder = pods().folder()] {
-    back.post([scanned, manifests = read_manifests(folder)] { scanned(manifests); }, "scanned");
+void StaticPodsActor::on(const ScanManifests&) {
+  setup().files->post("", "", [answer = reply_as(ManifestsScanned{}), folder = pods().folder()] {
+    answer.answer(read_manifests(folder));
   });
+}
+
+void StaticPodsActor::on(const ManifestsScanned& m) {
+  send_later(scan_manifests_every, ScanManifests{});
+  if (m.status.ok())
+    see_files(m.value);
+  else
+    warn("InvalidStaticPod", pods().folder() + ": " + m.status.message());
+  on(StaticPodsChanged{});
 }
 
 void StaticPodsActor::see_files(const Manifests& manifests) {
   scanned_ = true;
   std::erase_if(files_, [&](const auto& file) { return !manifests.contains(file.first); });
-  for (const auto& [name, text] : manifests) {
+  for (const auto& [name, read] : manifests) {
     File& file = files_[name];
-    if (text.ok() && *text != file.text) {
-      auto pod = parse_static_pod(file.text = *text, setup().node);
+    if (read.status.ok() && read.text != file.text) {
+      auto pod = parse_static_pod(file.text = read.text, setup().node);
       file.error = pod.status();
       if (pod.ok()) file.pod = std::move(*pod);
     }
-    if (const Status error = text.ok() ? file.error : text.status(); !error.ok())
+    if (const Status error = read.status.ok() ? file.error : read.status; !error.ok())
       warn("InvalidStaticPod", pods().folder() + "/" + name + ": " + error.message());
   }
 }
 
 void StaticPodsActor::adopt() {
   if (!scanned_ || std::exchange(adopting_, true)) return;
-  using All = std::vector<runtime::SandboxStatus>;
-  auto answer = reply_here<All>(runtime_timeout, [this](Result<All> all) {
-    adopting_ = false;
-    if (!all.ok()) return;
-    // The agent may still wait for a leader, and a new pod must not get an address that is in use.
-    for (const auto& each : *all) parts_->table->hold_address(each.uid, each.ip);
-    std::erase_if(*all, [](const auto& each) { return !is_static_uid(each.uid); });
-    keep_pods(*all);
-    pods().mark_loaded();
-  });
-  ask(setup().runtime.ref, runtime::ListSandboxes{answer});
+  ask(setup().runtime.ref,
+      runtime::ListSandboxes{reply_as(SandboxesListed{context().now()}, runtime_timeout)});
+}
+
+void StaticPodsActor::on(const SandboxesListed& m) {
+  adopting_ = false;
+  if (!m.status.ok()) return;
+  auto all = m.value;
+  // The agent may still wait for a leader, and a new pod must not get an address that is in use.
+  for (const auto& each : all) parts_->table->hold_address(each.uid, each.ip);
+  std::erase_if(all, [](const auto& each) { return !is_static_uid(each.uid); });
+  keep_pods(all);
+  pods().mark_loaded();
 }
 
 // All versions of a pod have the same id, so a new one starts only when the old one is gone.
@@ -161,18 +164,18 @@ Status StaticPodsActor::write_mirror(const core::Pod* pod, const meta::ObjectMet
                                    context().wall(), context().random().seed()));
   if (!write) return {};
   ++writes_;
-  // A failed write is repeated after the next scan or relist.
-  auto answer = reply_here<store::Outcome>(
-      write_timeout,
-      [this, id = name.namespace_ + "/" + name.name](Result<store::Outcome> outcome) {
-        --writes_;
-        if (node::has_changed(outcome)) keep_mirrors();
-        const Code code = outcome.status().code();
-        if (code == Code::forbidden || code == Code::invalid || code == Code::not_found)
-          warn("FailedMirrorPod", id + ": " + outcome.status().message());
-      });
-  setup().writer(std::move(*write), answer);
+  setup().writer(std::move(*write),
+                 reply_as(WriteEnded{name.namespace_ + "/" + name.name}, write_timeout));
   return {};
+}
+
+// A failed write is repeated after the next scan or relist.
+void StaticPodsActor::on(const WriteEnded& m) {
+  --writes_;
+  if (node::has_changed(answer_in(m))) keep_mirrors();
+  const Code code = m.status.code();
+  if (code == Code::forbidden || code == Code::invalid || code == Code::not_found)
+    warn("FailedMirrorPod", m.object + ": " + m.status.message());
 }
 
 void StaticPodsActor::warn(const char* reason, const std::string& message) {

@@ -16,7 +16,7 @@ inline constexpr size_t manifests_max = 256;
 inline constexpr size_t manifest_bytes_max = 1 << 20;
 
 // The content of each file, by name.
-using Manifests = std::map<std::string, Result<std::string>>;
+using Manifests = std::map<std::string, ManifestFile>;
 // Reads the files that end in .yaml, .yml or .json and are not hidden. A missing folder is empty.
 // Blocks on the disk.
 Result<Manifests> read_manifests(const std::string& folder);
@@ -27,6 +27,10 @@ class StaticPodsActor final : public Actor<StaticPodsActor, StaticPodsMail> {
       : Actor(context), parts_(std::move(parts)) {}
   Status start() override;
   void on(const StaticPodsChanged&);
+  void on(const ScanManifests&);
+  void on(const ManifestsScanned& m);
+  void on(const SandboxesListed& m);
+  void on(const WriteEnded& m);
 
  private:
   struct File {
@@ -35,7 +39,6 @@ class StaticPodsActor final : public Actor<StaticPodsActor, StaticPodsMail> {
     std::optional<core::Pod> pod;  // the last valid version
   };
 
-  void scan();
   void see_files(const Manifests& manifests);
   void adopt();
   void keep_pods(const std::vector<runtime::SandboxStatus>& found);
