@@ -2,6 +2,7 @@
 import unittest
 
 import batches
+import closures
 import commas
 import doc_names
 import includes
@@ -67,6 +68,12 @@ class Rules(unittest.TestCase):
         self.assertEqual([], check(12, "node/README.md"))
         self.assertEqual(1, len(check(13, "node/README.md")))
         self.assertEqual(1, len(check(12)))
+
+    def test_the_agent_declares_its_own_messages(self):
+        for call in ("context().later(1s, f);", "context.reentry().post(f);", "reply_here<Done>(1s, f);"):
+            self.breaks(closures.own_messages_are_declared, "node/agent/pod/a.cpp", call)
+            self.keeps(closures.own_messages_are_declared, "actors/feed/a.cpp", call)
+        self.keeps(closures.own_messages_are_declared, "node/agent/a.cpp", "send_later(1s, Relist{});")
 
     def test_a_file_may_have_600_lines(self):
         self.keeps(sizes.long_files, "a.cpp", "int x;\n" * 600)
