@@ -58,7 +58,6 @@ Bytes spoiled(Random& random, const Member& self, MemberId victim) {
                             TransferRequest{self.id},
                             Observation{self.name},
                             ReportedHashes{},
-                            RetiredChanges{},
                             Inspection(KillActor{"nobody", done}),
                             Inspection(ListActors{})};
   std::string bytes = noise(random, 400);

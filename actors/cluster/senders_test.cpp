@@ -44,14 +44,9 @@ class HostileWitness : public testing::Test {
 };
 
 TEST_F(HostileWitness, cannot_write_read_or_kill) {
-  const PeerMail messages[] = {Transactions{},
-                               Inspection(KillActor{"n1/raft"}),
-                               Inspection(ListActors{}),
-                               Inspection(SampleUsage{}),
-                               RetiredChanges{},
-                               TransferRequest{},
-                               Chunk{},
-                               RetiredRelay{}};
+  const PeerMail messages[] = {Transactions{},           Inspection(KillActor{"n1/raft"}),
+                               Inspection(ListActors{}), Inspection(SampleUsage{}),
+                               TransferRequest{},        Chunk{}};
   for (const PeerMail& message : messages)
     EXPECT_EQ(ask(message), Code::forbidden) << mail::render(message);
   const Bytes request = to_remote(AdminMail(ReadSnapshot{})).bytes;

@@ -219,9 +219,6 @@ struct Inbox {
   void on(const Member& from, ReportedHashes& m) const {
     cluster->hashes.hear(*cluster, from.id, m);
   }
-  void on(const Member&, RetiredChanges&) const {}
-  void on(const Member&, RetiredRead&) const {}
-  void on(const Member&, RetiredRelay&) const {}
   void on(const Member& from, Inspection& m) const {
     if (auto* request = std::get_if<FaultRequest>(&m)) request->sender = from.name;
     answer_inspection(cluster, m);

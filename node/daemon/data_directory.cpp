@@ -152,16 +152,6 @@ Status enter_as(const options::Options& options, MemberId id, node::StateParts& 
   return {};
 }
 
-// An older leader could turn a replica into a worker. Its databases contain the whole cluster. The
-// log is deleted last, because the node then rejoins with a new member id.
-Status delete_former_replica(const std::string& data_dir) {
-  std::error_code error;
-  for (const char* part : {"/damaged", "/state", "/log"})
-    if (!error) fs::remove_all(data_dir + part, error);
-  if (error) return {Code::internal, "cannot delete the former replica: " + error.message()};
-  return {};
-}
-
 // A worker keeps its state only in memory. Its log on disk only provides its member id.
 Status use_no_databases(node::StateParts& parts) {
   auto log_engine = engine::make_discarding_engine();
@@ -185,11 +175,10 @@ Status open_databases(const options::Options& options, metrics::Registry& metric
   const raft::Membership& first = parts.disk.first_membership;
   if (parts.self.id == fresh_id || (is_empty(*log) && first.voters.empty()))
     SHOAL_TRY(drop_orphaned_state(options.data_dir, first));
-  if (parts.self.worker && !is_empty(*log)) {
-    log.reset();
-    SHOAL_TRY(delete_former_replica(options.data_dir));
-    return open_databases(options, metrics, faults, parts);
-  }
+  if (parts.self.worker && !is_empty(*log))
+    return {Code::conflict, options.name + " is a worker, but " + options.data_dir +
+                                " contains a replica: remove the node from the cluster, and join "
+                                "with an empty data directory"};
   if (parts.self.worker) return use_no_databases(parts);
   SHOAL_ASSIGN(auto state_engine,
                engine::open_rocks(options.data_dir + "/state", engine::Durability::state));

@@ -28,10 +28,7 @@ struct PeerMail $Mail.mailbox {
     program @7 :Program;  # The feature levels of the sender's program, for the leader.
     disk @8 :DiskReport;  # The free space on the sender's disk.
     stateHashes @9 :ReportedHashes;  # Hashes of the sender's state, to compare.
-    retiredChanges @10 :Void;  # Retired: workers asked for log entries.
-    retiredRead @11 :Void;  # Retired: workers asked the leader for a read index.
-    inspection @12 :Inspection;  # A question about the receiver itself.
-    retiredRelay @13 :Void;  # Retired: workers asked each other through a replica.
+    inspection @10 :Inspection;  # A question about the receiver itself.
   }
 }
 

@@ -41,9 +41,9 @@ Result<Head> read_head(InputFile& file, const std::string& path) {
     return Status(Code::unavailable, path + ": written by a newer program (format " +
                                          std::to_string(level) + ", this one reads up to " +
                                          std::to_string(file_format_level) + ")");
-  if (level < file_format_level) return damaged(path, "its format is no longer supported");
   SHOAL_ASSIGN(const auto size, read_number<uint16_t>(file));
-  if (size > cluster_bytes_max) return damaged(path, "its head is damaged");
+  if (level != file_format_level || size > cluster_bytes_max)
+    return damaged(path, "its head is damaged");
   Head head;
   SHOAL_ASSIGN(head.cluster, file.read(size));
   SHOAL_ASSIGN(head.state.applied.value, read_number<uint64_t>(file));

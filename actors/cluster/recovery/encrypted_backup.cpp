@@ -16,7 +16,7 @@
 namespace shoal::cluster {
 namespace {
 
-// The start of a snapshot file of format 3, so that an older program asks for a newer one.
+// An encrypted backup begins like a snapshot file, with a format number of its own.
 constexpr std::string_view encrypted_magic{"shoalsnp\3\0\0\0", 12};
 static_assert(archive::file_format_level != 3);
 constexpr size_t encrypted_head_bytes_max = 1024;

@@ -35,11 +35,8 @@ struct SenderRules {
   bool operator()(const Chunk&) const { return sender.has_replica(); }
   bool operator()(const MemberList&) const { return !sender.witness; }
   bool operator()(const Observation&) const { return true; }
-  bool operator()(const RetiredChanges&) const { return false; }
   bool operator()(const TransferRequest&) const { return !sender.witness; }
-  bool operator()(const RetiredRead&) const { return false; }
   bool operator()(const Inspection&) const { return !sender.witness; }
-  bool operator()(const RetiredRelay&) const { return false; }
   bool operator()(const ReportedHashes&) const { return !sender.witness; }
   bool operator()(const Transactions&) const { return !sender.witness; }
 };
