@@ -36,9 +36,8 @@ std::vector<Death> parse_crashes(std::string_view text) {
                         number_of<int64_t>(line, " lived_ms="),
                         {}});
     if (line.starts_with("slot ") && !deaths.empty())
-      deaths.back().active_messages.push_back({std::string(value_of(line, " actor=")),
-                                               number_of<uint64_t>(line, " message="),
-                                               number_of<int64_t>(line, " busy_ms=")});
+      deaths.back().active_messages.push_back(
+          {std::string(value_of(line, " actor=")), number_of<uint64_t>(line, " message=")});
   }
   return deaths;
 }

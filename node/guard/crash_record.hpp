@@ -20,7 +20,6 @@ inline constexpr const char* crashes_file = "crashes";
 struct ActiveMessage {
   std::string actor;
   uint64_t message = 0;
-  int64_t busy_ms = 0;
 };
 
 struct Death {

@@ -59,9 +59,8 @@ struct Features {
 struct Capabilities {
   std::string name;  // "process", "simulated", "containerd"
   std::string version;
-  bool pod_network = false;      // pods have their own network namespaces and addresses
-  bool mounts = false;           // containers have their own view of the file system
-  bool resource_limits = false;  // cgroups can be created
+  bool pod_network = false;  // pods have their own network namespaces and addresses
+  bool mounts = false;       // containers have their own view of the file system
   // Containers run from images. Such a runtime also assigns pod addresses, forwards host ports,
   // and supports PrepareStream and ResizeContainer.
   bool images = false;

@@ -40,10 +40,9 @@ struct Capabilities $Mail.cpp("runtime::Capabilities") {
   version @1 :Text;  # Its version.
   podNetwork @2 :Bool;  # Pods have their own network namespaces and addresses.
   mounts @3 :Bool;  # Containers have their own view of the file system.
-  resourceLimits @4 :Bool;  # Cgroups can be created.
-  images @5 :Bool;  # Containers run from images.
-  problem @6 :Text;  # Why the runtime cannot run pods at present. Empty: it can.
-  features @7 :Features $Mail.optional;  # Absent: they are not known yet.
+  images @4 :Bool;  # Containers run from images.
+  problem @5 :Text;  # Why the runtime cannot run pods at present. Empty: it can.
+  features @6 :Features $Mail.optional;  # Absent: they are not known yet.
 }
 
 struct Features $Mail.cpp("runtime::Features") {

@@ -38,7 +38,7 @@ Result<json::Value> message_tree(const Envelope& head, std::string_view message)
 
 // A list is the message {1: ListMeta, 2: items}.
 Result<json::Value> list_tree(const Envelope& head) {
-  const Envelope item{head.api_version, head.kind.substr(0, head.kind.size() - 4), {}, {}, {}};
+  const Envelope item{head.api_version, head.kind.substr(0, head.kind.size() - 4), {}, {}};
   json::Array items;
   protobuf::Reader reader(head.raw);
   while (reader.next()) {

@@ -169,7 +169,6 @@ bool SocketConnection::take(std::string_view bytes, MonoTime until) {
     if (!plain_.empty()) deliver(plain_, channel_->ended() ? MonoTime::max() : until);
   }
   if (status.ok() && !channel_->ended()) return true;
-  if (!protocol_) context_->on_refused();
   ending_ = true;
   return false;
 }
@@ -301,9 +300,8 @@ void SocketConnection::check_timeouts(MonoTime now) {
     return;
   }
   if (!protocol_) {
-    if (now - began_ <= limits.handshake_timeout) return;
-    context_->on_refused();
-    return close();
+    if (now - began_ > limits.handshake_timeout) close();
+    return;
   }
   protocol_->tick(now);
   if (protocol_->done()) wake();

@@ -85,28 +85,4 @@ Result<std::vector<Bytes>> gzip(const std::vector<Bytes>& plain) {
   return packed;
 }
 
-Result<Bytes> gunzip(std::string_view packed, size_t plain_bytes_max) {
-  z_stream stream{};
-  if (inflateInit2(&stream, gzip_window) != Z_OK) {
-    return Status(Code::internal, "gunzip does not start");
-  }
-  std::string plain;
-  stream.next_in = in_bytes(packed);
-  stream.avail_in = static_cast<uInt>(packed.size());
-  int outcome = Z_OK;
-  while (outcome == Z_OK && plain.size() <= plain_bytes_max) {
-    char chunk[16 * 1024];
-    stream.next_out = reinterpret_cast<Bytef*>(chunk);
-    stream.avail_out = sizeof chunk;
-    outcome = inflate(&stream, Z_NO_FLUSH);
-    plain.append(chunk, sizeof chunk - stream.avail_out);
-    if (outcome == Z_OK && stream.avail_in == 0 && stream.avail_out > 0) break;
-  }
-  bool all_read = stream.avail_in == 0;
-  inflateEnd(&stream);
-  if (plain.size() > plain_bytes_max) return Status(Code::too_large, "the body is too large");
-  if (outcome != Z_STREAM_END || !all_read) return Status(Code::bad_request, "not a gzip body");
-  return Bytes::copy(plain);
-}
-
 }  // namespace shoal::http

@@ -33,8 +33,5 @@ class GzipCompressor {
 // Compresses a text that consists of several pieces. The result is in pieces too, so that a long
 // text needs no large buffer.
 Result<std::vector<Bytes>> gzip(const std::vector<Bytes>& plain);
-// Returns too_large if the plain text is longer than the limit, and bad_request if the input is not
-// valid gzip.
-Result<Bytes> gunzip(std::string_view packed, size_t plain_bytes_max);
 
 }  // namespace shoal::http

@@ -156,13 +156,11 @@ void H1Protocol::on_message(MonoTime now) {
   head_sent_ = false;
   chunked_ = false;
   stream_ = std::make_shared<Stream>(*context_, this, request);
-  context_->on_request();
   context_->responder->handle(std::move(request), stream_->caller_end());
 }
 
 // After an invalid request, the start of the next one is unknown, so the connection is closed.
 void H1Protocol::refuse(int status, const std::string& why) {
-  context_->on_refused();
   Response response =
       refusal(status, status == 413 ? too_large(context_->limits.body_bytes_max) : why);
   prepared_ += "HTTP/1.1 " + std::to_string(status) + " " + std::string(reason_phrase(status)) +

@@ -159,9 +159,7 @@ H2Stream* H2Protocol::find(int32_t id) {
 }
 
 void H2Protocol::fail() {
-  if (failed_) return;
   failed_ = true;
-  context_->on_refused();
 }
 
 // Protects against floods: counts the frames per second that are cheap for the client but expensive
@@ -283,11 +281,8 @@ void H2Protocol::complete(int32_t id, H2Stream& stream) {
   stream.exchange->id = id;
   stream.since = now_;
   stream.incoming.clear();
-  if (!stream.refused) {
-    context_->on_request();
+  if (!stream.refused)
     return context_->responder->handle(std::move(request), stream.exchange->caller_end());
-  }
-  context_->on_refused();
   if (stream.refused == 413) stream.why = too_large(limits.body_bytes_max);
   if (stream.why.empty()) stream.why = reason_phrase(stream.refused);
   stream.exchange->respond(refusal(stream.refused, stream.why));

@@ -34,8 +34,6 @@ class H2 : public testing::Test {
   H2() {
     context_->loop = std::make_shared<IoLoop>();
     context_->wake = context_->on_identified = [] {};
-    context_->on_request = [this] { ++requests_; };
-    context_->on_refused = [this] { ++refused_; };
     nghttp2_session_callbacks* table = nullptr;
     nghttp2_session_callbacks_new(&table);
     nghttp2_session_callbacks_set_on_header_callback(
@@ -71,7 +69,11 @@ class H2 : public testing::Test {
   ~H2() override { nghttp2_session_del(client_); }
 
   void serve(FunctionResponder::Function function) {
-    context_->responder = std::make_shared<FunctionResponder>(std::move(function));
+    context_->responder = std::make_shared<FunctionResponder>(
+        [this, function](Request&& request, std::shared_ptr<Exchange> exchange) {
+          ++requests_;
+          function(std::move(request), std::move(exchange));
+        });
     context_->loop->run_in_thread("h2-test");
     // The loop only has to exist so that jobs can be posted to it; the test runs everything itself.
     context_->loop->stop();
@@ -128,7 +130,6 @@ class H2 : public testing::Test {
   std::map<int32_t, Answer> answers_;
   MonoTime now_{};
   int requests_ = 0;
-  int refused_ = 0;
 };
 
 void hello(Request&& request, std::shared_ptr<Exchange> exchange) {

@@ -2,6 +2,7 @@
 
 #include "actors/net/http/gzip.hpp"
 #include "actors/net/http/h1_parser.hpp"
+#include "actors/net/http/testing/gunzip.hpp"
 #include "actors/net/http/uri.hpp"
 #include "actors/net/http/websocket_codec.hpp"
 
@@ -174,15 +175,6 @@ TEST(Gzip, respects_the_weights_in_accept_encoding) {
   EXPECT_FALSE(accepts_gzip(""));
 }
 
-TEST(Gzip, the_bound_is_exact_and_broken_input_is_refused) {
-  std::string text(5000, 'a');
-  Bytes packed = gzip({Bytes::copy(text)})->front();
-  EXPECT_EQ(gunzip(packed.view(), 5000)->view(), text);
-  EXPECT_EQ(gunzip(packed.view(), 4999).status().code(), Code::too_large);
-  EXPECT_EQ(gunzip(packed.view().substr(0, packed.size() - 1), 5000).status().code(),
-            Code::bad_request);
-}
-
 TEST(Gzip, pieces_are_compressed_as_one_text) {
   Response plain, packed;
   Draw draw(1);
@@ -193,7 +185,7 @@ TEST(Gzip, pieces_are_compressed_as_one_text) {
   }
   packed.rest = *gzip(plain.rest);
   EXPECT_GT(packed.rest.size(), 1u);  // the text is random, so the result needs several buffers
-  EXPECT_EQ(gunzip(packed.whole_body().view(), 1 << 20)->view(), plain.whole_body().view());
+  EXPECT_EQ(gunzip(packed.whole_body().view()), plain.whole_body().view());
 }
 
 }  // namespace

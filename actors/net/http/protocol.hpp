@@ -42,9 +42,7 @@ struct ConnectionContext : std::enable_shared_from_this<ConnectionContext> {
   std::shared_ptr<SharedLimit> server_incoming_bytes;
   const std::shared_ptr<SharedBuffer> buffer = std::make_shared<SharedBuffer>();
   std::shared_ptr<SharedBuffer> user_buffer = std::make_shared<SharedBuffer>();
-  std::function<void()> wake;        // there is output; call pull() soon
-  std::function<void()> on_request;  // updates a counter
-  std::function<void()> on_refused;
+  std::function<void()> wake;           // there is output; call pull() soon
   std::function<void()> on_identified;  // `user` was set; may replace `user_buffer`
 
   // Call this when the header of a request is complete. Adds what the connection knows about the

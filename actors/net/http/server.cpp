@@ -98,7 +98,6 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   uint16_t port() const { return options_.port; }
   Status set_certificate(const tls::KeyPair& certificate, const std::string& client_ca_pem);
   void disconnect_clients(Duration drain);
-  ServerCounters counters() const;
   std::vector<std::shared_ptr<IoLoop>> loops() const;
   void stop(Duration drain);
 
@@ -135,7 +134,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   const std::shared_ptr<SharedLimit> incoming_bytes_ =
       std::make_shared<SharedLimit>(options_.limits.server_body_bytes_max);
   std::atomic<bool> stopping_{false};
-  std::atomic<uint64_t> accepted_{0}, open_{0}, anonymous_{0}, requests_{0}, refused_{0};
+  std::atomic<uint64_t> open_{0}, anonymous_{0};
 };
 
 Status Server::Impl::set_certificate(const tls::KeyPair& certificate,
@@ -184,7 +183,6 @@ void Server::Impl::accept() {
       });
       return;
     }
-    ++self->accepted_;
     ++self->open_;
     ++self->anonymous_;
     auto moved = std::make_shared<tcp::socket>(std::move(socket));
@@ -204,8 +202,6 @@ std::shared_ptr<ConnectionContext> Server::Impl::new_context(const Shard& shard,
   context->remote_port = peer.port();
   context->tls = !options_.plain;
   context->server_incoming_bytes = incoming_bytes_;
-  context->on_request = [this] { ++requests_; };
-  context->on_refused = [this] { ++refused_; };
   context->on_identified = [this, &own = *context] {
     own.user_buffer = buffer_of(own.user);
     count_down(anonymous_, options_.limits.anonymous_connections_max);
@@ -321,10 +317,6 @@ void Server::Impl::disconnect_clients(Duration drain) {
         connection->shut_down();
       }
     });
-}
-
-ServerCounters Server::Impl::counters() const {
-  return {accepted_.load(), open_.load(), requests_.load(), refused_.load()};
 }
 
 std::vector<std::shared_ptr<IoLoop>> Server::Impl::loops() const {

@@ -80,13 +80,6 @@ struct ServerOptions {
 // port. The address "::" accepts IPv4, and also IPv6 if the kernel has it.
 Status open_port(ServerOptions& options);
 
-struct ServerCounters {
-  uint64_t connections_accepted = 0;
-  uint64_t connections_open = 0;
-  uint64_t requests = 0;
-  uint64_t refused = 0;  // failed handshakes, malformed requests, requests over a limit
-};
-
 class Server {
  public:
   static Result<std::unique_ptr<Server>> start(ServerOptions options,
@@ -99,7 +92,6 @@ class Server {
   // Sends GOAWAY on the connections that are open now, and closes them after `drain` at the latest.
   // Does not wait. New connections are not affected.
   void disconnect_clients(Duration drain);
-  ServerCounters counters() const;
   std::vector<std::shared_ptr<IoLoop>> loops() const;  // none after stop()
   // Accepts no new connections, sends GOAWAY, waits up to `drain` for open requests, then closes
   // all connections.

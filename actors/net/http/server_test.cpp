@@ -8,6 +8,7 @@
 
 #include "actors/net/http/gzip.hpp"
 #include "actors/net/http/listener.hpp"
+#include "actors/net/http/testing/gunzip.hpp"
 #include "actors/net/http/testing/raw_peer.hpp"
 #include "actors/net/http/testing/test_server.hpp"
 #include "actors/net/http/websocket.hpp"
@@ -118,7 +119,7 @@ TEST(Server, compresses_a_stream_for_clients_that_accept_it) {
   EXPECT_TRUE(get(client, "/")->body.view() == text);
   const auto packed = client.send({.headers = {{"accept-encoding", "gzip"}}});
   EXPECT_EQ(packed->headers.find("content-encoding"), "gzip");
-  EXPECT_TRUE(gunzip(packed->body.view(), text.size())->view() == text);
+  EXPECT_TRUE(gunzip(packed->body.view()) == text);
 }
 
 TEST(ClientService, a_kill_ends_the_calls_and_later_ones_work) {
@@ -248,7 +249,7 @@ TEST(Server, answers_are_compressed_but_requests_are_not_decompressed) {
   request.headers.set("accept-encoding", "gzip");
   auto packed = client.send(request);
   EXPECT_EQ(packed->headers.find("content-encoding"), "gzip");
-  EXPECT_EQ(gunzip(packed->body.view(), 1 << 20)->view(), big);
+  EXPECT_EQ(gunzip(packed->body.view()), big);
   const Bytes sent = gzip({Bytes::copy("plain")})->front();
   request = {.method = "POST", .headers = {{"content-encoding", "gzip"}}, .body = sent};
   EXPECT_EQ(client.send(request)->body.view(), sent.view());

@@ -43,7 +43,6 @@ class CriDriver final : public Driver {
             .version = version,
             .pod_network = true,
             .mounts = true,
-            .resource_limits = true,
             .images = true,
             .problem = monitor_.problem(),
             .features = monitor_.features()};

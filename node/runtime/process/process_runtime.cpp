@@ -75,7 +75,6 @@ class ProcessDriver final : public Driver {
             .version = "1",
             .pod_network = root,
             .mounts = isolation_ != "plain",
-            .resource_limits = root && layout_.version != shim::CgroupVersion::none,
             .features = Features{{{.recursive_read_only = isolation_ != "plain"}}, true}};
   }
 

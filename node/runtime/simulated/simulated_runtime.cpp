@@ -64,11 +64,8 @@ Exit killed_by(int signal) {
 }
 
 Capabilities simulated_capabilities() {
-  return {.name = SimulatedRuntime::runtime_name,
-          .version = "1",
-          .pod_network = true,
-          .mounts = true,
-          .resource_limits = true};
+  return {
+      .name = SimulatedRuntime::runtime_name, .version = "1", .pod_network = true, .mounts = true};
 }
 
 class SimulatedActor final : public Actor<SimulatedActor, RuntimeMail> {

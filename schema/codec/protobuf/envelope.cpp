@@ -25,7 +25,6 @@ Result<Envelope> open_envelope(std::string_view body) {
   while (reader.next()) {
     if (reader.wire != Wire::bytes) continue;
     if (reader.number == 2) envelope.raw = reader.bytes;
-    if (reader.number == 3) envelope.content_encoding = reader.bytes;
     if (reader.number == 4) envelope.content_type = reader.bytes;
     if (reader.number != 1) continue;
     Reader type(reader.bytes);

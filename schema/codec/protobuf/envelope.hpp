@@ -16,7 +16,6 @@ struct Envelope {
   std::string_view api_version;
   std::string_view kind;
   std::string_view raw;  // the message
-  std::string_view content_encoding;
   std::string_view content_type;
 };
 

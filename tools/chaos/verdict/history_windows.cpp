@@ -119,7 +119,6 @@ bool HistoryWindows::advance() {
   std::ranges::sort(state, {}, &ApiObject::revision);
   // The namespace is new, so it was also empty before an empty first list.
   window_ = {ApiHistory(), built_ == 1 && state.empty() ? Revision{} : bounds.from, bounds.through};
-  window_.reaches_end = bounds.through == bounds_.back().through;
   if (built_ < bounds_.size()) window_.next = bounds_[built_].responsible_from;
   window_.history.changed(store::namespace_key(namespace_), {Revision{}, ApiObject{}});
   for (const ApiObject& object : state)

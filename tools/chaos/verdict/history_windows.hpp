@@ -23,7 +23,6 @@ struct HistoryWindow {
   Revision through;
   // The next window checks the calls from this revision on. Empty for the last window.
   std::optional<Revision> next;
-  bool reaches_end = false;  // of the recorded history
 };
 
 class HistoryWindows {
