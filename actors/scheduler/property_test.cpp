@@ -193,7 +193,7 @@ void play(uint64_t seed, Seen& seen) {
         ++seen.refused;
         for (const auto& [name, node] : naive.nodes)
           ASSERT_FALSE(naive.will_do(pod, node)) << "seed " << seed << " " << key << " on " << name;
-        scheduler_state.queue.park(key, decisions[i].diagnosis, now);
+        scheduler_state.queue.park(key, now);
         continue;
       }
       ++seen.placed;

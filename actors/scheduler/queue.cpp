@@ -122,11 +122,10 @@ void Queue::take_ready(size_t max, std::vector<PendingPod>& out) {
   }
 }
 
-void Queue::park(const std::string& key, std::shared_ptr<const Diagnosis> diagnosis, MonoTime now) {
+void Queue::park(const std::string& key, MonoTime now) {
   auto found = entries_.find(key);
   if (found == entries_.end()) return;
   auto& parked = found->second.parked;
-  parked.diagnosis = std::move(diagnosis);
   parked.due = now + backoff_after(++parked.attempts);
   move(key, found->second, Where::parked, now + parked_max);
 }
@@ -155,11 +154,6 @@ void Queue::activate(MonoTime now, const std::string& key) {
 std::optional<MonoTime> Queue::next_due() const {
   if (waiting_.empty()) return std::nullopt;
   return waiting_.begin()->first;
-}
-
-const Queue::Parked* Queue::find(const std::string& key) const {
-  auto found = entries_.find(key);
-  return found == entries_.end() ? nullptr : &found->second.parked;
 }
 
 const PendingPod* Queue::waiting_pod(const std::string& key) const {

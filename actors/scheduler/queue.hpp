@@ -25,7 +25,6 @@ inline constexpr Duration parked_max = std::chrono::minutes(5);
 class Queue {
  public:
   struct Parked {
-    std::shared_ptr<const Diagnosis> diagnosis;  // null if no attempt has failed yet
     uint32_t attempts = 0;
     MonoTime due{};  // earliest time of the next attempt
   };
@@ -44,7 +43,7 @@ class Queue {
   void let_others_go_first(const std::string& namespace_) { yielding_.insert(namespace_); }
   void end_turns() { yielding_.clear(); }
   // Call this if no node fits the pod.
-  void park(const std::string& key, std::shared_ptr<const Diagnosis> diagnosis, MonoTime now);
+  void park(const std::string& key, MonoTime now);
   // Makes all pods in progress ready again, because their bindings were refused.
   void give_back();
   // Call this after a change that may help parked pods: all of them, those that depend on where
@@ -67,8 +66,6 @@ class Queue {
     const size_t active = ready_.size() + in_progress_.size();
     return {active, entries_.size() - active - parked_.size(), parked_.size()};
   }
-  // These return null if the pod is not in the queue.
-  const Parked* find(const std::string& key) const;
   const PendingPod* waiting_pod(const std::string& key) const;
 
  private:

@@ -105,7 +105,7 @@ class Story {
       }
       out << batch[i].name << ": " << diagnosis->message << "\n";
       if (options == "why") explain(*diagnosis, out);
-      scheduler_state_.queue.park(key, diagnosis, now_);
+      scheduler_state_.queue.park(key, now_);
       for (const auto& victim : victims) out << "  deletes " << victim << "\n";
       for (const auto& [claim, volume] : volumes)
         out << "  " << claim << " gets " << (volume.empty() ? "a new volume" : volume) << "\n";

@@ -293,7 +293,7 @@ void SchedulerActor::run_round(const objects::View& view) {
   round.began = context().now();
   const auto& bounds = s.setup->bounds;
   round.decisions = schedule(s.scheduler_state.cluster, round.batch,
-                             {context().random().next(), bounds.explained_nodes_max,
+                             {context().random().next(), /*explained_nodes_max=*/0,
                               &s.scheduler_state.profiles, bounds.round_refusals_max});
   const bool large = round.decisions.size() > normal && round.batch.front().cls->group.empty();
   // Each pod that must wait needs a transaction of its own.
@@ -332,7 +332,7 @@ void SchedulerActor::park_failed(const std::vector<std::pair<size_t, Status>>& i
     const auto& why = decisions[at].diagnosis;
     if (!why) continue;
     const auto& pod = s.round.batch[at];
-    s.scheduler_state.queue.park(pod_key(pod.namespace_, pod.name), why, context().now());
+    s.scheduler_state.queue.park(pod_key(pod.namespace_, pod.name), context().now());
     if (decisions[at].nomination.for_volumes) continue;
     s.record_event(pod, true, "FailedScheduling", why->message);
     if (s.metrics) s.metrics->unschedulable.add(context().now() - s.round.began);
@@ -383,19 +383,6 @@ void SchedulerActor::hand_over_reports() {
   auto& reports = state_->round.reports;
   if (!reports.empty())
     (void)state_->setup->events.send(objects::PodReports{std::exchange(reports, {})});
-}
-
-void SchedulerActor::on(const Explain& m) {
-  const auto* parked = state_->scheduler_state.queue.find(pod_key(m.namespace_, m.name));
-  if (!parked) return m.reply.answer(Status(Code::not_found, "no such pod waits for a node"));
-  Explanation out;
-  out.attempts = parked->attempts;
-  if (parked->diagnosis) {
-    out.message = parked->diagnosis->message;
-    out.nodes = parked->diagnosis->nodes;
-    out.next_attempt = context().wall() + (parked->due - context().now());
-  }
-  m.reply.answer(std::move(out));
 }
 
 }  // namespace shoal::scheduler

@@ -18,7 +18,6 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/scheduler/model/explanation.hpp"
 #include "actors/scheduler/runner/scheduler.capnp.hpp"
 #include "schema/actor/actor.hpp"
 #include "schema/actor/warms_up.hpp"
@@ -44,7 +43,6 @@ struct SchedulerBounds {
   size_t node_pods_max = 200;
   size_t changes_max = 4096;            // changes read in one step
   size_t reports_max = 1024;            // reports of one round; further ones are dropped
-  size_t explained_nodes_max = 100;     // nodes whose reasons are kept for one pod
   size_t round_refusals_max = 200'000;  // see Inputs::refusals_max
   // The scheduler checks for changes at least this often, so a lost notification costs no more than
   // this delay.
@@ -79,7 +77,6 @@ class SchedulerActor final : public Actor<SchedulerActor, SchedulerMail>, public
   Status start() override;
   bool warm() const override;  // it has taken over the shard and read the state, or is not the host
   void on(const Changed& m);
-  void on(const Explain& m);
   void on(const RunRound&) { reconcile(); }
   void on(const EpochRaised& m);
   void on(const ProposalEnded& m);

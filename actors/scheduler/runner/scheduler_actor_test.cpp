@@ -45,12 +45,6 @@ struct World {
     }
     FAIL() << "it proposes without end";
   }
-  Result<Explanation> explain(const std::string& pod) {
-    Result<Explanation> got = Status(Code::internal, "no answer");
-    (void)scheduler.send(Explain{"default", pod, Reply<Explanation>([&](auto r) { got = r; })});
-    settle();
-    return got;
-  }
   size_t pods_on(const std::string& node) const {
     return replica.view().by_index<core::Pod>("node", node).size();
   }
@@ -230,14 +224,8 @@ TEST_P(RunningScheduler, reports_why_a_pod_does_not_fit_and_retries_when_a_node_
   ASSERT_EQ(pod->status.conditions.size(), 1u);
   EXPECT_EQ(pod->status.conditions[0].reason, "Unschedulable");
   EXPECT_EQ(pod->status.conditions[0].message, message);
-  auto why = w.explain("big");
-  ASSERT_TRUE(why.ok());
-  EXPECT_EQ(why->message, message);
-  EXPECT_EQ(why->attempts, 1u);
-  EXPECT_EQ(why->nodes.at(0).detail, "cpu: wants 2000m, 0m of 1000m in use");
   ASSERT_EQ(w.replica.reports.size(), 1u);
   EXPECT_EQ(w.replica.reports[0].report.reason, "FailedScheduling");
-  EXPECT_EQ(w.explain("nobody").status().code(), Code::not_found);
 
   w.replica.node("n2 cpu=4");
   w.run_dry();
@@ -357,7 +345,7 @@ TEST_P(RunningScheduler, requests_volumes_and_binds_the_pod_when_its_claims_are_
   w.start();
   w.run_dry();
   const auto view = w.replica.view();
-  ASSERT_TRUE(view.get<core::PersistentVolume>("", "a")->spec.claimRef) << w.explain("db")->message;
+  ASSERT_TRUE(view.get<core::PersistentVolume>("", "a")->spec.claimRef);
   EXPECT_EQ(view.get<core::PersistentVolume>("", "a")->spec.claimRef->uid, "uid-of-a");
   auto annotations = view.get<core::PersistentVolumeClaim>("default", "b")->metadata.annotations;
   EXPECT_EQ(annotations["volume.kubernetes.io/selected-node"], "n1");

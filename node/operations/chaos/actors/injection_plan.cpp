@@ -32,12 +32,11 @@ struct MessageRow {
 };
 // Any other type is redelivered and not idempotent: a mailbox is reliable, and actors rely on that.
 constexpr MessageRow messages[] = {
-    {"PeerMessage", Loss::silent, true},        {"Submit", Loss::silent, true},
-    {"ReadIndex", Loss::unanswered, true},      {"GetStatus", Loss::unanswered, true},
-    {"Reconcile", Loss::unanswered, true},      {"Explain", Loss::unanswered, true},
-    {"Propose", Loss::unanswered, false},       {"Changed", Loss::merged, true},
-    {"SourcesChanged", Loss::merged, true},     {"Outcomes", Loss::redelivered, true},
-    {"LeaderChanged", Loss::redelivered, true},
+    {"PeerMessage", Loss::silent, true},   {"Submit", Loss::silent, true},
+    {"ReadIndex", Loss::unanswered, true}, {"GetStatus", Loss::unanswered, true},
+    {"Reconcile", Loss::unanswered, true}, {"Propose", Loss::unanswered, false},
+    {"Changed", Loss::merged, true},       {"SourcesChanged", Loss::merged, true},
+    {"Outcomes", Loss::redelivered, true}, {"LeaderChanged", Loss::redelivered, true},
 };
 
 MessageRow message_row(std::string_view type) {
