@@ -384,7 +384,7 @@ function(shoal_check_layers)
 endfunction()
 
 # shoal_embed(VARIABLE NAMESPACE::FUNCTION file...): sets the variable to a generated source file that defines
-#   std::span<const std::string_view> FUNCTION();        the contents of the files, which are texts or end in .so
+#   std::span<const std::string_view> FUNCTION();        the contents of the files, which are texts
 #   std::span<const std::string_view> FUNCTION_names();  their names, without folders
 function(shoal_embed VARIABLE FUNCTION)
   string(REGEX REPLACE "^.*::" "" name ${FUNCTION})
