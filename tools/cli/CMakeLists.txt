@@ -7,5 +7,12 @@ shoal_module(cli
              EXTERNAL options fmt)
 shoal_program(shoal SOURCES shoal_main.cpp LINKS cli)
 shoal_subfolders()
+
+# shoal and the programs of the subfolders.
 add_custom_target(shoal_commands)
-add_dependencies(shoal_commands shoal shoal-chaos shoal-controller shoal-install shoal-test-operator shoal-ui)
+get_directory_property(folders SUBDIRECTORIES)
+foreach(folder ${CMAKE_CURRENT_SOURCE_DIR} ${folders})
+  get_directory_property(programs DIRECTORY ${folder} BUILDSYSTEM_TARGETS)
+  list(FILTER programs INCLUDE REGEX "^shoal(-|$)")
+  add_dependencies(shoal_commands ${programs})
+endforeach()

@@ -33,7 +33,7 @@ struct Command {
 };
 
 // A command that has a program of its own, so that the first build does not need it. shoal starts
-// that program with its own arguments. tools/shoal and tools/package list the programs, too.
+// that program with its own arguments. tools/shoal builds the program on its first use.
 struct Subprogram {
   const char* command;
   const char* file;
