@@ -1,4 +1,4 @@
-# Every folder here that has a CMakeLists.txt is a module (or a folder of modules).
+# shoald, and the other programs that run on a node. README.md lists the folders.
 shoal_subfolders()
 
 # One program, the same on every node.

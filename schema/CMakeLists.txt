@@ -1,2 +1,2 @@
-# Every folder here that has a CMakeLists.txt is a module (or a folder of modules).
+# Types and the functions on them. README.md lists the folders.
 shoal_subfolders()

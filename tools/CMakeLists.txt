@@ -1,2 +1,2 @@
-# Every folder here that has a CMakeLists.txt is a module (or a folder of modules).
+# The shoal command, the SDKs, and the scripts for developers. README.md lists the folders.
 shoal_subfolders()

@@ -1,2 +1,2 @@
-# Every folder here that has a CMakeLists.txt is a module (or a folder of modules).
+# `shoal chaos`: plans a run, injects its faults under a workload, records it and judges the record.
 shoal_subfolders()

@@ -1,15 +1,16 @@
 # The libraries into which the modules are compiled: a name, and the folders whose modules it contains. The longest
 # folder that matches a module wins. The sources of a library are compiled in batches, and its tests are one program,
 # NAME_tests. A program that uses one module has to build the whole library, so code that only tests or a single
-# program need has a library of its own. `tools/tidy` reads this table, too.
+# program need has a library of its own. `tools/tidy` reads this table, too. A library may have several rows.
 set(SHOAL_LIBRARIES
     # The schema compiler needs these two before any header has been generated.
     "base           schema/base schema/model/descriptor schema/model/api"
     "compiler       schema/compiler"
-    # With base, the next three are the C++ SDK.
+    # With base, these are the C++ SDK.
     "model          schema/model schema/cel schema/codec/mail schema/custom schema/codec/oci schema/codec/pkix"
     "kinds          schema/kinds"
     "sdk            actors/controllers/external actors/controllers/sdk"
+    # shoald.
     "codec          schema schema/kinds/custom"
     "storage        storage"
     "rocksdb        storage/engine/rocks"
@@ -23,12 +24,15 @@ set(SHOAL_LIBRARIES
     "agent          node/agent"
     "containers     node/runtime"
     "network        node/network node/network/dns/records node/network/dns/sync node/operations/doctor"
+    "node           node node/agent/kubelet node/api/inspection node/api/sessions node/daemon/hosting/streams"
+    "node           node/guard/fencing node/runtime/images"
+    "daemon         node/api node/daemon node/options"
+    # The smaller programs of a node link only these parts of it.
     "dns            node/network/dns"
     "dns_server     node/network/dns/server"
     "guard          node/base/spawn node/guard node/network/child"
-    "node           node node/agent/kubelet node/api/inspection node/api/sessions node/daemon/hosting/streams node/guard/fencing node/runtime/images"
-    "daemon         node/api node/daemon node/options"
     "s3             actors/cluster/backup/s3"
+    # shoal, and the programs that it starts.
     "cli            tools"
     "chaos          actors/chaos/checkers tools/chaos tools/cli/chaos tools/sdk/scenario"
     "ui             tools/cli/ui"
@@ -36,9 +40,11 @@ set(SHOAL_LIBRARIES
     "controller     tools/cli/controller tools/sdk/project"
     "tester         tools/sdk/tester"
     "operators      tools/cli/operators tools/sdk/operators"
+    # The tools of the SDKs.
     "generator      tools/sdk/cpp/generator"
     "sdk_runtime    tools/sdk/cpp/runtime"
     "envtest        tools/sdk/envtest"
+    # Only tests and benchmarks use these.
     "golden         schema/base/golden"
     "raft_testing   storage/raft/testing"
     "actors_testing actors/controllers/testing actors/net/http/testing actors/scheduler/testing"
