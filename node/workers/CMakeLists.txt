@@ -1,2 +1,2 @@
-# The replica's side of workers: it checks their writes. The relay passes a worker's API port on to a replica.
+# Support for workers: the actors of a replica that check their writes, and the relay behind their API port.
 shoal_subfolders()

@@ -85,7 +85,7 @@ class Failover(suite.ControllerCase):
         self.expect_work()
         self.api.call("DELETE", secrets + "/second")
         replica.wait_for("answered 401")
-        self.wait_for_status("no replica is active", lambda status: "active" not in status)
+        self.wait_for_status("no process is active", lambda status: "active" not in status)
 
     def test_its_actors_can_be_seen_traced_and_killed(self):
         self.start_active("n1")

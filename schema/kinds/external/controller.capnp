@@ -15,7 +15,7 @@ struct Controller
         (name = "Kind", cell = ".spec.primary.kind", doc = "The kind that it reconciles."),
         (name = "Status", doc = "Running, or the reason why the controller needs attention."),
         (name = "Active", cell = ".status.active.replica", none = "<none>"),
-        (name = "Standbys", type = "integer", doc = "The number of replicas that can take over."),
+        (name = "Standbys", type = "integer", doc = "The number of processes that can take over."),
         (name = "Failing", type = "integer", doc = "The number of objects that are failing."),
         (name = "Age"),
         (name = "Node", priority = 1, cell = ".status.active.node", none = "<none>"),
@@ -25,14 +25,14 @@ struct Controller
          cell = "{.spec.serviceAccount.namespace}/{.spec.serviceAccount.name}"),
         (name = "Message", priority = 1, doc = "Why the controller needs attention.")]) {
   # Registers a controller that runs in its own process. The program connects to the API of any
-  # node. shoal keeps the work queue, calls the active replica for each object, and commits its
+  # node. shoal keeps the work queue, calls the active process for each object, and commits its
   # decisions with the permissions of the service account.
   metadata @0 :Meta.ObjectMeta $Api.proto(1) $Api.always;
   # Standard metadata. The name has at most 52 characters.
   spec @1 :ControllerSpec $Api.proto(2) $Api.always;
   # The kinds and the identity of the controller. A change restarts it with a new epoch.
   status @2 :ControllerStatus $Api.proto(3) $Api.always;
-  # The replicas, the progress and the problems of the controller. Written by the nodes.
+  # The processes, the progress and the problems of the controller. Written by the nodes.
 }
 
 struct ControllerSpec {
@@ -65,21 +65,21 @@ struct ControllerAccount {
 }
 
 struct ControllerStatus {
-  # State of a controller. The counters start at zero with each active replica, and are updated
+  # State of a controller. The counters start at zero with each active process, and are updated
   # once a second.
   observedGeneration @0 :Int64 $Api.proto(1);
   # The generation of the Controller that the status refers to.
   conditions @1 :List(Meta.Condition) $Api.proto(2) $Api.listMap(["type"])
       $Api.patchMergeKey("type");
-  # Ready: a replica is active and reconciles objects. Degraded: objects are failing, or the
-  # controller fights with another manager. ProgramMatches: the active replica describes the same
+  # Ready: a process is active and reconciles objects. Degraded: objects are failing, or the
+  # controller fights with another manager. ProgramMatches: the active process describes the same
   # kinds as the spec.
   active @2 :ControllerReplica $Api.proto(3);
-  # The replica that makes the decisions. Absent if there is none.
+  # The process that makes the decisions. Absent if there is none.
   epoch @3 :Int64 $Api.proto(4) $Api.always;
-  # The fencing token of the active replica, or of the last one. It grows with each takeover.
+  # The fencing token of the active process, or of the last one. It grows with each takeover.
   standbys @4 :List(ControllerReplica) $Api.proto(5) $Api.max(64);
-  # The replicas that are connected and can take over.
+  # The processes that are connected and can take over.
   reconciles @5 :Int64 $Api.proto(6) $Api.always;
   # The number of finished reconciles.
   writes @6 :Int64 $Api.proto(7) $Api.always;
@@ -105,7 +105,7 @@ struct ControllerReplica {
   sdk @2 :Text $Api.proto(3);
   # The library that it uses, such as python/0.1.
   since @3 :Api.Time $Api.proto(4);
-  # When it became the active replica, or when the standby connected.
+  # When it became the active process, or when the standby connected.
 }
 
 struct ControllerFailure {
@@ -137,9 +137,9 @@ struct ControllerFight {
 }
 
 struct ControllerSessionEnd {
-  # Why the session of a replica ended.
+  # Why the session of a process ended.
   replica @0 :Text $Api.proto(1);
-  # The name of the replica. Empty if the session ended before the program sent it.
+  # The name of the process. Empty if the session ended before the program sent it.
   node @1 :Text $Api.proto(2) $Api.always;
   # The node that it was connected to.
   reason @2 :Text $Api.proto(3) $Api.always;

@@ -63,7 +63,7 @@ Command controller_manifests_command() {
       "Prints the objects that run a controller in a cluster",
       "The objects are the CustomResourceDefinition, a service account with the permissions\n"
       "that the program needs, the Controller, and a Deployment. Its pods run the entry point\n"
-      "of the image, without root and with a read-only file system. One replica is active; the\n"
+      "of the image, without root and with a read-only file system. One process is active; the\n"
       "others take over when it ends. The command needs no cluster.\n\n"
       "PROGRAM is the program or its folder. The default is the current folder, or the only\n"
       "controller in it.\n\n"

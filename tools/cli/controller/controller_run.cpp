@@ -169,7 +169,7 @@ Command controller_run_command() {
           "You see its output, and each object that fails. It is restarted when you rebuild or\n"
           "edit it, and when it crashes. Ctrl-C stops it; the objects stay in the cluster.\n\n"
           "If somebody else has deployed the controller, the command changes none of its objects,\n"
-          "and runs only while no replica is active. --force overrides both.\n\n"
+          "and runs only while no process is active. --force overrides both.\n\n"
           "PROGRAM is the program or its folder. The default is the current folder, or the only\n"
           "controller in it. With -o json, each event is a line on stdout.\n\n"
           "  shoal controller run ./website\n"

@@ -161,7 +161,7 @@ Diagnosis why(const View&, const Controller& controller) {
   if (problem)
     diagnosis = {problem->reason, problem->message, fixes_for(problem->reason)};
   else if (!status.active)
-    diagnosis = {"NoReplica", "no replica is active", fixes_for("NoReplica")};
+    diagnosis = {"NoReplica", "no process is active", fixes_for("NoReplica")};
   diagnosis.details = describe_replicas(status);
   for (const auto& condition : status.conditions)
     if (condition.type == external::matches_condition && condition.status == "False" &&

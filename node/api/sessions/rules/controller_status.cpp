@@ -96,11 +96,11 @@ void describe_absence(ConditionWriter conditions) {
   std::erase_if(status.conditions,
                 [](const auto& each) { return each.type == external::matches_condition; });
   if (status.endedSessions.empty())
-    return conditions.set(external::ready_condition, false, "NoReplica", "no replica is active");
+    return conditions.set(external::ready_condition, false, "NoReplica", "no process is active");
   const auto& last = status.endedSessions.front();
   conditions.set(external::ready_condition, false,
                  is_programs_defect(last.reason) ? last.reason : "NoReplica",
-                 "no replica is active; the last session ended: " + last.message);
+                 "no process is active; the last session ended: " + last.message);
 }
 
 void describe_objects(ConditionWriter conditions) {
