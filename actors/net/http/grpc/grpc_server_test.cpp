@@ -1,4 +1,4 @@
-// cluster-tests/process/containers/device_plugins_test.py calls the server with an independent client.
+// cluster-tests/process/containers/device_plugins_test.py calls the server with another client.
 
 #include "actors/net/http/grpc/grpc_server.hpp"
 
