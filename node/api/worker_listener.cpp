@@ -28,7 +28,8 @@ void WorkerListener::set_responder(std::shared_ptr<http::Responder> responder,
   supervisor_ = std::move(supervisor);
 }
 
-Status WorkerListener::install(const WorkerCertificate& issued, const std::string& key_pem) {
+Status WorkerListener::install(const identity::WorkerCertificate& issued,
+                               const std::string& key_pem) {
   const tls::KeyPair pair{issued.certificate, key_pem};
   const auto authorities = tls::fingerprints_in(issued.client_authorities);
   const auto is_retired = [&](const auto& each) { return !std::ranges::count(authorities, each); };

@@ -19,7 +19,7 @@ class WorkerListener {
 
   // Call this before install(). The actor of the port will start below `supervisor`.
   void set_responder(std::shared_ptr<http::Responder> responder, SupervisorRef supervisor);
-  Status install(const WorkerCertificate& issued, const std::string& key_pem);
+  Status install(const identity::WorkerCertificate& issued, const std::string& key_pem);
   bool serves() const;
   uint16_t port() const { return server_.port; }
   void stop();

@@ -44,7 +44,7 @@ bool has_kinds(const objects::View& view, std::string_view group, std::string_vi
 void ask_built_in(const BuiltInApi& own, const api::Call& call,
                   std::shared_ptr<http::Exchange> exchange) {
   const auto reply = api::reply_to(std::move(exchange));
-  if (own.actor.send(usage::ReadMetrics{call, reply}) != Delivery::accepted)
+  if (own.actor.send(metrics_api::ReadMetrics{call, reply}) != Delivery::accepted)
     reply.answer(Status(Code::too_many_requests, "the metrics API is busy; try again"));
 }
 

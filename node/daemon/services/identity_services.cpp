@@ -32,10 +32,10 @@ Status add_certificates(Parts& node) {
   const auto actor = make_ref<identity::CertificatesActor>();
   node.add(worker<identity::CertificatesActor>("certificates", actor, renew));
   node.state->on_object_changed(api::api_settings_key,
-                                [actor] { (void)actor.send(NamesChanged{}); });
+                                [actor] { (void)actor.send(identity::NamesChanged{}); });
   node.state->on_changed([actor, members = store::ResourceFilter::of(cluster::members_prefix)](
                              const store::ResourceFilter& changed, Revision) {
-    if (members.meet(changed)) (void)actor.send(NamesChanged{});
+    if (members.meet(changed)) (void)actor.send(identity::NamesChanged{});
   });
   return {};
 }

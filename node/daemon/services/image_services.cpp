@@ -21,15 +21,15 @@ uint64_t reserve_for_others(const options::Options& options, uint64_t disk_bytes
   return reserve + for_state / disk_pressure::return_part;
 }
 
-Result<BlobChunk> chunk_in(const Result<http::Response>& response) {
+Result<images::BlobChunk> chunk_in(const Result<http::Response>& response) {
   if (!response.ok()) return Status(Code::unavailable, "it does not answer");
-  if (response->status == 200) return BlobChunk{response->body};
+  if (response->status == 200) return images::BlobChunk{response->body};
   if (response->status == 404) return Status(Code::not_found, "it does not have it");
   return Status(Code::unavailable, "it answers with status " + std::to_string(response->status));
 }
 
-void read_from_replica(const Parts& node, const cluster::Member& source, const BlobRange& range,
-                       const Reply<BlobChunk>& reply) {
+void read_from_replica(const Parts& node, const cluster::Member& source,
+                       const images::BlobRange& range, const Reply<images::BlobChunk>& reply) {
   const auto endpoint = options::parse_endpoint(source.api);
   if (!endpoint.ok()) return reply.answer(endpoint.status());
   http::ClientOptions server;
@@ -44,11 +44,12 @@ void read_from_replica(const Parts& node, const cluster::Member& source, const B
                    [reply](const Result<http::Response>& got) { reply.answer(chunk_in(got)); });
 }
 
-void read_through_upstream(const Parts& node, const cluster::Member& source, const BlobRange& range,
-                           const Reply<BlobChunk>& reply) {
-  node.cluster->ask_upstream(images::images_target,
-                             to_remote(images::ImagesMail(ReadBlob{source.name, range, reply})),
-                             images::chunk_timeout);
+void read_through_upstream(const Parts& node, const cluster::Member& source,
+                           const images::BlobRange& range, const Reply<images::BlobChunk>& reply) {
+  node.cluster->ask_upstream(
+      images::images_target,
+      to_remote(images::ImagesMail(images::ReadBlob{source.name, range, reply})),
+      images::chunk_timeout);
 }
 
 }  // namespace

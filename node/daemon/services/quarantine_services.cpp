@@ -37,10 +37,10 @@ Status add_quarantine(Parts& node) {
       "quarantine", actor,
       quarantine::QuarantineSetup{node.options.name, node.state.get(), guard::recorded_work(),
                                   node.proposer, node.writer()}));
-  guard::report_strikes_to(Notifier(actor, ReviewQuarantines{}));
+  guard::report_strikes_to(Notifier(actor, quarantine::ReviewQuarantines{}));
   node.state->on_changed([actor, records = store::ResourceFilter::of(objects::quarantines_prefix)](
                              const store::ResourceFilter& changed, Revision) {
-    if (records.meet(changed)) (void)actor.send(ReviewQuarantines{});
+    if (records.meet(changed)) (void)actor.send(quarantine::ReviewQuarantines{});
   });
   return {};
 }

@@ -68,7 +68,7 @@ Result<ActorSpec> relay_actor(Parts& node) {
   const auto actor = make_ref<workers::RelayActor>();
   node.state->on_changed([actor, members = store::ResourceFilter::of(cluster::members_prefix)](
                              const store::ResourceFilter& changed, Revision) {
-    if (members.meet(changed)) (void)actor.send(ChooseReplicas{});
+    if (members.meet(changed)) (void)actor.send(workers::ChooseReplicas{});
   });
   return worker<workers::RelayActor>(
       "relay", actor,
@@ -107,7 +107,7 @@ Status add_credentials_issuer(Parts& node) {
                             &true_clock_of(node.clock)}));
   node.cluster->serve_workers(identity::credentials_target, identity::credentials_service(actor));
   node.state->on_object_changed(keys::record_key,
-                                [actor] { (void)actor.send(AuthoritiesChanged{}); });
+                                [actor] { (void)actor.send(identity::AuthoritiesChanged{}); });
   return {};
 }
 

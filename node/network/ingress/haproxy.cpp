@@ -267,7 +267,7 @@ Result<Haproxy::Installed> Haproxy::write_files(const haproxy::Config& config, c
                  wanted.certificates.without(closed), wanted.challenges,
                  network::program_version(program_)};
   const std::string binds =
-      haproxy::bind_lines(ports, node::child_first_socket_fd, next.certificates.has_default());
+      haproxy::bind_lines(ports, child_first_socket_fd, next.certificates.has_default());
   child_->remove_files([](const std::string&) { return true; });  // a process reads them only once
   for (const auto& [name, content] : next.routes.files(config, binds))
     SHOAL_TRY(child_->write_file(name, content));

@@ -63,7 +63,7 @@ class HostileWorker : public WorkerWorld {
     setup_->tokens = tokens;
     const auto found = view().get<core::Pod>("default", pod);
     const Uid uid = found ? found->metadata.uid : "";
-    return ask(PodTokenOrder{"default", pod, uid, audience, seconds}, as).code();
+    return ask(node::PodTokenOrder{"default", pod, uid, audience, seconds}, as).code();
   }
 };
 
@@ -92,7 +92,7 @@ TEST_F(HostileWorker, acts_only_as_its_own_nodes) {
 TEST_F(HostileWorker, writes_no_other_kind) {
   for (const char* resource : {"secrets", "configmaps", "certificatesigningrequests", "endpoints",
                                "volumeattachments", "pushedimages", "clusterrolebindings"}) {
-    ObjectWrite sent =
+    node::ObjectWrite sent =
         raw(create_of(from_yaml<core::Secret>("metadata: {name: w1, namespace: default}")));
     sent.resource = resource;
     EXPECT_EQ(ask(sent).code(), Code::forbidden) << resource;
@@ -396,7 +396,7 @@ TEST_F(HostileWorker, gets_only_the_tokens_that_its_pods_name) {
 TEST_F(HostileWorker, quarantines_only_its_own_work) {
   uint64_t id = 0;
   const auto strike = [&](const std::string& component, const std::string& key) {
-    return ask(StrikeReport{component, key, ++id, "crash"}).code();
+    return ask(node::StrikeReport{component, key, ++id, "crash"}).code();
   };
   EXPECT_EQ(strike("scheduler", "/pods/default/own"), Code::forbidden);
   EXPECT_EQ(strike("policies", "/pods/default/own"), Code::forbidden);

@@ -187,7 +187,7 @@ TEST_F(WorkerRequest, pays_for_its_size_also_if_it_is_refused) {
   setup_->queue = std::make_shared<RequestQueue>(std::vector{replica_actor_}, clock_,
                                                  WorkerBounds{.request_bytes = {2 << 10, 1}});
   for (const Code code : {Code::forbidden, Code::forbidden, Code::too_many_requests})
-    EXPECT_EQ(ask(PodTokenOrder{"greedy", "pod", "uid", "", 1}).code(), code);
+    EXPECT_EQ(ask(node::PodTokenOrder{"greedy", "pod", "uid", "", 1}).code(), code);
 }
 
 TEST_F(WorkerRequest, about_the_node_does_not_wait_behind_others) {
@@ -198,7 +198,8 @@ TEST_F(WorkerRequest, about_the_node_does_not_wait_behind_others) {
     return false;
   };
   for (size_t i = 0; i < requests_queued_max + node::requests_in_flight_max; ++i) {
-    (void)writes_.send(NodeRequest{"w1", PodTokenOrder{"greedy", "pod", "uid", "", 1}, {}});
+    (void)writes_.send(
+        node::NodeRequest{"w1", node::PodTokenOrder{"greedy", "pod", "uid", "", 1}, {}});
     system_->run_ready();
   }
   EXPECT_EQ(held.size(), node::requests_in_flight_max);

@@ -141,11 +141,12 @@ class WorkerWorld : public ::testing::Test, public objects::LocalReplica {
   }
   // As a modified worker, which checks nothing itself.
   Status ask(const node::NodeAction& action, const NodeName& node = "w1") {
-    const auto answer = wait_for<NodeAnswer>(
-        [&](Reply<NodeAnswer> reply) { (void)writes_.send(NodeRequest{node, action, reply}); });
+    const auto answer = wait_for<node::NodeAnswer>([&](Reply<node::NodeAnswer> reply) {
+      (void)writes_.send(node::NodeRequest{node, action, reply});
+    });
     return answer.ok() ? answer->refusal : answer.status();
   }
-  static ObjectWrite raw(const objects::Operation& operation);
+  static node::ObjectWrite raw(const objects::Operation& operation);
   Code write(const objects::Operation& operation, const NodeName& node = "w1") {
     const Revision before = log_.view().revision();
     last_ = ask(raw(operation), node);
@@ -178,8 +179,8 @@ class WorkerWorld : public ::testing::Test, public objects::LocalReplica {
   std::unique_ptr<System> system_;
 };
 
-inline ObjectWrite WorkerWorld::raw(const objects::Operation& operation) {
-  ObjectWrite write;
+inline node::ObjectWrite WorkerWorld::raw(const objects::Operation& operation) {
+  node::ObjectWrite write;
   write.verb = static_cast<node::WriteVerb>(operation.verb);
   write.resource = operation.kind->plural;
   write.namespace_ = operation.namespace_;

@@ -34,7 +34,7 @@ std::string printable_label(std::string_view text) {
   return out;
 }
 
-journal::Cause cause_of(const ObjectWrite& write) {
+journal::Cause cause_of(const node::ObjectWrite& write) {
   using enum journal::Trigger;
   return {{write.observed    ? observation
            : write.continues ? progress
@@ -45,7 +45,7 @@ journal::Cause cause_of(const ObjectWrite& write) {
 
 }  // namespace
 
-Result<objects::Operation> read_write(const ObjectWrite& write) {
+Result<objects::Operation> read_write(const node::ObjectWrite& write) {
   constexpr Verb verbs[] = {Verb::create, Verb::update, Verb::update_status, Verb::remove};
   const schema::Kind* kind = writable_kind(write.resource);
   if (!kind)
@@ -70,7 +70,7 @@ Result<objects::Operation> read_write(const ObjectWrite& write) {
 
 struct WorkerWritesActor::Job {
   RequestQueue::Turn turn;
-  NodeRequest request;
+  node::NodeRequest request;
   api::WriteContext context;
   objects::Operation operation = {};
   std::shared_ptr<const decision::AuditRecord> audit = {};
@@ -79,7 +79,7 @@ struct WorkerWritesActor::Job {
   int proposals = 0;
 
   // An error lets the worker repeat the request.
-  void end(Result<NodeAnswer> answer) {
+  void end(Result<node::NodeAnswer> answer) {
     if (audit) {
       audit->trail->decided(is_allowed, "");
       audit->end(answer.ok() ? answer->refusal : answer.status(),
@@ -118,7 +118,7 @@ void WorkerWritesActor::begin(RequestQueue::Turn turn) {
   if (!mail.ok()) return turn.request.reply.answer(mail.status());
   const size_t bytes = std::max(turn.request.bytes.size(), request_min_bytes);
   const auto job = std::make_shared<Job>(
-      Job{std::move(turn), std::move(std::get<NodeRequest>(*mail)), admission_});
+      Job{std::move(turn), std::move(std::get<node::NodeRequest>(*mail)), admission_});
   const NodeName& claimed = job->request.node;
   const cluster::Member& worker = *job->turn.worker;
   if (const Status paid = setup_->queue->spend(worker, node::is_about_node(job->request),
@@ -131,7 +131,8 @@ void WorkerWritesActor::begin(RequestQueue::Turn turn) {
   job->context.seed = context().random().seed();
   job->context.webhook_calls = setup_->webhooks.new_webhook_calls();
   // No precondition protects a token from a deleted pod or a retired key in an old view.
-  if (std::holds_alternative<PodTokenOrder>(job->request.action)) return judge_when_current(job);
+  if (std::holds_alternative<node::PodTokenOrder>(job->request.action))
+    return judge_when_current(job);
   judge(job);
 }
 
@@ -168,7 +169,7 @@ Status WorkerWritesActor::spend(Job& job, RequestQueue::Budget budget) {
 }
 
 void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
-                              const ObjectWrite& write) {
+                              const node::ObjectWrite& write) {
   const cluster::Member& worker = *job->turn.worker;
   auto operation = read_write(write);
   if (!operation.ok()) {
@@ -180,7 +181,7 @@ void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
     wanted.namespace_ = write.namespace_;
     wanted.name = write.name;
     begin_audit(*job, wanted);
-    return job->end(NodeAnswer{.refusal = operation.status()});
+    return job->end(node::NodeAnswer{.refusal = operation.status()});
   }
   job->operation = std::move(*operation);
   const auto has_deleted = [&](const std::string& pod) {
@@ -192,21 +193,21 @@ void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
       confine_write({worker, job->request.node, view, has_deleted}, job->operation);
   if (changes.status().code() == Code::bad_request) job->operation.object = {};  // not printable
   begin_audit(*job, wanted);
-  if (!reads.ok()) return job->end(NodeAnswer{.refusal = reads.status()});
+  if (!reads.ok()) return job->end(node::NodeAnswer{.refusal = reads.status()});
   job->is_allowed = changes.status().code() != Code::forbidden;
   if (!changes.ok()) return refuse(job, view, changes.status());
-  if (!*changes) return job->end(NodeAnswer{});
+  if (!*changes) return job->end(node::NodeAnswer{});
   // The other kinds have fixed names.
   using enum RequestQueue::Budget;
   if (write.verb == node::WriteVerb::create && !write.namespace_.empty() &&
       write.resource != "leases")
     if (Status paid = spend(*job, write.resource == "events" ? events : creations); !paid.ok())
-      return job->end(NodeAnswer{.refusal = std::move(paid)});
+      return job->end(node::NodeAnswer{.refusal = std::move(paid)});
   plan(job, view);
 }
 
 void WorkerWritesActor::plan(const JobPtr& job, const objects::View& view) {
-  const auto& write = std::get<ObjectWrite>(job->request.action);
+  const auto& write = std::get<node::ObjectWrite>(job->request.action);
   const NodeName& node = job->request.node;
   auto planned = node::plan_at_epoch(job->context, node, write.epoch, view, job->operation);
   if (const auto& calls = job->context.webhook_calls; calls && calls->is_waiting())
@@ -215,10 +216,10 @@ void WorkerWritesActor::plan(const JobPtr& job, const objects::View& view) {
   if (!planned.ok()) return refuse(job, view, planned.status());
   if (job->audit && job->audit->wants_response() && planned->object)
     job->response = api::print_object(*job->operation.kind, planned->object, {});
-  if (planned->unchanged) return job->end(NodeAnswer{});
+  if (planned->unchanged) return job->end(node::NodeAnswer{});
   if (const NodeEpoch epoch = view.snapshot().node_epoch(node); epoch != write.epoch) {
     if (epoch < write.epoch && !job->is_current) return judge_when_current(job);
-    return job->end(NodeAnswer{
+    return job->end(node::NodeAnswer{
         {Code::conflict, "the node " + node + " has another epoch"}, true, false, view.revision()});
   }
   const NodeName& worker = job->turn.worker->name;
@@ -232,7 +233,7 @@ void WorkerWritesActor::plan(const JobPtr& job, const objects::View& view) {
 }
 
 void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
-                              const PodTokenOrder& order) {
+                              const node::PodTokenOrder& order) {
   const auto pod = view.get<core::Pod>(order.namespace_, order.pod);
   const bool exists = pod && pod->metadata.uid == order.uid;
   api::Attributes wanted;
@@ -248,16 +249,16 @@ void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
                            order.seconds)
              : Status(Code::forbidden, "a node gets tokens only for its own active pods");
   job->is_allowed = allowed.ok();
-  if (!allowed.ok()) return job->end(NodeAnswer{.refusal = allowed});
+  if (!allowed.ok()) return job->end(node::NodeAnswer{.refusal = allowed});
   if (!setup_->tokens)
-    return job->end(NodeAnswer{.refusal = {Code::unavailable, "this node issues no tokens"}});
+    return job->end(node::NodeAnswer{.refusal = {Code::unavailable, "this node issues no tokens"}});
   auto issued = api::issue_pod_token(*setup_->tokens, view, *pod, order.audience, order.seconds,
                                      true_clock_of(context().clock()).wall(), job->context.seed);
-  job->end(NodeAnswer{.refusal = issued.status(), .token = issued.ok() ? issued->token : ""});
+  job->end(node::NodeAnswer{.refusal = issued.status(), .token = issued.ok() ? issued->token : ""});
 }
 
 void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
-                              const StrikeReport& strike) {
+                              const node::StrikeReport& strike) {
   const NodeName& worker = job->turn.worker->name;
   api::Attributes wanted;
   wanted.verb = "create";
@@ -269,9 +270,9 @@ void WorkerWritesActor::judge(const JobPtr& job, const objects::View& view,
       view, {strike.component, strike.key, {worker, strike.id, strike.failure}});
   job->is_allowed = transaction.ok();
   if (!transaction.ok()) return refuse(job, view, transaction.status());
-  if (transaction->writes.empty()) return job->end(NodeAnswer{.revision = view.revision()});
+  if (transaction->writes.empty()) return job->end(node::NodeAnswer{.revision = view.revision()});
   if (Status paid = spend(*job, RequestQueue::Budget::creations); !paid.ok())
-    return job->end(NodeAnswer{.refusal = std::move(paid)});
+    return job->end(node::NodeAnswer{.refusal = std::move(paid)});
   transaction->user = job->context.caller.user;
   propose(job, std::move(*transaction), {});
 }
@@ -289,11 +290,11 @@ void WorkerWritesActor::propose(const JobPtr& job, log::Transaction transaction,
   const auto ended = [this, job](const Result<store::Outcome>& outcome) {
     const Code code = outcome.status().code();
     if (code == Code::timeout || code == Code::unavailable) return job->end(outcome.status());
-    if (!outcome.ok()) return job->end(NodeAnswer{.refusal = outcome.status()});
+    if (!outcome.ok()) return job->end(node::NodeAnswer{.refusal = outcome.status()});
     if (outcome->committed())
-      return job->end(NodeAnswer{.changed = true, .revision = outcome->last});
+      return job->end(node::NodeAnswer{.changed = true, .revision = outcome->last});
     if (++job->proposals >= proposals_max)
-      return job->end(NodeAnswer{.refusal = store::to_status(*outcome)});
+      return job->end(node::NodeAnswer{.refusal = store::to_status(*outcome)});
     job->is_current = true;  // the view now includes the refused transaction
     judge(job);
   };
@@ -304,8 +305,8 @@ void WorkerWritesActor::propose(const JobPtr& job, log::Transaction transaction,
 }
 
 void WorkerWritesActor::refuse(const JobPtr& job, const objects::View& view, const Status& why) {
-  NodeAnswer answer{.refusal = why};
-  const auto* write = std::get_if<ObjectWrite>(&job->request.action);
+  node::NodeAnswer answer{.refusal = why};
+  const auto* write = std::get_if<node::ObjectWrite>(&job->request.action);
   const Code code = why.code();
   if (write &&
       (code == Code::conflict || code == Code::already_exists || code == Code::not_found)) {

@@ -29,7 +29,7 @@ struct WorkerWritesSetup {
 };
 
 // Accepts any bytes. The result is not confined yet.
-Result<objects::Operation> read_write(const ObjectWrite& write);
+Result<objects::Operation> read_write(const node::ObjectWrite& write);
 
 class WorkerWritesActor final : public Actor<WorkerWritesActor, WorkerWritesMail> {
  public:
@@ -42,9 +42,9 @@ class WorkerWritesActor final : public Actor<WorkerWritesActor, WorkerWritesMail
   using JobPtr = std::shared_ptr<Job>;
   void begin(RequestQueue::Turn turn);
   void judge(const JobPtr& job);
-  void judge(const JobPtr& job, const objects::View& view, const ObjectWrite& write);
-  void judge(const JobPtr& job, const objects::View& view, const PodTokenOrder& order);
-  void judge(const JobPtr& job, const objects::View& view, const StrikeReport& strike);
+  void judge(const JobPtr& job, const objects::View& view, const node::ObjectWrite& write);
+  void judge(const JobPtr& job, const objects::View& view, const node::PodTokenOrder& order);
+  void judge(const JobPtr& job, const objects::View& view, const node::StrikeReport& strike);
   void plan(const JobPtr& job, const objects::View& view);
   void propose(const JobPtr& job, log::Transaction transaction, const journal::Cause& cause);
   void refuse(const JobPtr& job, const objects::View& view, const Status& why);
