@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+
 #include "schema/base/text.hpp"
 
 namespace shoal::cli {

@@ -1,6 +1,7 @@
 #include "tools/operations/deploy/steps.hpp"
 
 #include <fmt/format.h>
+
 #include "schema/base/json/lookup.hpp"
 
 namespace shoal::deploy {
