@@ -16,14 +16,10 @@ Result<KeyPin> pin_of_pem(const std::string& pem) {
 
 }  // namespace
 
-namespace link {
-
 KeyPin pin_of(const tls::Certificate& certificate) {
   const auto digest = sha256(certificate.public_key().to_der());
   return {digest.begin(), digest.end()};
 }
-
-}  // namespace link
 
 Result<NodeKey> make_node_key() {
   // Nobody checks the issuer or the dates. With a date in the past, every test proves that.

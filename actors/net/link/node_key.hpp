@@ -24,9 +24,7 @@ Result<NodeKey> make_node_key();
 Result<NodeKey> load_or_make_node_key(const std::string& directory);
 std::string pin_text(const KeyPin& pin);  // hexadecimal
 
-namespace link {
 // Returns the pin of a certificate's public key.
 KeyPin pin_of(const tls::Certificate& certificate);
-}  // namespace link
 
 }  // namespace shoal::link

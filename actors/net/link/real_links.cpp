@@ -13,7 +13,6 @@
 #include "schema/base/rate_limiter.hpp"
 
 namespace shoal::link {
-namespace link {
 namespace {
 
 constexpr size_t log_lines_per_second_max = 20;
@@ -503,7 +502,6 @@ void Impl::join(const PeerAddress& peer, const KeyPin& expected, Bytes token, Du
 }
 
 }  // namespace
-}  // namespace link
 
 Result<std::unique_ptr<RealLinks>> make_links(LinkOptions options, LinkCallbacks callbacks) {
   if (options.metrics) PeerMetrics::declare(*options.metrics);
