@@ -195,7 +195,8 @@ class Commands(Access):
     def test_certificates_include_additional_server_names(self):
         node = self.nodes["n1"]
         text = self.on("n1", "kubeconfig", "--server", "https://api.example.test:443/")
-        self.assertIn("server: https://api.example.test:443\n      certificate-authority-data", text)
+        self.assertIn("server: https://api.example.test:443\n", text)
+        self.assertNotIn("tls-server-name", text)
         tls = api.tls_of(self.save("named", text))
         tls.check_hostname = True
         for name in ("api.example.test", "192.0.2.7"):
