@@ -354,6 +354,11 @@ class Ingress(WithBackend):
         self.cluster.run("switch", "ip", "route", "add", address, "via", self.cluster.ips["n1"])
         self.cluster.ips["early"] = address
         until("the address is closed", lambda: self.ask(host, node="early") == (503, b"This address has no routes"))
+        self.cluster.api.call("POST", "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", {
+            "metadata": {"name": "early", "labels": {"kubernetes.io/service-name": "early"}}, "addressType": "IPv4",
+            "ports": [{"port": 80}], "endpoints": [{"addresses": [self.cluster.ips["n1"]]}]})
+        self.cluster.patch(f"{CORE}/services/early", {"metadata": {"labels": {"shoal.dev/gateway": None}}})
+        until("an ordinary Service leads to the shared routes", lambda: self.ask(host, node="early")[0] == 200)
 
     def test_a_large_upload_beside_many_idle_connections(self):
         host = self.publish("full")

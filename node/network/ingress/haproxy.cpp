@@ -192,7 +192,9 @@ bool Haproxy::send(const std::string& request) {
 
 haproxy::Config Haproxy::render(const objects::View& view, const Wanted& wanted,
                                 const Namespaces& closed) const {
-  return haproxy::render_config(*wanted.table, view, settings_, wanted.services, closed);
+  auto config = haproxy::render_config(*wanted.table, view, settings_, wanted.services, closed);
+  for (const uint32_t ip : wanted.shared_addresses) config.addresses.emplace(ip, "");
+  return config;
 }
 
 // Returns true after an upgrade of the program, or if a refused namespace deserves another try.

@@ -30,6 +30,8 @@ class Haproxy {
     haproxy::Services services;
     haproxy::CertificateList certificates;
     std::string challenges;  // see render_challenges()
+    // The addresses besides the node's own at which it serves the shared routes.
+    std::set<uint32_t> shared_addresses = {};
   };
 
   // Adopts a process that runs. The first update() replaces it.
@@ -37,7 +39,7 @@ class Haproxy {
   Haproxy(const HaproxySetup& setup, std::unique_ptr<Child> child);
 
   // These tell the next update() what has changed. routes_changed() covers the table, the
-  // certificates, the challenges and Secrets with passwords.
+  // certificates, the challenges, the addresses and Secrets with passwords.
   void routes_changed() { may_differ_ = certificates_changed_ = true; }
   void service_changed(const std::string& id, bool only_endpoints);
 

@@ -1,8 +1,11 @@
 #include "node/network/ingress/ingress_sync.hpp"
 
+#include <algorithm>
+
 #include "actors/api/writes/api_settings/api_settings.hpp"
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/controllers/load_balancer/load_balancer.hpp"
+#include "actors/routing/node_label.hpp"
 #include "actors/routing/serving_nodes.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "node/network/ingress/acme/certificates.hpp"
@@ -57,6 +60,23 @@ objects::Report why_closed(const haproxy::ClosedObject& object) {
                 "and host"};
 }
 
+// An ordinary Service may have the nodes as its endpoints, to give the shared routes an address.
+std::set<uint32_t> addresses_leading_to_proxy(const IndexedService& entry, const LocalNode& node) {
+  const auto is_this_node = [&](const Endpoint& endpoint) { return endpoint.ip == node.ip; };
+  const auto lists_this_node = [&](const auto& slice) {
+    return std::ranges::any_of(slice.second.endpoints, is_this_node);
+  };
+  if (entry.service->metadata.labels.contains(routing::gateway_service_label) ||
+      std::ranges::none_of(entry.slices, lists_this_node))
+    return {};
+  std::set<uint32_t> ips;
+  for (const Frontend& frontend : frontends_of(entry, node))
+    for (const auto& [port, proxy] : node.ingress)
+      if (frontend.protocol == "tcp" && std::ranges::binary_search(frontend.serving, proxy))
+        ips.insert(frontend.address.ip);
+  return ips;
+}
+
 class IngressSync final : public node::Sync {
  public:
   IngressSync(IngressSetup setup, node::SyncWaker wake)
@@ -74,6 +94,7 @@ class IngressSync final : public node::Sync {
     for (const auto& id : index_.update(view, *setup_.window)) read_service(id);
     if (index_.lacks_cluster_state()) return {};  // every request would get status 404
     read_routes(view);
+    read_shared_addresses(view);
     if (verify) proxy_->check_health();
     const Status updated = proxy_->update(view, wanted_);
     in_progress_ = updated.ok() && proxy_->waits();
@@ -114,9 +135,6 @@ class IngressSync final : public node::Sync {
     if (const auto before = std::exchange(addresses_, addresses);
         before && before != addresses && before->by_service != addresses->by_service)
       proxy_->routes_changed();
-    if (const auto shared = api::api_settings_of(view).address;
-        std::exchange(api_address_, shared) != shared)
-      proxy_->routes_changed();
     const Revision secrets = std::max(last_change_of(view, "/secrets/"),
                                       last_change_of(view, objects::quarantines_prefix));
     if (table == wanted_.table && secrets == secrets_read_ &&
@@ -129,6 +147,13 @@ class IngressSync final : public node::Sync {
         certificates_.list(view, table->hosts(), read_ingress_authority(view), now());
     wanted_.challenges = haproxy::render_challenges(table->hosts(), acme_thumbprint(view));
     proxy_->routes_changed();
+  }
+
+  void read_shared_addresses(const objects::View& view) {
+    std::set<uint32_t> all;
+    if (const auto ip = api::api_settings_of(view).address) all.insert(*ip);
+    for (const auto& [id, ips] : addresses_of_proxy_) all.insert(ips.begin(), ips.end());
+    if (std::exchange(wanted_.shared_addresses, all) != all) proxy_->routes_changed();
   }
 
   // Returns the endpoints on nodes that were declared dead since the last call. This node reaches
@@ -155,7 +180,10 @@ class IngressSync final : public node::Sync {
   void read_service(const std::string& id) {
     const WorkMark mark = index_.mark(id);
     std::vector<haproxy::ServicePort> ports;
+    addresses_of_proxy_.erase(id);
     if (const auto* entry = index_.find(id)) {
+      if (auto ips = addresses_leading_to_proxy(*entry, setup_.node); !ips.empty())
+        addresses_of_proxy_[id] = std::move(ips);
       const auto& spec = entry->service->spec;
       const bool has_rules = setup_.reaches_cluster_ips && spec.internalTrafficPolicy != "Local" &&
                              has_frontends(*entry);
@@ -182,7 +210,7 @@ class IngressSync final : public node::Sync {
   Revision secrets_read_;  // the last change of any Secret or quarantine
   WallTime refreshed_{};
   std::shared_ptr<const controllers::LoadBalancerAddresses> addresses_;  // Gateways have some
-  std::optional<uint32_t> api_address_;
+  std::map<std::string, std::set<uint32_t>> addresses_of_proxy_;         // by Service
   HostCertificates certificates_;
   Haproxy::Wanted wanted_;
   std::unique_ptr<Haproxy> proxy_;

@@ -94,7 +94,7 @@ struct Config {
   std::string shared_lines;  // forward a request according to the values of its match
   std::vector<Site> sites;
   std::map<HostKey, size_t> hosts;            // indexes of `sites`
-  std::map<uint32_t, std::string> addresses;  // of Gateways and the API: ListenerPort::service
+  std::map<uint32_t, std::string> addresses;  // ListenerPort::service; empty: shared
   std::set<std::string> services;             // the Services of all rules, also missing ones
   std::set<std::string> namespaces;           // the namespaces that have rules
   std::set<ClosedObject> closed;

@@ -11,7 +11,7 @@ namespace shoal::haproxy {
 
 // Each line has a key, a space and a value. "|" separates the parts of a value.
 struct MapTexts {
-  std::string addresses;  // IP of a Gateway or of the API: "|" and the end of PORT in the next two
+  std::string addresses;  // IP that is not local: "|" and the end of PORT in the next two
   std::string hosts;      // HOST/PORT: the site, and another one for gRPC if that differs
   std::string suffixes;   // like `hosts`; the first key that ends the request's key wins
   std::string exact;      // SITE/PATH: the number of lines that rank higher, and the target

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "actors/api/writes/api_settings/api_settings.hpp"
 #include "actors/controllers/load_balancer/load_balancer.hpp"
 #include "node/network/ingress/haproxy/text.hpp"
 #include "schema/base/text.hpp"
@@ -293,7 +292,6 @@ std::string render_sites(const routing::Table& table, const objects::View& view,
   // A tenant could claim any address in the status of a Service, so this does not read that.
   const auto assigned = view.derived<controllers::LoadBalancerAddresses>();
   std::set<std::string> services{""};
-  if (const auto shared = api::api_settings_of(view).address) config.addresses[*shared] = "";
   // The Service of a deleted Gateway may remain. Its address must not lead to the shared routes.
   for (const auto& [id, ip] : assigned->by_service)
     if (id.substr(id.find('/') + 1).starts_with(routing::gateway_service_prefix) &&
