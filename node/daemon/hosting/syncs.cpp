@@ -116,8 +116,10 @@ Result<std::unique_ptr<node::Syncs>> open_syncs(
   std::vector<node::SyncSpec> specs;
   const node::WriterSetup writer{options.name, own.writer, &clock};
   const auto of_ingress = std::make_shared<doctor::SharedFindings>();
+  network::LocalNode this_node{options.name, options.zone};
   if (options.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options, own.pod_cidr));
+    this_node = node;
     specs =
         network_and_doctor({node, &state.store().window(), writer, own.runtime.ref, setup.replica,
                             setup.catch_up, own.policy_gate, api_address->partly_cut_off},
@@ -138,17 +140,10 @@ Result<std::unique_ptr<node::Syncs>> open_syncs(
       if (api_address) api_address->ingress_fails = !port_errors.empty() || !start.ok();
       of_ingress->set(ingress_findings(port_errors, start));
     };
-    specs.push_back(network::ingress_sync({ingress_addresses(options),
-                                           {options.name, options.zone},
-                                           options.manage_network,
-                                           options.data_dir,
-                                           access_log_of(options),
-                                           options.ingress_proxies,
-                                           writer,
-                                           &state.store().window(),
-                                           &clock,
-                                           setup.metrics,
-                                           on_result}));
+    specs.push_back(
+        network::ingress_sync({ingress_addresses(options), this_node, options.manage_network,
+                               options.data_dir, access_log_of(options), options.ingress_proxies,
+                               writer, &state.store().window(), &clock, setup.metrics, on_result}));
   } else {
     network::remove_child(options.data_dir, "ingress");
     const network::IngressMetrics unused(*setup.metrics);

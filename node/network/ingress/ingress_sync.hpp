@@ -11,7 +11,7 @@ namespace shoal::network {
 
 struct IngressSetup {
   std::map<routing::ListenerPort, Address> addresses;  // at which the node listens
-  LocalNode node;                                      // only its name and zone are used
+  LocalNode node;                                      // has addresses only if reaches_cluster_ips
   bool reaches_cluster_ips = false;
   std::string data_dir;
   std::string access_log;            // the path of the file; empty: none
