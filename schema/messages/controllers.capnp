@@ -26,10 +26,11 @@ struct ControllerMail $Mail.mailbox {
     reconciled @6 :Reconciled;  # The answer to Reconcile.
     workloadNotStarted @7 :WorkloadNotStarted;  # The supervisor has refused a workload actor.
     unitEnded @8 :UnitEnded;  # The answer to the proposal of a unit.
-    writeEvents @9 :Void;  # Write a batch of Events, or continue after the webhooks have answered.
+    writeEvents @9 :Void;  # Write a batch of Events.
     startProxy @10 :StartProxy;  # Try again to start the proxy of a program's actor.
     proxyStarted @11 :ProxyStarted;  # The supervisor's answer to that.
     publishReport @12 :Void;  # Update the ControllerReport of an external controller.
+    webhookAnswered @13 :WebhookAnswered;  # A webhook has reviewed one of its Events.
   }
 }
 
@@ -90,16 +91,17 @@ struct WorkloadMail $Mail.mailbox {
     decision @2 :External.Decision $Mail.shared;  # That program has decided.
 
     # The actor's own messages. It also sends itself a Reconcile that has come too early.
-    continueReconcile @3 :ContinueReconcile;  # Webhooks have answered, or a pause has ended.
+    continueReconcile @3 :ContinueReconcile;  # A pause of an external controller has ended.
     checkDeadline @4 :CheckDeadline;  # Fail the reconcile if the program is silent for too long.
     dropOutlines @5 :Void;  # The object has been idle for some time, so free its cache.
     caughtUp @6 :CaughtUp;  # The replica has caught up, because admission needs a current view.
+    webhookAnswered @7 :WebhookAnswered;  # A webhook has reviewed a write of the plan.
   }
 }
 
 struct ContinueReconcile {
   number @0 :UInt64;  # Counts the reconciles of the actor.
-  step @1 :ReconcileStep;  # The next step. For a built-in controller, it is always `admit`.
+  step @1 :ReconcileStep;  # The next step.
   read @2 :External.Read;  # For `serve`.
 }
 
@@ -108,6 +110,13 @@ enum ReconcileStep {
   serve @1;  # Answer a read of the program.
   accept @2;  # Check its decision.
   admit @3;  # Pass the writes through admission.
+}
+
+struct WebhookAnswered {
+  number @0 :UInt64;  # As in ContinueReconcile. 0 for Events.
+  review @1 :Text;  # The uid of the review.
+  status @2 :Mail.Status;  # Why there is no response.
+  value @3 :Data $Mail.type("std::string") $Mail.secret;  # The body of the response.
 }
 
 struct CaughtUp {

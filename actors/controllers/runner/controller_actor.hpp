@@ -53,6 +53,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   void on(const WorkloadNotStarted& m) { workloads_->forget(m.object); }
   void on(const UnitEnded& m);
   void on(const WriteEvents&);
+  void on(const WebhookAnswered& m);
   void on(const StartProxy& m);
   void on(const ProxyStarted& m);
   void on(const PublishReport&);

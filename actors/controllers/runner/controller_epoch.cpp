@@ -309,6 +309,11 @@ void ControllerActor::write_events_later() {
   send_later(setup_.bounds.write_events_every, WriteEvents{});
 }
 
+void ControllerActor::on(const WebhookAnswered& m) {
+  writing_events_ = !external_->continue_events(*shard_setup_, m);
+  write_events_later();
+}
+
 // Also after the shard has moved, because its next host does not know these Events.
 void ControllerActor::on(const WriteEvents&) {
   if (external_) {

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "actors/api/writes/webhook/client/ask_all.hpp"
 #include "actors/controllers/decision/fights.hpp"
 #include "actors/controllers/runner/external_state.hpp"
 #include "actors/controllers/runner/object_health.hpp"
@@ -228,8 +227,9 @@ void ExternalReconcile::admit_decision() {
   if (decided.needs_current_view)
     return external_state_.options.catch_up(self_.reply_as(CaughtUp{number_}, catch_up_deadline));
   if (write_.webhook_calls && write_.webhook_calls->is_waiting())
-    return webhook::ask_all(shard_.setup->webhooks.webhook_dispatcher, write_.webhook_calls, self_,
-                            ContinueReconcile{number_, ReconcileStep::admit});
+    return ask_webhooks(
+        reviews_.emplace(*shard_.setup->webhooks.webhook_dispatcher, write_.webhook_calls), self_,
+        number_);
   if (!readable.ok()) return fail("ReadFailed", readable.status().message());
   size_t bytes = 0;
   for (const Proposal& proposal : decided.admitted.proposals)
@@ -239,6 +239,12 @@ void ExternalReconcile::admit_decision() {
     return fail("WriteRefused", held.message());
   note_decided(std::move(decided));
   answer();
+}
+
+void ExternalReconcile::on(const WebhookAnswered& message) {
+  if (!note_webhook_answer(*reviews_, self_, message)) return;
+  reviews_.reset();
+  run({number_, ReconcileStep::admit});
 }
 
 void ExternalReconcile::on(const CaughtUp& message) {

@@ -9,6 +9,7 @@
 
 #include "actors/controllers/decision/decision.hpp"
 #include "actors/controllers/runner/messages.hpp"
+#include "actors/controllers/runner/reviews.hpp"
 #include "schema/actor/incarnation_ref.hpp"
 
 namespace shoal::controllers {
@@ -24,6 +25,7 @@ class ExternalReconcile {
   void run(const ContinueReconcile& next);
   void check_deadline();
   void on(const CaughtUp& message);
+  void on(const WebhookAnswered& message);
   // These ignore messages that are for another reconcile, or that are repeated.
   void on(const ProgramRead& message);
   void on(const std::shared_ptr<const external::Decision>& decided);
@@ -58,6 +60,7 @@ class ExternalReconcile {
   std::shared_ptr<const external::Decision> decision_;
   bool caught_up_ = false;  // after the decision has arrived
   api::WriteContext write_;
+  std::optional<webhook::ReviewBatch> reviews_;
 };
 
 }  // namespace shoal::controllers

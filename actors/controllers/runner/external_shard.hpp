@@ -9,6 +9,7 @@
 #include "actors/controllers/runner/actor_table.hpp"
 #include "actors/controllers/runner/messages.hpp"
 #include "actors/controllers/runner/object_health.hpp"
+#include "actors/controllers/runner/reviews.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "schema/actor/incarnation_ref.hpp"
 #include "schema/base/rate_limiter.hpp"
@@ -61,17 +62,19 @@ class ExternalShard {
   Reply<store::Outcome> with_audit(Reply<store::Outcome> reply,
                                    std::vector<PendingAudit> writes) const;
   // Proposes a batch of Events as the controller's service account, and does not wait for outcomes.
-  // Returns false if the batch waits for webhooks; the actor then gets WriteEvents, and must call
-  // this again. The batch is lost if the actor ends meanwhile.
+  // Both return false while the batch waits for webhooks. It is lost if the actor ends meanwhile.
   bool write_events(const ShardSetup& shard, EventAggregator& events);
+  bool continue_events(const ShardSetup& shard, const WebhookAnswered& m);
 
  private:
   struct EventBatch {
     objects::View view;
     objects::Plan plan;
     api::WriteContext write;
+    std::optional<webhook::ReviewBatch> reviews = {};
   };
 
+  bool admit_events(const ShardSetup& shard);
   void delay_suspects();
   bool follow_kinds(const objects::View& view);
   bool follow_permissions(const objects::View& view);

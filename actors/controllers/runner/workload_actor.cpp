@@ -1,11 +1,11 @@
 #include "actors/controllers/runner/workload_actor.hpp"
 
-#include "actors/api/writes/webhook/client/ask_all.hpp"
 #include "actors/controllers/framework/backpressure.hpp"
 #include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/runner/external_reconcile.hpp"
 #include "actors/controllers/runner/external_state.hpp"
+#include "actors/controllers/runner/reviews.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/objects/quarantine.hpp"
@@ -38,6 +38,7 @@ struct WorkloadActor::Planned {
   api::WriteContext context;
   ReconciliationPtr reconciliation = std::make_shared<Reconciliation>();
   Reply<ReconciliationPtr> reply;
+  std::optional<webhook::ReviewBatch> reviews = {};
 };
 
 WorkloadActor::WorkloadActor(Context& context, std::shared_ptr<const ShardSetup> shard,
@@ -90,11 +91,16 @@ void WorkloadActor::on(const CaughtUp& m) {
 }
 
 void WorkloadActor::on(const ContinueReconcile& m) {
-  if (external_reconcile_ && m.number == reconciles_) return external_reconcile_->run(m);
-  auto planned = waiting_.extract(m.number);
-  if (planned.empty()) return;
+  if (m.number == reconciles_) external_reconcile_->run(m);
+}
+
+void WorkloadActor::on(const WebhookAnswered& m) {
+  if (external_reconcile_ && m.number == reconciles_) return external_reconcile_->on(m);
+  const auto found = waiting_.find(m.number);
+  if (found == waiting_.end() || !note_webhook_answer(*found->second->reviews, incarnation(), m))
+    return;
   const WorkMark mark(component_of(*row_), stored_key(name_));
-  admit_plan(std::move(planned.mapped()), m.number);
+  admit_plan(std::move(waiting_.extract(found).mapped()), m.number);
 }
 
 void WorkloadActor::reconcile(const objects::View& view, const Reconcile& request) {
@@ -172,8 +178,8 @@ void WorkloadActor::admit_plan(std::unique_ptr<Planned> planned, uint64_t number
   const auto& webhook_calls = planned->context.webhook_calls;
   Admitted admitted = admit(planned->context, planned->view, planned->plan);
   if (webhook_calls && webhook_calls->is_waiting()) {
-    webhook::ask_all(setup_->webhooks.webhook_dispatcher, webhook_calls, incarnation(),
-                     ContinueReconcile{number, ReconcileStep::admit});
+    ask_webhooks(planned->reviews.emplace(*setup_->webhooks.webhook_dispatcher, webhook_calls),
+                 incarnation(), number);
     waiting_[number] = std::move(planned);
     return;
   }

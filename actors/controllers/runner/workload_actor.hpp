@@ -29,6 +29,7 @@ class WorkloadActor final : public Actor<WorkloadActor, WorkloadMail> {
   void on(const ContinueReconcile& m);
   void on(const CheckDeadline& m);
   void on(const CaughtUp& m);
+  void on(const WebhookAnswered& m);
   void on(const DropOutlines&) { drop_outlines(); }
 
  private:

@@ -3,49 +3,46 @@
 namespace shoal::webhook {
 namespace {
 
-// The pending reviews of one WebhookCalls. Belongs to the actor.
-struct ReviewBatch : std::enable_shared_from_this<ReviewBatch> {
-  // Not owned: the dispatcher's own thread may release the batch, and cannot join itself.
-  WebhookDispatcher* webhook_dispatcher = nullptr;
-  std::shared_ptr<WebhookCalls> webhook_calls;
+struct AwaitedReviews {
+  ReviewBatch batch;
   Reentry back;
   std::function<void()> then;
-  std::vector<ReviewRequest> waiting;
-  size_t under_way = 0;
-
-  void go_on() {
-    if (waiting.empty() && under_way == 0) return then();
-    while (!waiting.empty() && under_way < reviews_at_once_max) {
-      ReviewRequest next = std::move(waiting.back());
-      waiting.pop_back();
-      ++under_way;
-      const std::string id = next.id;
-      webhook_dispatcher->ask(std::move(next), [self = shared_from_this(), id](Response response) {
-        self->back.post([self, id, response = std::move(response)] { self->note(id, response); },
-                        "webhook");
-      });
-    }
-  }
-
-  void note(const std::string& id, const Response& response) {
-    webhook_calls->answer(id, response);
-    --under_way;
-    go_on();
-  }
 };
 
+void continue_reviews(const std::shared_ptr<AwaitedReviews>& awaited) {
+  if (awaited->batch.complete()) return awaited->then();
+  awaited->batch.ask_more([awaited](const std::string& id, const Response& response) {
+    const auto note = [awaited, id, response] {
+      awaited->batch.answer(id, response);
+      continue_reviews(awaited);
+    };
+    awaited->back.post(note, "webhook");
+  });
+}
+
 }  // namespace
+
+void ReviewBatch::ask_more(const Deliver& deliver) {
+  while (!waiting_.empty() && in_flight_ < reviews_at_once_max) {
+    ReviewRequest next = std::move(waiting_.back());
+    waiting_.pop_back();
+    ++in_flight_;
+    const std::string id = next.id;
+    dispatcher_.ask(std::move(next), [deliver, id](Response response) { deliver(id, response); });
+  }
+}
+
+void ReviewBatch::answer(const std::string& id, Response response) {
+  calls_->answer(id, std::move(response));
+  --in_flight_;
+}
 
 void ask_all(const std::shared_ptr<WebhookDispatcher>& webhook_dispatcher,
              std::shared_ptr<WebhookCalls> webhook_calls, Reentry back,
              std::function<void()> then) {
-  auto batch = std::make_shared<ReviewBatch>();
-  batch->webhook_dispatcher = webhook_dispatcher.get();
-  batch->waiting = webhook_calls->take_reviews();
-  batch->webhook_calls = std::move(webhook_calls);
-  batch->back = std::move(back);
-  batch->then = std::move(then);
-  batch->go_on();
+  continue_reviews(std::make_shared<AwaitedReviews>(
+      AwaitedReviews{ReviewBatch(*webhook_dispatcher, std::move(webhook_calls)), std::move(back),
+                     std::move(then)}));
 }
 
 }  // namespace shoal::webhook
