@@ -37,12 +37,12 @@ class BusyLeader : public ::testing::Test,
     acknowledge_all();
   }
   void propose(size_t transactions) {
-    raft_.send_unbounded(Submit{std::vector<Bytes>(transactions, Bytes::copy("t"))});
+    raft_.send_unbounded(replica::Submit{std::vector<Bytes>(transactions, Bytes::copy("t"))});
     system_->run_ready();
   }
   void acknowledge_all() { answer(raft::MessageType::append_reply, disk_.last_index()); }
 
-  testing::InlineExecutor executor_;
+  replica::testing::InlineExecutor executor_;
   raft::testing::MemoryDisk disk_;
   replica::Leadership leadership_;
   std::vector<size_t> sizes_;  // of the entries
@@ -54,7 +54,7 @@ class BusyLeader : public ::testing::Test,
  private:
   void answer(raft::MessageType type, LogIndex index = {}) {
     raft_.send_unbounded(
-        PeerMessage{{.type = type, .from = {2}, .to = {1}, .term = {1}, .index = index}});
+        replica::PeerMessage{{.type = type, .from = {2}, .to = {1}, .term = {1}, .index = index}});
     system_->run_ready();
   }
   void open(uint64_t, std::function<void(Result<raft::Start>)> done) override {
@@ -78,7 +78,7 @@ class BusyLeader : public ::testing::Test,
   void renew_repeated_heartbeats(MonoTime) override {}
   MonoTime heard(MemberId) const override { return MonoTime::min(); }
   bool submit(std::vector<Bytes>) override { return false; }
-  void leader_changed(const LeaderChanged&) override {}
+  void leader_changed(const replica::LeaderChanged&) override {}
 };
 
 TEST_F(BusyLeader, a_few_transactions_do_not_wait_for_a_commit) {

@@ -39,7 +39,7 @@ api::Caller requester(const certificates::CertificateSigningRequestSpec& spec) {
 std::string reason_to_approve(const objects::View& view, const CertificateSigningRequest& request) {
   const auto& spec = request.spec;
   if (!request.status.conditions.empty() || !request.status.certificate.empty()) return {};
-  if (spec.signerName != kubelet_client_signer) return {};
+  if (spec.signerName != pkix::kubelet_client_signer) return {};
   const auto wanted = pkix::read_signing_request(spec.request.value_or(""));
   if (!wanted.ok() || !pkix::check_for_signer(spec.signerName, spec.usages, *wanted).ok())
     return {};
@@ -64,7 +64,7 @@ void enqueue_pending(const ObjectChange&, const objects::View& view, std::vector
   const auto& kind = objects::View::kind_of<CertificateSigningRequest>();
   view.each(kind, "", [&](const objects::BoxPtr& box) {
     const auto& request = box->as<CertificateSigningRequest>();
-    if (request.status.conditions.empty() && request.spec.signerName == kubelet_client_signer)
+    if (request.status.conditions.empty() && request.spec.signerName == pkix::kubelet_client_signer)
       out.push_back({&kind, "", request.metadata.name});
     return true;
   });
@@ -99,8 +99,8 @@ Result<std::string> sign(const CertificateSigningRequest& request, const Inputs&
 }
 
 bool is_own_signer(std::string_view signer) {
-  return signer == pkix::client_signer || signer == kubelet_client_signer ||
-         signer == kubelet_serving_signer;
+  return signer == pkix::client_signer || signer == pkix::kubelet_client_signer ||
+         signer == pkix::kubelet_serving_signer;
 }
 
 objects::Unit answer(CertificateSigningRequest request, const Inputs& inputs) {

@@ -263,12 +263,13 @@ class Story {
   std::string put(json::Value objects, const std::string& manager, const std::string& user) {
     std::string out;
     for (json::Value& object : objects.elements()) {
-      if (json::Value* owners = object.find("metadata")->find("ownerReferences"))
+      if (json::Value* owners = object.find("metadata")->find("ownerReferences")) {
         for (json::Value& owner : owners->elements())
           if (owner.find("uid")->is_object())
             owner.set("uid", uid_of(*owner.find("uid")));
           else if (text_at(owner, "uid") == "?")
             owner.set("uid", uid_of(owner));
+      }
       external::Read named;
       named.kind = {text_at(object, "apiVersion"), text_at(object, "kind")};
       named.namespace_ = text_at(object, "metadata.namespace");
@@ -393,7 +394,7 @@ TEST(Decision, remembers_the_configuration_of_an_object_that_it_writes) {
     return decided.memory.settled;
   };
   const auto reconcile = [&] {
-    return decide(story.scope, story.log.view(), "default", "w", decision, story.log.context(), {});
+    return decide(story.scope, story.log.view(), {story.log.view(), true}, "default", "w", decision, story.log.context(), {});
   };
   const auto after_write = settled(reconcile());
   EXPECT_EQ(after_write.size(), 1u);

@@ -376,9 +376,6 @@ uint16_t Server::port() const {
 void Server::disconnect_clients(Duration drain) {
   impl_->disconnect_clients(drain);
 }
-ServerCounters Server::counters() const {
-  return impl_->counters();
-}
 std::vector<std::shared_ptr<IoLoop>> Server::loops() const {
   return impl_->loops();
 }

@@ -84,10 +84,10 @@ struct Parts {
   std::unique_ptr<identity::NodeCertificates> certificates;
   std::shared_ptr<IoLoop> webhook_loop;
   webhook::Webhooks webhooks;
-  std::shared_ptr<chaos::chaos::FaultInjector> faults;
+  std::shared_ptr<chaos::FaultInjector> faults;
   std::unique_ptr<cluster::Cluster> cluster;
   std::unique_ptr<ControlPlane> control_plane;
-  std::shared_ptr<images::images::ClusterImages> images;
+  std::shared_ptr<images::ClusterImages> images;
   std::unique_ptr<Agents> agents;
   std::unique_ptr<node::Syncs> syncs;
   std::unique_ptr<node::Syncs> backups;
@@ -100,7 +100,7 @@ struct Parts {
   std::unique_ptr<System> system;
   std::unique_ptr<api::ApiListeners> listeners;
   // A worker has these instead of `listeners`.
-  std::shared_ptr<api::api::WorkerListener> kubelet_port;  // may be null
+  std::shared_ptr<api::WorkerListener> kubelet_port;  // may be null
   std::shared_ptr<http::Forwarder> api_relay;
 };
 

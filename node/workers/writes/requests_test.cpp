@@ -197,7 +197,7 @@ TEST_F(WorkerRequest, about_the_node_does_not_wait_behind_others) {
     held.push_back(std::move(request));
     return false;
   };
-  for (size_t i = 0; i < requests_queued_max + node::requests_in_flight_max; ++i) {
+  for (size_t i = 0; i < node::requests_queued_max + node::requests_in_flight_max; ++i) {
     (void)writes_.send(
         node::NodeRequest{"w1", node::PodTokenOrder{"greedy", "pod", "uid", "", 1}, {}});
     system_->run_ready();

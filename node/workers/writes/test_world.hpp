@@ -174,7 +174,7 @@ class WorkerWorld : public ::testing::Test, public objects::LocalReplica {
   Status proposer_refusal_, last_;
   Bytes sent_bytes_;
   std::shared_ptr<WorkerWritesSetup> setup_ = std::make_shared<WorkerWritesSetup>();
-  node::WritesRef writes_ = make_ref<node::WritesActor>(requests_queued_max);
+  node::WritesRef writes_ = make_ref<node::WritesActor>(node::requests_queued_max);
   Ref<WorkerWritesMail> replica_actor_ = make_ref<WorkerWritesActor>();
   std::unique_ptr<System> system_;
 };
