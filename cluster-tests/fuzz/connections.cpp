@@ -67,7 +67,7 @@ ServedConnection::ServedConnection(decltype(http::make_h1_protocol)& make_protoc
     : context_(std::make_shared<http::ConnectionContext>()) {
   context_->loop = manual_loop();
   context_->responder = std::make_shared<AnsweringResponder>(std::move(answer));
-  context_->wake = context_->on_request = context_->on_refused = [] {};
+  context_->wake = [] {};
   http::ServerLimits& limits = context_->limits;
   limits.header_bytes_max = limits.body_bytes_max = 1024;
   limits.stream_buffer_bytes = 256;

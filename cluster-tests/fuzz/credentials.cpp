@@ -137,7 +137,8 @@ bool read_der_request(std::string_view der) {
   (void)tls::parse_signing_request(pem);
   const auto wanted = pkix::read_signing_request(pem);
   if (!wanted.ok()) return false;
-  for (const auto signer : {pkix::client_signer, kubelet_client_signer, kubelet_serving_signer})
+  for (const auto signer :
+       {pkix::client_signer, pkix::kubelet_client_signer, pkix::kubelet_serving_signer})
     (void)pkix::check_for_signer(signer, {"digital signature", "server auth"}, *wanted);
   (void)test_authority().sign_request(
       {.request_pem = pem,

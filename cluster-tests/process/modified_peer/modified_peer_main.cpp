@@ -110,8 +110,8 @@ class ModifiedPeer {
 }  // namespace shoal::modified_peer
 
 int main(int argc, char** argv) {
-  using namespace shoal::modified_peer;
-  ModifiedPeer peer;
+  using namespace shoal;
+  modified_peer::ModifiedPeer peer;
   const Status opened = argc == 2
                             ? peer.open(argv[1])
                             : Status(Code::bad_request, "usage: modified-peer DATA-DIRECTORY");

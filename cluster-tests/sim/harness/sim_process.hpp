@@ -19,7 +19,7 @@ class SimProcess final : public daemon::Environment, private replica::LeaderRout
   SimExecutor& log_executor() { return *log_executor_; }
 
  private:
-  daemon::Needs provides() const override { return node::needs_nothing; }
+  daemon::Needs provides() const override { return daemon::needs_nothing; }
   daemon::Tuning tuning() const override;
   const Clock& clock() const override { return machine_.clock_; }
   Seed seed() override { return machine_.random_.seed(); }
