@@ -179,6 +179,8 @@ TEST(Rollback, a_voter_that_needs_a_snapshot_at_last_votes_for_a_complete_log) {
   group.lose_acknowledged_entries();
   group.one_heartbeat();
   group.compact(bystander, group.committed);
+  group.crash(bystander);  // it would otherwise still have the entries in memory
+  group.restart(bystander);
   group.crash(old_leader);
   group.expect_no_leader(100);
   group.run(200);
