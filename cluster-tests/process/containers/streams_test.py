@@ -12,9 +12,7 @@ import pty
 import re
 import signal
 import struct
-import subprocess
 import termios
-import threading
 import time
 
 import websocket
@@ -22,7 +20,6 @@ import websocket
 from suite import ContainerTest, main
 from harness.containers import BUSYBOX, DEFAULT, PODS, pod
 from harness.processes import pids_of
-from harness.programs import ROOT
 from harness.waiting import PATIENCE_S, until
 
 SERVER = "echo started; head -c 8000000 /dev/urandom > /tmp/big; exec httpd -f -p 127.0.0.1:80 -h /tmp"
@@ -42,19 +39,9 @@ class Streams(ContainerTest):
         """A node is dead now, so the check for remains of pods is left to the other files."""
 
     def start(self, *words, protocol="WebSocket", **files):
-        cluster = self.cluster
-        process = subprocess.Popen(
-            [ROOT / "tools/kubectl", "--kubeconfig", cluster.kubeconfig, "--cache-dir", cluster.folder / "kubectl",
-             "--context", f"{cluster.name}-{self.entry}", *words],
-            **{"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, **files},
-            env={**os.environ, "KUBECTL_REMOTE_COMMAND_WEBSOCKETS": PROTOCOLS[protocol],
-                 "KUBECTL_PORT_FORWARD_WEBSOCKETS": PROTOCOLS[protocol]})
-        limit = threading.Timer(PATIENCE_S, process.kill)
-        limit.start()
-        self.addCleanup(process.__exit__, None, None, None)
-        self.addCleanup(process.kill)
-        self.addCleanup(limit.cancel)
-        return process
+        return self.start_kubectl(*words, node=self.entry, **files, env={
+            **os.environ, "KUBECTL_REMOTE_COMMAND_WEBSOCKETS": PROTOCOLS[protocol],
+            "KUBECTL_PORT_FORWARD_WEBSOCKETS": PROTOCOLS[protocol]})
 
     def run_kubectl(self, *words, given=b"", **options):
         process = self.start(*words, **options)
@@ -66,11 +53,6 @@ class Streams(ContainerTest):
         """kubectl silently falls back to SPDY, with POST, if a WebSocket fails."""
         methods = re.findall(rb'verb="(\w+)" .*status="101', log)
         self.assertEqual(methods, [b"GET" if protocol == "WebSocket" else b"POST"], log)
-
-    def assert_echoes(self, process):
-        process.stdin.write(b"echo\n")
-        process.stdin.flush()
-        self.assertEqual(process.stdout.readline(), b"echo\n")
 
     def test_exec_has_input_two_outputs_and_an_exit_code(self):
         data = os.urandom(8_000_000)
@@ -114,8 +96,8 @@ class Streams(ContainerTest):
     def test_attach_and_debug(self):
         self.cluster.create(pod("cat", "exec cat", {"stdin": True}, nodeName=self.host))
         self.cluster.wait_ready("cat")
-        self.assert_echoes(self.start("attach", "-qi", "cat"))
-        self.assert_echoes(self.start("debug", "-qi", "cat", "--profile=baseline", "--image", BUSYBOX, "--", "cat"))
+        self.assert_echoes(self.attached(self.start("attach", "-qi", "cat")))
+        self.assert_echoes(self.attached(self.start("debug", "-qi", "cat", "--profile=baseline", "--image", BUSYBOX, "--", "cat")))
 
     def test_port_forward_reaches_the_loopback_of_the_pod(self):
         expected = self.run_kubectl("exec", "far", "--", "md5sum", "/tmp/big").split()[0].decode()
@@ -201,17 +183,17 @@ class Streams(ContainerTest):
         sessions = [self.start("exec", "-i", "far", "--", "cat", protocol=protocol) for protocol in PROTOCOLS]
         self.cluster.create(pod("attached", "exec cat", {"stdin": True}, nodeName=self.host))
         self.cluster.wait_ready("attached")
-        sessions.append(self.start("attach", "-qi", "attached"))
+        sessions.append(self.attached(self.start("attach", "-qi", "attached")))
         log, forward = self.start("logs", "-f", "attached"), self.start("port-forward", "--address=127.0.0.1", "far", ":80")
         link = http.client.HTTPConnection(forward.stdout.readline().split()[2].decode(), timeout=PATIENCE_S)
         for session in sessions:
             self.assert_echoes(session)
-        self.assertEqual(log.stdout.readline(), b"echo\n")
+        self.assert_prints(log, b"echo\n")
         self.cluster.shoal("kill", "--node", self.leader)
         self.assertEqual(self.run_kubectl("exec", "far", "--", "echo", "new"), b"new\n")
         for session in sessions:
             self.assert_echoes(session)
-        self.assertEqual(log.stdout.readline(), b"echo\n")
+        self.assert_prints(log, b"echo\n")
         link.request("GET", "/big")
         self.assertEqual(len(link.getresponse().read()), 8_000_000)
         for pid in pids_of(str(self.cluster.folder / f"nodes/{self.host}/containerd.toml")):

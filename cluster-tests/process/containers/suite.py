@@ -4,12 +4,16 @@
 """
 import contextlib
 import glob
+import select
+import subprocess
 import sys
+import threading
 import unittest
 
 from harness.containers import ContainerCluster
 from harness.processes import pids_of
-from harness.waiting import until
+from harness.programs import ROOT
+from harness.waiting import PATIENCE_S, until
 
 # Each command prints one line for each thing that belongs to a pod. One shim without processes does not count:
 # containerd itself can lose one when it deletes a task (a known race), and CRI does not show it.
@@ -68,6 +72,41 @@ class ContainerTest(unittest.TestCase):
 
     def terminated(self, name):
         return self.cluster.wait_container(name, lambda c: c["state"]["terminated"])["state"]["terminated"]
+
+    def start_kubectl(self, *words, node="n1", **options):
+        """Returns a process that is killed after PATIENCE_S, so that no read from its pipes waits longer."""
+        cluster = self.cluster
+        process = subprocess.Popen(
+            [ROOT / "tools/kubectl", "--kubeconfig", cluster.kubeconfig, "--cache-dir", cluster.folder / "kubectl",
+             "--context", f"{cluster.name}-{node}", *words],
+            **{"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, **options})
+        limit = threading.Timer(PATIENCE_S, process.kill)
+        limit.start()
+        self.addCleanup(process.__exit__, None, None, None)
+        self.addCleanup(process.kill)
+        self.addCleanup(limit.cancel)
+        return process
+
+    def attached(self, process):
+        """Sends empty lines through kubectl to `cat` until one comes back, and returns the process.
+
+        containerd attaches the input of a container before its output, so the first echo may reach only the log."""
+        def echoes():
+            process.stdin.write(b"\n")
+            process.stdin.flush()
+            return select.select([process.stdout], [], [], 1)[0]
+
+        until("kubectl has attached", echoes)
+        return process
+
+    def assert_prints(self, process, line):
+        """Skips the empty lines of attached()."""
+        self.assertEqual(next((each for each in process.stdout if each != b"\n"), b""), line)
+
+    def assert_echoes(self, process):
+        process.stdin.write(b"echo\n")
+        process.stdin.flush()
+        self.assert_prints(process, b"echo\n")
 
 
 def main(prefix, flags=(), nodes=1, workers=0):

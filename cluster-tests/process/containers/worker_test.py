@@ -7,7 +7,6 @@ import subprocess
 import suite
 from harness.archives import Image, busybox_layer, write_archive
 from harness.containers import DEFAULT, pod
-from harness.programs import ROOT
 from harness.waiting import PATIENCE_S, until
 
 NETWORKING = "/apis/networking.k8s.io/v1/namespaces/default"
@@ -34,16 +33,6 @@ class Worker(suite.ContainerTest):
     def address(self, node):
         return self.cluster.api.get(f"/api/v1/nodes/{node}")["status"]["addresses"][0]["address"]
 
-    @contextlib.contextmanager
-    def kubectl(self, *words):
-        with subprocess.Popen([ROOT / "tools/kubectl", "--kubeconfig", self.cluster.kubeconfig, "--cache-dir",
-                               self.cluster.folder / "kubectl", *words],
-                              stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
-            try:
-                yield process
-            finally:
-                process.kill()
-
     def ask_kubelet(self, path, token=None):
         """Returns the status of a request to the kubelet port of n2, whose certificate it verifies."""
         address = self.address("n2")
@@ -61,13 +50,11 @@ class Worker(suite.ContainerTest):
             until(f"logs through {node}", lambda: self.cluster.kubectl("logs", "web", node=node), "hello\n".__eq__)
             until(f"exec through {node}", lambda: self.in_client("cat /secret/text", node), "sesame".__eq__)
         self.assertEqual([each["metadata"]["name"] for each in self.cluster.api.get("/api/v1/nodes/n3/proxy/pods")["items"]], ["web"])
-        with self.kubectl("attach", "-qi", "client") as attached:
-            print("echo", file=attached.stdin, flush=True)
-            self.assertEqual(attached.stdout.readline(), "echo\n")
-        with self.kubectl("port-forward", "--address=127.0.0.1", "web", ":80") as forward:
-            with contextlib.closing(http.client.HTTPConnection(forward.stdout.readline().split()[2], timeout=PATIENCE_S)) as link:
-                link.request("GET", "/")
-                self.assertEqual(link.getresponse().read(), b"hello\n")
+        self.assert_echoes(self.attached(self.start_kubectl("attach", "-qi", "client")))
+        forward = self.start_kubectl("port-forward", "--address=127.0.0.1", "web", ":80")
+        with contextlib.closing(http.client.HTTPConnection(forward.stdout.readline().split()[2].decode(), timeout=PATIENCE_S)) as link:
+            link.request("GET", "/")
+            self.assertEqual(link.getresponse().read(), b"hello\n")
         until("the usage of a pod", lambda: self.cluster.api.get("/apis/metrics.k8s.io/v1beta1/namespaces/default/pods/web"))
 
     def test_the_kubelet_port_asks_a_replica_about_the_token_of_a_pod(self):
