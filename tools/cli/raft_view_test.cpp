@@ -91,7 +91,7 @@ TEST(RaftView, a_held_replica_is_named) {
 TEST(RaftView, a_malformed_answer_counts_as_missing) {
   auto view = view_raft({{"n1", "<html>", ""}});
   EXPECT_FALSE(view.led);
-  EXPECT_NE(view.text.find("n1       does not answer"), std::string::npos);
+  EXPECT_NE(view.text.find("n1    does not answer"), std::string::npos);
 }
 
 TEST(RaftView, json_contains_all_answers_and_missing_ones) {
