@@ -92,7 +92,7 @@ Value format_at(Args) {
   return opaque(Format{std::string(named_formats[I].name)});
 }
 
-constexpr Function format_table[] = {
+constexpr Function format_function_table[] = {
     {"validate", true, "Fs", validate_format, "ols"},
     {"format.named", false, "s", named_format, "oF"},
     {"format.dns1123Label", false, "", format_at<0>, "F"},
@@ -112,7 +112,7 @@ constexpr Function format_table[] = {
 }  // namespace
 
 std::span<const Function> format_functions() {
-  return format_table;
+  return format_function_table;
 }
 
 }  // namespace shoal::cel

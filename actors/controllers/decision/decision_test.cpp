@@ -394,7 +394,8 @@ TEST(Decision, remembers_the_configuration_of_an_object_that_it_writes) {
     return decided.memory.settled;
   };
   const auto reconcile = [&] {
-    return decide(story.scope, story.log.view(), {story.log.view(), true}, "default", "w", decision, story.log.context(), {});
+    return decide(story.scope, story.log.view(), {story.log.view(), true}, "default", "w", decision,
+                  story.log.context(), {});
   };
   const auto after_write = settled(reconcile());
   EXPECT_EQ(after_write.size(), 1u);

@@ -16,7 +16,7 @@
 #include "schema/actor/caller_runs.hpp"
 #include "schema/actor/poll_delay.hpp"
 
-namespace shoal {
+namespace shoal::bench {
 namespace {
 
 enum class Part { queue, timers };
@@ -229,13 +229,13 @@ void compare(const Workload& workload, int rounds) {
 }
 
 }  // namespace
-}  // namespace shoal
+}  // namespace shoal::bench
 
 int main(int argc, char** argv) {
   const int rounds = argc > 1 ? std::max(std::atoi(argv[1]), 1) : 61;
-  shoal::steps_for({});  // calibrates outside of the measurements
+  shoal::bench::steps_for({});  // calibrates outside of the measurements
   std::printf("%-38s %15s %15s %s\n", "medians, for each request or timer", "CPU in us", "switches",
               "more CPU with CAF");
   std::printf("%-38s %7s %7s %7s %7s %s\n", "", "ours", "CAF", "ours", "CAF", "(quartiles)");
-  for (const auto& workload : shoal::workloads) shoal::compare(workload, rounds);
+  for (const auto& workload : shoal::bench::workloads) shoal::bench::compare(workload, rounds);
 }

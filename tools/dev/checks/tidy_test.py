@@ -44,10 +44,7 @@ class Rules(unittest.TestCase):
 
     def test_a_namespace_follows_its_folder(self):
         def code(name, lines=1):
-            return f"namespace {name} {{
-" + "void f();
-" * lines + f"}}  // namespace {name}
-"
+            return f"namespace {name} {{\n" + "void f();\n" * lines + f"}}  // namespace {name}\n"
 
         rule, path = layout.namespaces_follow_folders, "node/network/dns/a.hpp"
         for name in ("shoal::network", "shoal::dns", "shoal::network::dns", "shoal::dns::testing"):
