@@ -8,9 +8,9 @@ import re
 import statistics
 import sys
 
-# The programs measured 846 units with g++ 12, and runs differ by up to 12%. Lower the baseline when they become
+# The mean of two cold builds with g++ 12, which cost 816 and 846 units. Lower the baseline when the programs become
 # cheaper; to stay within the budget, remove something.
-BASELINE_UNITS = 950
+BASELINE_UNITS = 831
 BUDGET_UNITS = BASELINE_UNITS * 1.15
 SHOWN_MAX = 10
 # Objects that only tests and benchmarks need.
