@@ -39,7 +39,7 @@ endforeach()
 separate_arguments(sanitizers UNIX_COMMAND "${CMAKE_CXX_FLAGS_ASAN}")
 add_library(sanitized_parsers OBJECT EXCLUDE_FROM_ALL ${sources})
 target_precompile_headers(sanitized_parsers PRIVATE ${SHOAL_STANDARD_HEADERS})
-target_compile_options(sanitized_parsers PRIVATE ${sanitizers} -U_FORTIFY_SOURCE -fno-sanitize-recover=all
+target_compile_options(sanitized_parsers PRIVATE ${sanitizers} -O1 -U_FORTIFY_SOURCE -fno-sanitize-recover=all
                                                  -fsanitize-coverage=trace-pc,trace-cmp)
 target_link_libraries(sanitized_parsers PRIVATE ${parsers} ${their_modules})
 

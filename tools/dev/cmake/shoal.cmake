@@ -15,9 +15,9 @@ set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG -fstack-protector-strong -D_FORTIFY_SO
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
 # With the checks for null pointers, g++ cannot compare the address of a function at compile time. The other checks that
 # are off mostly repeat those of the address sanitizer.
-set(CMAKE_CXX_FLAGS_ASAN "-O1 -g1 -D_GLIBCXX_ASSERTIONS -fno-omit-frame-pointer -fsanitize=address,undefined \
+set(CMAKE_CXX_FLAGS_ASAN "-Og -g1 -D_GLIBCXX_ASSERTIONS -fno-omit-frame-pointer -fsanitize=address,undefined \
 -fno-sanitize=null,nonnull-attribute,returns-nonnull-attribute,object-size,pointer-overflow,vptr")
-set(CMAKE_CXX_FLAGS_TSAN "-O1 -g1 -fsanitize=thread")
+set(CMAKE_CXX_FLAGS_TSAN "-Og -g1 -fsanitize=thread")
 
 find_program(SHOAL_MOLD mold)
 if(SHOAL_MOLD)
