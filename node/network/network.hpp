@@ -2,13 +2,12 @@
 // The parts of a node that manage its network; see docs/reference/networking.md. Routes and
 // nftables stay in place when they stop, so that pods keep their network while shoald restarts.
 
-#include <mutex>
-
 #include "node/base/sync/sync.hpp"
 #include "node/base/sync/writer.hpp"
 #include "node/network/rules/path_rules.hpp"
 #include "node/network/rules/policy_rules.hpp"
 #include "node/runtime/mailbox/runtime_ref.hpp"
+#include "schema/base/published.hpp"
 #include "storage/store/watch_window.hpp"
 
 namespace shoal::agent {
@@ -20,19 +19,16 @@ namespace shoal::network {
 // Passes the measurements of the Sync `checkup` to the Sync `routes`. Thread safe.
 class MeasuredPaths {
  public:
-  PathMtus mtus() const {
-    const std::lock_guard lock(mutex_);
-    return mtus_;
-  }
+  PathMtus mtus() const { return *mtus_.get(); }
   void set(const PathMtus& mtus) {
-    const std::lock_guard lock(mutex_);
-    if (std::exchange(mtus_, mtus) != mtus) on_change();
+    if (*mtus_.get() == mtus) return;
+    mtus_.publish(mtus);
+    on_change();
   }
   const node::SyncWaker on_change;
 
  private:
-  mutable std::mutex mutex_;
-  PathMtus mtus_;
+  Published<PathMtus> mtus_;
 };
 
 struct NetworkSetup {

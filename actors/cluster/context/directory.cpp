@@ -9,12 +9,9 @@ Directory::Index::Index(Members members) : all(std::move(members)), group(withou
 }
 
 Directory::LinkChanges Directory::set(Members members, const NodeName& self) {
-  const auto next = std::make_shared<const Index>(std::move(members));
-  std::shared_ptr<const Index> before;
-  {
-    std::lock_guard lock(mutex_);
-    before = std::exchange(index_, next);
-  }
+  const auto before = index_.get();
+  index_.publish(Index(std::move(members)));
+  const auto next = index_.get();
   LinkChanges changes;
   for (const auto& [name, member] : next->all) {
     const auto old = before->all.find(name);
@@ -29,41 +26,36 @@ Directory::LinkChanges Directory::set(Members members, const NodeName& self) {
   return changes;
 }
 
-std::shared_ptr<const Directory::Index> Directory::index() const {
-  std::lock_guard lock(mutex_);
-  return index_;
-}
-
 std::shared_ptr<const Members> Directory::members() const {
-  const auto now = index();
+  const auto now = index_.get();
   return {now, &now->all};
 }
 
 std::shared_ptr<const Members> Directory::group() const {
-  const auto now = index();
+  const auto now = index_.get();
   return {now, &now->group};
 }
 
 bool Directory::is_worker(const NodeName& name) const {
-  const auto now = index();
+  const auto now = index_.get();
   const auto found = now->all.find(name);
   return found != now->all.end() && found->second.worker;
 }
 
 std::optional<Member> Directory::find(const NodeName& name) const {
-  const auto now = index();
+  const auto now = index_.get();
   const auto found = now->all.find(name);
   return found == now->all.end() ? std::nullopt : std::optional(found->second);
 }
 
 std::optional<Member> Directory::find(MemberId id) const {
-  const auto now = index();
+  const auto now = index_.get();
   const auto* found = find_member(now->group, id);
   return found ? std::optional(*found) : std::nullopt;
 }
 
 NodeName Directory::owner_of(const KeyPin& pin) const {
-  const auto now = index();
+  const auto now = index_.get();
   const auto found = now->owners.find(pin);
   return found == now->owners.end() ? "" : found->second;
 }

@@ -3,15 +3,15 @@
 // replicated state. A new member first uses the list that it received when it joined. Thread safe.
 
 #include <memory>
-#include <mutex>
 
 #include "actors/cluster/rules/member.hpp"
+#include "schema/base/published.hpp"
 
 namespace shoal::cluster {
 
 class Directory {
  public:
-  explicit Directory(Members known) : index_(std::make_shared<const Index>(std::move(known))) {}
+  explicit Directory(Members known) : index_(Index(std::move(known))) {}
 
   // The members whose links have to be changed after an update. A member whose key has changed is
   // in both lists.
@@ -19,6 +19,7 @@ class Directory {
     std::vector<Member> remember;
     std::vector<NodeName> forget;
   };
+  // Calls must not overlap.
   LinkChanges set(Members members, const NodeName& self);
 
   std::shared_ptr<const Members> members() const;
@@ -35,10 +36,7 @@ class Directory {
     Members all, group;
     std::map<KeyPin, NodeName> owners;
   };
-  std::shared_ptr<const Index> index() const;
-
-  mutable std::mutex mutex_;
-  std::shared_ptr<const Index> index_;
+  Published<Index> index_;
 };
 
 }  // namespace shoal::cluster

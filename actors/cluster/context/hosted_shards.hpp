@@ -2,13 +2,13 @@
 // HostedShards contains the controller shards that this node hosts. The placement actor changes it,
 // and the actors that run shards read it when they are notified. Thread safe.
 
-#include <mutex>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "schema/actor/notifier.hpp"
+#include "schema/base/published.hpp"
 
 namespace shoal::cluster {
 
@@ -21,24 +21,17 @@ class HostedShards {
 
   // The shards of the whole cluster, such as "deployment-0".
   const std::vector<std::string>& all() const { return all_; }
-  bool has(std::string_view shard) const {
-    std::lock_guard lock(mutex_);
-    return hosted_.contains(shard);
-  }
+  bool has(std::string_view shard) const { return hosted_.get()->contains(shard); }
   void set(const Names& hosted) {
-    {
-      std::lock_guard lock(mutex_);
-      if (hosted_ == hosted) return;
-      hosted_ = hosted;
-    }
+    if (*hosted_.get() == hosted) return;
+    hosted_.publish(hosted);
     for (const Notifier& runner : runners_) runner.notify();
   }
 
  private:
   const std::vector<std::string> all_;
   const std::vector<Notifier> runners_;
-  mutable std::mutex mutex_;
-  Names hosted_;
+  Published<Names> hosted_;
 };
 
 }  // namespace shoal::cluster

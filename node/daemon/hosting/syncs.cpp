@@ -138,7 +138,7 @@ Result<std::unique_ptr<node::Syncs>> open_syncs(
   if (options.serves_ingress()) {
     const auto on_result = [=](const auto& port_errors, const Status& start) {
       if (api_address) api_address->ingress_fails = !port_errors.empty() || !start.ok();
-      of_ingress->set(ingress_findings(port_errors, start));
+      of_ingress->publish(ingress_findings(port_errors, start));
     };
     specs.push_back(
         network::ingress_sync({ingress_addresses(options), this_node, options.manage_network,

@@ -80,7 +80,7 @@ class CheckupSync final : public node::Sync {
     SHOAL_TRY(test_network(neighbours->peers, card_with(setup_.node.ip, cards).mtu));
     SHOAL_ASSIGN(const auto networks, read_used_networks(cards, setup_.resolv_conf));
     // The first error gives the reason, and ServingNodes looks for that of the Ingress.
-    Findings findings = setup_.of_ingress->get();
+    Findings findings = *setup_.of_ingress->get();
     append(findings, check_ranges(neighbours->ranges, networks));
     if (!setup_.cni_config_dir.empty()) {
       append(findings, check_cni(setup_.cni_config_dir, setup_.node.pod_range.to_string(), true));
@@ -88,7 +88,7 @@ class CheckupSync final : public node::Sync {
     }
     // A closed firewall is only a problem if its owner has not admitted the traffic either.
     const Findings failures = explain(tester_.failures(), setup_.node);
-    if (!failures.empty() || !tester_.has_probe()) append(findings, closed_->get());
+    if (!failures.empty() || !tester_.has_probe()) append(findings, *closed_->get());
     append(findings, failures);
     // The tests take time, and a write needs the current Node.
     return publish(setup_.replica->view(), cards, condition_of(findings));

@@ -4,29 +4,14 @@
 // tests the network with real packets, adapts to the MTU of paths, makes sure that the node's CNI
 // file sorts first, and writes the Node condition MachineProblem.
 
-#include <mutex>
-
 #include "node/network/network.hpp"
 #include "node/operations/doctor/rules/finding.hpp"
+#include "schema/base/published.hpp"
 
 namespace shoal::doctor {
 
-// The findings of another Sync, which `checkup` publishes. Thread safe.
-class SharedFindings {
- public:
-  Findings get() const {
-    const std::lock_guard lock(mutex_);
-    return findings_;
-  }
-  void set(Findings findings) {
-    const std::lock_guard lock(mutex_);
-    findings_ = std::move(findings);
-  }
-
- private:
-  mutable std::mutex mutex_;
-  Findings findings_;
-};
+// The findings of another Sync, which `checkup` adds to its own.
+using SharedFindings = Published<Findings>;
 
 struct DoctorSetup {
   network::LocalNode node;

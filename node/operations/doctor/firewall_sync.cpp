@@ -46,7 +46,7 @@ class FirewallSync final : public node::Sync {
             filter, status.ok() ? "open-firewall is false"
                                 : std::string(split_at(status.message(), '\n').front())));
     }
-    closed_->set(std::move(closed));
+    closed_->publish(std::move(closed));
     return {};
   }
 
