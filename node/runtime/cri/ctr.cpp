@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include <cstring>
-#include <mutex>
 #include <thread>
 
 #include "node/base/spawn/spawn.hpp"
@@ -175,8 +174,6 @@ Status ctr_pull(const CtrCall& call, const CtrPull& pull) {
   if (!files.hosts.empty()) {
     // Each version of the settings has its own folder, so a change disturbs no pull in progress.
     hosts = folder + "/" + sha256_hex(files.hosts + files.ca).substr(0, 16);
-    static std::mutex writing;  // the temporary file has a fixed name
-    const std::lock_guard lock(writing);
     if (!files.ca.empty())
       SHOAL_TRY(write_driver_file(hosts + "/_default", "ca.crt", files.ca, 0600));
     SHOAL_TRY(write_driver_file(hosts + "/_default", "hosts.toml", files.hosts, 0600));
