@@ -18,15 +18,14 @@ std::optional<size_t> choose_displaced(std::span<const Handshake> open, std::str
 }
 
 bool HandshakeRates::take(const std::string& source, bool is_member, MonoTime now) {
-  if (resets_.once_per(now, 1s)) {
-    by_source_.clear();
-    of_strangers_ = 0;
-  }
-  // Half of the rate is reserved for the first connection of each address.
-  const size_t shared_max = handshakes_of_strangers_max / (by_source_.contains(source) ? 2 : 1);
-  if (!is_member && of_strangers_ >= shared_max) return false;
-  if (++by_source_[source] > handshakes_of_source_max) return false;
-  of_strangers_ += !is_member;
+  if (sweeps_.once_per(now, 1s))
+    std::erase_if(by_source_, [&](const auto& each) { return each.second.used(now) == 0s; });
+  const Duration cost = Duration(1s) / int64_t{handshakes_of_strangers_max};
+  // Half of the burst is reserved for the first connection of each address.
+  const Duration burst = by_source_.contains(source) ? 500ms : 1000ms;
+  if (!is_member && of_strangers_.used(now) + cost > burst) return false;
+  if (!by_source_[source].per_second(now, handshakes_of_source_max)) return false;
+  if (!is_member) of_strangers_.charge(now, cost);
   return true;
 }
 

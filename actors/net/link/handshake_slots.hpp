@@ -37,9 +37,9 @@ class HandshakeRates {
   bool take(const std::string& source, bool is_member, MonoTime now);
 
  private:
-  RateLimiter resets_;
-  std::map<std::string, size_t> by_source_;
-  size_t of_strangers_ = 0;
+  RateLimiter sweeps_;
+  std::map<std::string, RateLimiter> by_source_;  // a sweep removes those that are full again
+  RateLimiter of_strangers_;
 };
 
 }  // namespace shoal::link

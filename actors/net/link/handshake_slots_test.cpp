@@ -41,6 +41,18 @@ TEST(HandshakeRates, neither_a_member_nor_many_strangers_use_up_the_rate_of_a_me
   EXPECT_TRUE(rates.take("worker", true, now + 1s) && rates.take("pod-0", false, now + 1s));
 }
 
+TEST(HandshakeRates, a_source_regains_its_rate_gradually) {
+  HandshakeRates rates;
+  const auto allowed_at = [&](Duration time) {
+    size_t count = 0;
+    for (int i = 0; i < 1000; ++i) count += rates.take("worker", true, MonoTime(time));
+    return count;
+  };
+  EXPECT_EQ(allowed_at(0ms), handshakes_of_source_max);
+  EXPECT_EQ(allowed_at(500ms), handshakes_of_source_max / 2);
+  EXPECT_EQ(allowed_at(1000ms), handshakes_of_source_max / 2);
+}
+
 TEST(HandshakeRates, a_few_busy_strangers_do_not_block_a_join) {
   HandshakeRates rates;
   const MonoTime now(1min);
