@@ -81,7 +81,6 @@ class IncarnationRef {
  public:
   // `Mail` must be the mailbox of the actor of `context`.
   explicit IncarnationRef(Context& context) : context_(&context), back_(context.reentry()) {}
-  const Reentry& reentry() const { return back_; }
 
   // Any thread may call these two, also after the end of the incarnation.
   void send(Mail message) const { back_.send(detail::letter_of(std::move(message))); }
