@@ -300,12 +300,6 @@ void Raft::set_stalled(bool stalled) {
   if (stalled && core_->is_leader()) hand_over(*core_);
 }
 
-void Raft::snapshot_unreadable() {
-  if (!core_->is_leader()) return;
-  for (const auto& [id, peer] : core_->peers)
-    if (peer.heard_lately() && may_lead(*core_, id)) return hand_over(*core_);
-}
-
 bool Raft::has_ready() const {
   const RaftState& core = *core_;
   const bool unsent = core.is_leader() && (core.append_wanted || wants_read_round(core.reads));

@@ -191,9 +191,6 @@ class Raft {
   // The disk or the state machine makes no progress. A leader transfers leadership or steps down at
   // once, and this member does not campaign until this is reset.
   void set_stalled(bool stalled);
-  // This member cannot read the snapshot that a follower needs. A leader transfers leadership to
-  // another voter, if one is alive.
-  void snapshot_unreadable();
 
   bool has_ready() const;
   Ready take_ready();

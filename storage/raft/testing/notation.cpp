@@ -364,9 +364,6 @@ class Stage {
   void stall(const Command& command) {
     input(command.id(), [&](Raft& raft) { raft.set_stalled(command.count(1, 1) != 0); });
   }
-  void unreadable(const Command& command) {
-    input(command.id(), [](Raft& raft) { raft.snapshot_unreadable(); });
-  }
   static Membership halves(const Command& command) {
     Membership membership;
     for (uint64_t id : numbers(command.text("voters"))) membership.voters.push_back({id});
@@ -415,24 +412,41 @@ class Stage {
 
 const std::map<std::string, Stage::Action>& Stage::table() {
   static const std::map<std::string, Action> commands = {
-      {"nodes", &Stage::nodes},       {"node", &Stage::one_node},
-      {"tick", &Stage::tick},         {"campaign", &Stage::campaign},
-      {"propose", &Stage::propose},   {"change", &Stage::change},
-      {"leave", &Stage::change},      {"deliver", &Stage::deliver},
-      {"drop", &Stage::drop},         {"repeat", &Stage::repeat},
-      {"save", &Stage::save},         {"stabilize", &Stage::stabilize},
-      {"apply", &Stage::apply},       {"cut", &Stage::cut},
-      {"heal", &Stage::heal},         {"crash", &Stage::crash},
-      {"restart", &Stage::restart},   {"compact", &Stage::compact},
-      {"transfer", &Stage::transfer}, {"forget", &Stage::forget},
-      {"read", &Stage::read},         {"refused", &Stage::refused},
-      {"wake", &Stage::wake},         {"unreachable", &Stage::unreachable},
-      {"snapshot", &Stage::snapshot}, {"stall", &Stage::stall},
-      {"status", &Stage::status},     {"progress", &Stage::progress},
-      {"log", &Stage::log},           {"queue", &Stage::queue},
-      {"forge", &Stage::forge},       {"unreadable", &Stage::unreadable},
-      {"votes", &Stage::votes},       {"committed", &Stage::committed},
-      {"reached", &Stage::reached},   {"lose", &Stage::lose},
+      {"nodes", &Stage::nodes},
+      {"node", &Stage::one_node},
+      {"tick", &Stage::tick},
+      {"campaign", &Stage::campaign},
+      {"propose", &Stage::propose},
+      {"change", &Stage::change},
+      {"leave", &Stage::change},
+      {"deliver", &Stage::deliver},
+      {"drop", &Stage::drop},
+      {"repeat", &Stage::repeat},
+      {"save", &Stage::save},
+      {"stabilize", &Stage::stabilize},
+      {"apply", &Stage::apply},
+      {"cut", &Stage::cut},
+      {"heal", &Stage::heal},
+      {"crash", &Stage::crash},
+      {"restart", &Stage::restart},
+      {"compact", &Stage::compact},
+      {"transfer", &Stage::transfer},
+      {"forget", &Stage::forget},
+      {"read", &Stage::read},
+      {"refused", &Stage::refused},
+      {"wake", &Stage::wake},
+      {"unreachable", &Stage::unreachable},
+      {"snapshot", &Stage::snapshot},
+      {"stall", &Stage::stall},
+      {"status", &Stage::status},
+      {"progress", &Stage::progress},
+      {"log", &Stage::log},
+      {"queue", &Stage::queue},
+      {"forge", &Stage::forge},
+      {"votes", &Stage::votes},
+      {"committed", &Stage::committed},
+      {"reached", &Stage::reached},
+      {"lose", &Stage::lose},
   };
   return commands;
 }

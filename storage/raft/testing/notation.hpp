@@ -15,7 +15,6 @@
 //   refused 2 1                             member 2 learns that member 1 refuses connections
 //   wake 2                                  the time of member 2's last Ready::wake has come
 //   unreachable 1 2 ; snapshot 1 2 ok|failed ; stall 1
-//   unreadable 1                            member 1 cannot read its own snapshot
 //   forge from=3 to=1 term=1 index=2        deliver an acknowledgement that was never sent
 //   committed voters=1,2 [outgoing=3] 1=10 2=7 ; votes voters=1,2 [outgoing=3] yes=1 no=2
 //   status ; progress 1 ; log 1 ; queue
