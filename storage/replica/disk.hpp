@@ -32,6 +32,10 @@ namespace shoal::replica {
 // Entries are applied in steps of this size; readers see each step at once.
 inline constexpr size_t unseen_bytes_max = 1u << 20;
 
+// No new snapshot is received while this many wait for their installation. Each of them holds a
+// whole state in memory.
+inline constexpr size_t snapshots_waiting_max = 2;
+
 // How much of the log is kept after the state was flushed, so that a follower that was disconnected
 // for a moment needs no snapshot: this many entries or bytes, whichever is less, and up to one step
 // more.
@@ -128,6 +132,7 @@ class Disk final : public LogDisk, public StateMachine {
   // - conflict: another snapshot is being received, or the same one from another member, which may
   //   have divided it differently.
   // - bad_request: the part is out of order or damaged.
+  // - unavailable: part 0 has arrived while snapshots_waiting_max snapshots wait.
   [[nodiscard]] Status stage(MemberId source, const raft::SnapshotMeta& meta, uint64_t number,
                              const Bytes& bytes);
   // The member whose snapshot is being received or waits to be installed; 0: none.
@@ -204,9 +209,10 @@ class Disk final : public LogDisk, public StateMachine {
   LogIndex skips_;   // used by the applier: the newest entry that is skipped
   LogTail tail_;     // used by the applier
   mutable std::mutex staging_mutex_;
-  std::optional<Staging> staging_;  // incomplete
-  std::optional<Staging> whole_;    // complete; the next complete one replaces it
-  std::optional<Staging> claimed_;  // complete; Raft may have decided to install it
+  std::optional<Staging> staging_;             // incomplete
+  std::optional<Staging> whole_;               // complete; the next complete one replaces it
+  std::optional<Staging> claimed_;             // complete; Raft may have decided to install it
+  std::vector<std::weak_ptr<Staging>> taken_;  // owned by saves; guarded by staging_mutex_
   // Used by the log's executor: while a snapshot is being installed on the applier's executor, jobs
   // for the log wait here in order.
   bool installing_ = false;

@@ -85,6 +85,9 @@ Status Disk::stage(MemberId source, const raft::SnapshotMeta& meta, uint64_t num
     return one && one->source == source && one->meta == meta;
   };
   if (number == 0) {
+    std::erase_if(taken_, [](const auto& each) { return each.expired(); });
+    if (taken_.size() >= snapshots_waiting_max)
+      return {Code::unavailable, "earlier snapshots are still waiting for the disk"};
     staging_.reset();
     SHOAL_ASSIGN(auto sink, parts_.state->begin_import({meta.index, meta.term}));
     staging_ = Staging{source, meta, std::move(sink)};
@@ -119,7 +122,9 @@ std::shared_ptr<Disk::Staging> Disk::take_received(const raft::SnapshotMeta& met
   if (parts_.witness || !claim_snapshot(meta)) return nullptr;
   std::lock_guard lock(staging_mutex_);
   if (!claimed_) return nullptr;
-  return std::make_shared<Staging>(*std::exchange(claimed_, std::nullopt));
+  auto received = std::make_shared<Staging>(*std::exchange(claimed_, std::nullopt));
+  taken_.push_back(received);
+  return received;
 }
 
 // Deletes received snapshots that the state has passed, because Raft will not install them. If

@@ -92,17 +92,20 @@ TEST_F(Staging, a_second_snapshot_does_not_replace_one_that_raft_has_claimed) {
   EXPECT_EQ(disk->store().applied(), LogIndex{20});
 }
 
-TEST_F(Staging, snapshots_that_wait_for_a_slow_disk_are_all_installed) {
+TEST_F(Staging, snapshots_that_wait_for_a_slow_disk_are_limited_and_all_installed) {
   now.held = true;
   int installed = 0;
-  for (const uint64_t index : {8, 12, 20}) {
+  for (const uint64_t index : {8, 12}) {
     ASSERT_TRUE(stage(2, index, part_at(index)).ok());
     ASSERT_TRUE(disk->claim_snapshot(meta_at(index)));
     disk->write(1, {.token = index, .snapshot = meta_at(index)},
                 [&](const Status& status) { installed += status.ok(); });
   }
+  EXPECT_EQ(stage(2, 20, part_at(20)).code(), Code::unavailable);
   now.release();
-  EXPECT_EQ(installed, 3);
+  EXPECT_EQ(installed, 2);
+  ASSERT_TRUE(stage(2, 20, part_at(20)).ok());
+  ASSERT_TRUE(install(20).ok());
   EXPECT_EQ(disk->store().applied(), LogIndex{20});
 }
 
