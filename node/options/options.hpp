@@ -62,12 +62,12 @@ struct FrontProxyOptions {
 };
 
 struct Options {
-  std::string name;      // of this node; defaults to the host name
+  std::string name;      // the node's name; defaults to the host name
   std::string data_dir;  // the directory for everything this node stores
   Endpoint listen_api{"0.0.0.0", 6443};
   Endpoint listen_peer{"0.0.0.0", 7443};
   Endpoint listen_kubelet;       // port 0: none, but a worker chooses a free one
-  bool no_kubelet_port = false;  // by --listen-kubelet none
+  bool no_kubelet_port = false;  // true for --listen-kubelet none
   std::string advertise;         // the address at which other nodes reach this node
   bool init = false;       // create a new cluster, unless the data directory already contains one
   Endpoint join;           // port 0: do not join
@@ -76,19 +76,21 @@ struct Options {
   // Directory of this node's private key, separate from its data; empty: DATA/identity.
   std::string identity_dir;
   RuntimeChoice runtime = RuntimeChoice::cri;
-  bool runtime_given = false;  // by --runtime
+  bool runtime_given = false;  // true if --runtime was given
   ContainerOptions containers;
   Registration registration;
   agent::ResourcePolicy resources;
-  std::string pod_manifest_path;           // folder of static pods; empty: none
-  std::string pod_cidr;                    // this node's range of pod addresses
-  std::optional<Ipv4Range> service_range;  // of ClusterIPs, for a new cluster; default 10.96.0.0/16
-  std::optional<Ipv4Range> cluster_cidr;   // of all pods, for a new cluster; default 10.244.0.0/14
-  std::string cgroup_root = "shoal";       // parent of the pods' cgroups, in each cgroup hierarchy
-  uint32_t simulated_nodes = 0;            // additional nodes that this process simulates
-  uint32_t simulated_cpus = 0;             // of each of them; 0: they are as large as this machine
-  bool witness = false;                    // only votes in Raft: no state, no API, no pods
-  bool worker = false;                     // joins without a replica and without keys
+  std::string pod_manifest_path;  // folder of static pods; empty: none
+  std::string pod_cidr;           // this node's range of pod addresses
+  // A new cluster takes its ClusterIPs from this range. The default is 10.96.0.0/16.
+  std::optional<Ipv4Range> service_range;
+  // A new cluster takes the addresses of all pods from this range. The default is 10.244.0.0/14.
+  std::optional<Ipv4Range> cluster_cidr;
+  std::string cgroup_root = "shoal";        // parent of the pods' cgroups, in each cgroup hierarchy
+  uint32_t simulated_nodes = 0;             // additional nodes that this process simulates
+  uint32_t simulated_cpus = 0;              // CPUs per simulated node; 0: as many as this machine
+  bool witness = false;                     // only votes in Raft: no state, no API, no pods
+  bool worker = false;                      // joins without a replica and without keys
   uint32_t worker_simulated_nodes_max = 0;  // the limit that this replica sets for each worker
   bool lease_bound_statefulsets = false;    // new pods of StatefulSets are lease-bound
   bool no_guard = false;                    // run without shoal-guard, which restarts this program
@@ -99,18 +101,18 @@ struct Options {
   Duration unreachable_toleration = std::chrono::minutes(5);
   Duration early_replacement = std::chrono::seconds(3);
   Duration election_timeout = std::chrono::milliseconds(200);
-  Duration scrub_interval = std::chrono::hours(24);  // between checks for damage; 0: never
+  Duration scrub_interval = std::chrono::hours(24);  // time between disk checks; 0: never
   Duration history = std::chrono::minutes(5);        // how far back watches can begin
-  Duration event_ttl = std::chrono::hours(1);        // of Events, since they were last written
+  Duration event_ttl = std::chrono::hours(1);        // an Event lives this long after a write
   log::Levels levels;  // the feature levels that this program supports; tests lower them
   disk_pressure::DiskLimits disk_limits;
   disk_pressure::DiskLimit log_kept = disk_pressure::log_kept_default;
   // The node accepts Faults. Tests can also plant bugs with DATA/apply-fault and DATA/work-fault.
   bool allow_faults = false;
-  // Admission plugins, by their names in Kubernetes.
+  // These lists contain the names that Kubernetes uses for admission plugins.
   std::vector<std::string> enabled_plugins, disabled_plugins;
   std::string token_auth_file;  // static bearer tokens in the format of kube-apiserver; empty: none
-  // Service account tokens. The first issuer is that of new tokens. Empty: see shoald --help.
+  // New service account tokens name the first issuer. Empty: see shoald --help.
   std::vector<std::string> service_account_issuers;
   std::vector<std::string> service_account_key_files;
   std::string service_account_signing_key_file;
@@ -119,11 +121,11 @@ struct Options {
   // The certificate of the API server and its key; empty: issued by the cluster's authority.
   std::string tls_cert_file;
   std::string tls_private_key_file;
-  std::vector<std::string> tls_dns_names, tls_addresses;  // further names in the issued one
+  std::vector<std::string> tls_dns_names, tls_addresses;  // added to the issued certificate
   // Authorities whose client certificates are accepted besides those of the cluster; empty: none.
   std::string client_ca_file;
   FrontProxyOptions front_proxy;
-  uint64_t list_cache_bytes = uint64_t{128} << 20;  // for encoded objects, see api::EncodingCache
+  uint64_t list_cache_bytes = uint64_t{128} << 20;  // the size of api::EncodingCache
   // Whether this node changes the routes and nftables of its network namespace, and serves DNS.
   bool manage_network = false;
   bool vxlan = false;         // whether traffic to the pods of other nodes is encapsulated
@@ -132,21 +134,21 @@ struct Options {
   // cluster has no DNS, and pods use the name servers of resolv_conf.
   std::string cluster_dns;
   std::string resolv_conf = "/etc/resolv.conf";  // name servers for names outside the cluster
-  Endpoint listen_http, listen_https;            // for Ingresses; port 0: none
+  Endpoint listen_http, listen_https;            // serve Ingresses; port 0: none
   std::map<uint16_t, bool> gateway_ports;        // further ports for Gateways; true: with TLS
   std::string ingress_access_log;                // empty: in data_dir; "none": none
   std::vector<std::string> ingress_proxies;      // clients that send the PROXY protocol
   bool serves_ingress() const { return listen_http.port != 0 || listen_https.port != 0; }
   std::vector<uint16_t> own_ports() const;  // the TCP ports that shoald listens on
-  std::string volumes_dir;  // of local-path volumes; empty: DATA-volumes, beside the data directory
+  std::string volumes_dir;                  // contains local-path volumes; empty: DATA-volumes
   std::string volumes_path() const;
-  // As for kube-apiserver, their sum is the number of seats that the priority levels share.
+  // The priority levels share as many seats as the sum of these two, as in kube-apiserver.
   uint32_t max_requests_inflight = 400;
   uint32_t max_mutating_requests_inflight = 200;
-  // Tokens of other issuers, as for kube-apiserver; empty: none.
+  // These files configure tokens of other issuers, in the formats of kube-apiserver; empty: none.
   std::string authentication_config;
   std::string token_webhook_config_file;
-  // The audit log; an empty policy and path: there is none.
+  // The node writes no audit log if the policy and the path are empty.
   std::string audit_policy_file;
   std::string audit_log_path;
   uint32_t audit_log_max_age_days = 0;  // 0: no limit

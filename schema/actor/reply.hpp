@@ -1,9 +1,10 @@
 #pragma once
-// Reply<T>: a member of a message through which the receiver sends its answer. All copies share one
-// answer; only the first answer counts. If the last copy is destroyed without an answer, because
-// the actor was stopped or the message was quarantined, the caller gets `unavailable`. Nobody waits
-// forever for a dead actor. The callback runs on the thread that answers, so it must only pass the
-// result on: with asio::post to a thread of the HTTP server, or with Actor::reply_as to an actor.
+// A Reply is a field of a message. The receiver of the message sends its answer through it. All
+// copies share one answer, and only the first answer counts. If the last copy is destroyed without
+// an answer, because the actor was stopped or the message was quarantined, the caller gets
+// `unavailable`. So no caller waits forever for a dead actor. The callback runs on the thread that
+// answers, so it must only forward the result: with asio::post to a thread of the HTTP server, or
+// with Actor::reply_as to an actor.
 
 #include <atomic>
 #include <functional>
@@ -14,7 +15,7 @@
 
 namespace shoal {
 
-struct Done {};  // an answer without a value
+struct Done {};  // the answer to a request that returns no value
 
 template <class T>
 class Reply {

@@ -12,13 +12,14 @@
 
 namespace shoal::api {
 
-// What an event contains. Each level adds to the previous one: the user and the action, then the
-// body of the request, then the body of the response.
+// The level decides what an audit event contains. `metadata` records the user and the action,
+// `request` adds the body of the request, and `request_response` adds the body of the response.
 enum class AuditLevel : uint8_t { none, metadata, request, request_response };
 enum class AuditStage : uint8_t { request_received, response_started, response_complete, panic };
 
-std::string_view name_of(AuditLevel level);  // RequestResponse
-std::string_view name_of(AuditStage stage);  // ResponseComplete
+// These return the names in Kubernetes, such as "RequestResponse" and "ResponseComplete".
+std::string_view name_of(AuditLevel level);
+std::string_view name_of(AuditStage stage);
 
 // The audit settings of one request.
 struct AuditConfig {
@@ -30,12 +31,12 @@ struct AuditConfig {
 
 struct AuditRule {
   struct Resources {
-    std::string group;                   // empty: core
+    std::string group;                   // empty for the core group
     std::vector<std::string> resources;  // pods, pods/log, pods/*, */scale or *; empty: all
     std::vector<std::string> names;      // empty: all
   };
   AuditConfig config;
-  // Empty: all.
+  // A request must match each of these lists. An empty list matches all requests.
   std::vector<std::string> users, groups, verbs, namespaces, paths;
   std::vector<Resources> resources;
 };
@@ -43,7 +44,7 @@ struct AuditRule {
 class AuditPolicy {
  public:
   static Result<AuditPolicy> read(std::string_view text);
-  // The first rule that matches decides. Without one, the request is not audited.
+  // The first rule that matches decides. If no rule matches, the request is not audited.
   AuditConfig decide(const Caller& caller, const Attributes& wanted) const;
 
  private:

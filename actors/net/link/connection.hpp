@@ -29,12 +29,12 @@ namespace asio = boost::asio;
 using Tcp = asio::ip::tcp;
 using TlsContextPtr = std::shared_ptr<const http::TlsContext>;
 
-constexpr size_t stranger_message_max = 8192;     // before the Hello was accepted
+constexpr size_t stranger_message_max = 8192;     // applies until the Hello is accepted
 constexpr size_t chunk_bytes = 256 * 1024;        // larger frames are split into parts
-constexpr size_t peer_message_max = chunk_bytes;  // after the Hello was accepted
+constexpr size_t peer_message_max = chunk_bytes;  // applies afterwards
 constexpr size_t write_buffer_max = 256 * 1024;   // small messages are collected up to this size
 constexpr size_t read_buffer_bytes = 16 * 1024;   // the size of one read from the socket
-// What a fault may hold back; more than one frame in each direction.
+// A fault may delay this many bytes, which is more than one frame in each direction.
 constexpr size_t held_bytes_max = 160 << 20;
 
 class Connection : public std::enable_shared_from_this<Connection> {
@@ -49,7 +49,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   };
 
   Connection(asio::io_context& io, TlsContextPtr tls, Duration handshake_max);
-  // May be called from within one of the callbacks it replaces.
+  // A callback may call this function, although it replaces that callback.
   void set_events(Events events) { events_ = std::make_shared<Events>(std::move(events)); }
   // Small segments pass any path, also one that silently drops packets below the interface's MTU.
   enum class Segments : uint8_t { normal, small };
@@ -59,20 +59,21 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void accept(Tcp::socket socket);
   // Call this from on_message. The next message is read after this time.
   void pause(Duration length) { pause_ = length; }
-  // Call this after the handshake: ends its deadline and allows messages up to `message_max`.
+  // Call this after the handshake. It cancels the handshake's deadline, and allows messages of up
+  // to `message_max` bytes.
   void trust(size_t message_max);
   void allow(size_t message_max) { message_max_ = message_max; }
-  // From now on, the faults of this peer hold messages back. `faults` may be null.
+  // Lets the faults of the link to `peer` delay messages from now on. `faults` may be null.
   void subject_to(std::shared_ptr<LinkFaults> faults, NodeName peer);
 
   void write(Wire type, std::string_view head, std::string_view body = {});
-  // write() in two steps, so that several messages share one system call.
+  // These two split write() into two steps, so that several messages share one system call.
   void add(Wire type, std::string_view head, std::string_view body);
   void flush();
   bool writable() const;
-  // Whether anything was written since the last call of this function.
+  // Returns true if anything was written since the last call of this function.
   bool wrote() { return wrote_.exchange(false); }
-  // For an accepted connection: whether the other side has sent its first TLS message.
+  // Returns true if the client of an accepted connection has sent its first TLS message.
   bool began_tls() const;
   // Sends what was written, then closes.
   void close_after_write(CloseReason why, std::string text);
@@ -91,7 +92,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void consume();
   void parse();
   void resume_output();
-  // These three need mutex_, except for must_hold(Direction::incoming).
+  // The caller of these three must hold mutex_, except for must_hold(Direction::incoming).
   void send_output();
   bool must_hold(Direction direction) {
     return faults_ &&
@@ -129,7 +130,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Duration pause_{};
   asio::steady_timer resume_;
 
-  mutable std::mutex mutex_;  // for the following members; never held during an event
+  mutable std::mutex mutex_;  // guards the members below; never held during an event
   http::TlsChannel channel_;
   std::string pending_;       // to be encrypted next
   std::string output_;        // encrypted, and not yet accepted by the socket

@@ -73,6 +73,7 @@ class SupervisedChild final : public Child {
   }
 
   Status write_file(const std::string& name, std::string_view content) override {
+    // The file gets its group and mode before its name, so that the child can always read it.
     const std::string next = folder_ + "/next";
     if (shim::write_record(folder_, "next", content, false) &&
         chown(next.c_str(), -1, account_.group) == 0 && chmod(next.c_str(), 0640) == 0 &&

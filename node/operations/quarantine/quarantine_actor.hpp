@@ -26,11 +26,11 @@ struct QuarantineSetup {
   NodeName node;
   const node::State* state = nullptr;
   guard::WorkTable* work = nullptr;
-  Ref<replica::ProposerMail> proposer;  // on a replica
-  node::NodeWriter writer = {};         // on a worker
+  Ref<replica::ProposerMail> proposer;  // a replica writes with this
+  node::NodeWriter writer = {};         // a worker writes with this
 };
 
-// Returns the strikes of the table that this node has to record.
+// Returns the strikes in the guard's table that this node must add to the replicated records.
 std::vector<objects::Charge> charges_in(const guard::WorkTable& work, const NodeName& node);
 
 class QuarantineActor final : public Actor<QuarantineActor, QuarantineMail> {
@@ -40,11 +40,12 @@ class QuarantineActor final : public Actor<QuarantineActor, QuarantineMail> {
   void on(const ReviewQuarantines&);
 
  private:
-  // What the leader remembers about one record.
+  // The leader keeps this state for each quarantine record.
   struct Tracked {
     Revision revision;
     MonoTime since{};
-    std::optional<Revision> examined;  // of the object; 0: it does not exist
+    // The revision of the object when it was last examined, or 0 if the object did not exist.
+    std::optional<Revision> examined;
     std::string fingerprint;
     controllers::About about;
     std::optional<MonoTime> reported;

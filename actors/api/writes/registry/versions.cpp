@@ -20,7 +20,7 @@ const schema::Kind& stored_kind(const schema::Kind& kind) {
   return kind.stored ? *kind.stored : kind;
 }
 
-// The kind as another version serves it; nullptr if that version is not served.
+// Returns the same kind in `api_version`, or null if that version is not served.
 const schema::Kind* in_version(const schema::Kind& kind, std::string_view api_version) {
   if (api_version == kind.api_version) return &kind;
   const size_t slash = api_version.find('/');
@@ -68,7 +68,8 @@ class BuiltInVersions final : public apply::Versions {
   const schema::Kind& kind_;
 };
 
-// The conversion changes only apiVersion, which is not part of the tree.
+// Provides the versions of a custom resource. A conversion between them changes only apiVersion,
+// which is not part of the tree.
 class CustomVersions final : public apply::Versions {
  public:
   explicit CustomVersions(const custom::CustomKind& kind) : versions_(*kind.versions) {}
@@ -95,7 +96,7 @@ class CustomVersions final : public apply::Versions {
   const std::vector<custom::DefinedVersion>& versions_;
 };
 
-// Nobody can own the field managedFields itself.
+// Removes metadata.managedFields from the tree, because no manager can own that field.
 json::Value without_entries(json::Value tree) {
   if (json::Value* metadata = tree.find("metadata")) metadata->erase("managedFields");
   return tree;
@@ -123,7 +124,7 @@ Result<apply::Changes> built_in_changes(std::string_view api_version, const sche
   return apply::compare(*version->structure, before.get(), after.get());
 }
 
-// Replaces the paths inside of atomic values by the paths of these values.
+// Replaces each path that points into an atomic value by the path of the whole value.
 apply::FieldSet without_parts_of_atomic(const apply::FieldSet& fields, const apply::Rule& rule) {
   using apply::Form;
   const bool is_list = rule.form == Form::set || rule.form == Form::keyed_list;
