@@ -34,7 +34,7 @@ def check(cluster, folder):
     cluster.kubectl("label", "namespace", "website-system", "pod-security.kubernetes.io/enforce=restricted")
     manifests = run(cluster.program, "controller", "manifests", "--image", "local.test/website:1", cwd=folder)
     cluster.kubectl("apply", "-f", "-", input=manifests)
-    status = until("an active replica and a standby", lambda: cluster.api.get(CONTROLLERS + "/website")["status"],
+    status = until("an active process and a standby", lambda: cluster.api.get(CONTROLLERS + "/website")["status"],
                    lambda status: status["active"] and status["standbys"], every_s=0.2)
     cluster.api.call("POST", WEBSITES, {"apiVersion": "example.com/v1", "kind": "Website", "metadata": {"name": "blog"},
                                         "spec": {"html": "first", "replicas": 0}})

@@ -1,4 +1,4 @@
-"""The endpoint of sessions, and the active replica when real nodes fail. node/api/sessions tests the rules of time."""
+"""The endpoint of sessions, and the active process when real nodes fail. node/api/sessions tests the rules of time."""
 import contextlib
 import json
 import signal

@@ -12,7 +12,7 @@ namespace shoal::cli {
 class ControllerChanges {
  public:
   // Returns a line for everything that differs from the last call. The first call reports only the
-  // active replica and its problems, and nothing about earlier sessions.
+  // active process and its problems, and nothing about earlier sessions.
   std::vector<std::string> since_last(const json::Value& controller);
 
  private:

@@ -35,7 +35,7 @@ class Session {
   static Result<std::unique_ptr<Session>> start(const Launch& launch);
   ~Session();
 
-  // Waits for the program, and makes it the active replica. The other functions do this if needed.
+  // Waits for the program, and makes it the active process. The other functions do this if needed.
   Result<external::Description> greet();
 
   using Answer = std::variant<external::Read, external::Decision>;

@@ -164,7 +164,7 @@ function podList(pods, node) {
 
 function hostCard(node, pods, external) {
   const own = pods.value?.items.filter((pod) => columnOf(pod, "Node") === node.name);
-  // The actors of an external controller run on the node of its active replica.
+  // The actors of an external controller run on the node of its active process.
   const shards = [
     ...node.controllers,
     ...external.filter((each) => columnOf(each, "Node") === node.name).map(({ name }) => `${name}-0`),

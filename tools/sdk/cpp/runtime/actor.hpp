@@ -23,14 +23,14 @@ class UntypedActor {
  protected:
   virtual void on_timer(const std::string& /*name*/) {}
   // Called when the actor is no longer declared, and when the program is no longer the active
-  // replica. It is not called when the program ends, so clean up with a finalizer, not here.
+  // process. It is not called when the program ends, so clean up with a finalizer, not here.
   virtual void on_stop() {}
 
   // Calls on_timer(name) once, after the delay. Replaces a timer with the same name.
   void set_timer(const std::string& name, Duration delay);
   void cancel_timer(const std::string& name);
-  // Greater than the epoch of every earlier active replica. Pass it to the outside system, so that
-  // the system can refuse a replica that does not yet know that it was replaced.
+  // Greater than the epoch of every earlier active process. Pass it to the outside system, so that
+  // the system can refuse a process that does not yet know that it was replaced.
   uint64_t epoch() const;
   // NAMESPACE/OBJECT/NAME, or OBJECT/NAME if the object has no namespace.
   const std::string& path() const;

@@ -10,7 +10,7 @@ namespace shoal::sdk {
 namespace {
 
 external::Objects term_has_ended() {
-  return {.error = "this program is no longer the active replica"};
+  return {.error = "this program is no longer the active process"};
 }
 
 std::string path_of_object(const std::string& text) {

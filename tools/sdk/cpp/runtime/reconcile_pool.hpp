@@ -11,7 +11,7 @@
 
 namespace shoal::sdk {
 
-// One period in which the program is the active replica. Reconciles read and answer through it.
+// One period in which the program is the active process. Reconciles read and answer through it.
 class ActivePeriod {
  public:
   explicit ActivePeriod(std::shared_ptr<SendQueue> send_queue)

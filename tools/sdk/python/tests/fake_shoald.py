@@ -90,7 +90,7 @@ class Program:
 
 
 class FakeShoald(Peer):
-    """Starts a program and makes it the active replica."""
+    """Starts a program and makes it the active process."""
 
     def __init__(self, test, path, epoch=1, **environment):
         ours, theirs = socket.socketpair()

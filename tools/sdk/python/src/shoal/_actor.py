@@ -43,7 +43,7 @@ class Actor:
     the actor. Its supervisor in shoald then starts a new instance, with backoff."""
 
     config: Any  # The current config.
-    epoch: int  # The fencing token. It is greater than that of every earlier active replica.
+    epoch: int  # The fencing token. It is greater than that of every earlier active process.
     path: str  # NAMESPACE/OBJECT/NAME
     stopping: threading.Event  # Set when the actor must stop. Long work should check it.
     _runner: "ActorRunner"
@@ -55,7 +55,7 @@ class Actor:
         """Called with a message from the actor at the path `sender`."""
 
     def stop(self) -> None:
-        """Called last, also after a failure. Release local resources only: another replica may continue the work."""
+        """Called last, also after a failure. Release local resources only: another process may continue the work."""
 
     def report(self, value: object) -> None:
         """Publishes the actor's state as JSON. A changed report causes a reconcile of the object."""

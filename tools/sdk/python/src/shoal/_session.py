@@ -30,7 +30,7 @@ class Goodbye(wire.SessionError):
 
 
 class Dropped(BaseException):
-    """Unwinds a reconcile whose replica is no longer active. `except Exception` does not catch it."""
+    """Unwinds a reconcile whose process is no longer active. `except Exception` does not catch it."""
 
 
 class OpenReconcile:

@@ -19,7 +19,7 @@ struct ToProgram {
   union {
     welcome @0 :Welcome;  # Answers `hello`. The program is a standby until it gets `lead`.
     lead @1 :Lead;
-    # The program is the active replica, until the next `standBy` or `lead`, or until the session
+    # The program is the active process, until the next `standBy` or `lead`, or until the session
     # ends.
     standBy @2 :Void;  # Drop all reconciles and stop all actors.
     reconcile @3 :Reconcile;
@@ -71,7 +71,7 @@ struct Welcome {
 }
 
 struct Lead {
-  epoch @0 :UInt64;  # Greater than that of every earlier active replica: a fencing token.
+  epoch @0 :UInt64;  # Greater than that of every earlier active process: a fencing token.
 }
 
 struct Goodbye {
