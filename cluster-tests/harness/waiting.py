@@ -1,5 +1,7 @@
 """Tests wait for conditions, not for time."""
+import contextlib
 import json
+import threading
 import time
 
 from harness.api import Refused, Unsure, repeated
@@ -37,3 +39,14 @@ def until(what, read, accept=bool, timeout_s=PATIENCE_S, every_s=0.02):
         if time.monotonic() > deadline:
             raise AssertionError(f"not within {timeout_s} s: {what}; last seen: {seen}")
         time.sleep(every_s)
+
+
+@contextlib.contextmanager
+def killed_if_late(process, timeout_s=PATIENCE_S):
+    """Kills the process if the block takes longer than `timeout_s`. This ends a read from its pipes."""
+    limit = threading.Timer(timeout_s, process.kill)
+    limit.start()
+    try:
+        yield
+    finally:
+        limit.cancel()

@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 from fleet import Fleet, in_parallel
-from harness.waiting import until
+from harness.waiting import PATIENCE_S, killed_if_late, until
 from machine import PASSWORD
 
 # Prints everything that a node could leave on a machine. containerd keeps empty folders and its database.
@@ -121,7 +121,7 @@ class Create(BareMachines):
         interrupted = 0
         for text, delay_s in moments:
             with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
-                                  start_new_session=True) as run:
+                                  start_new_session=True) as run, killed_if_late(run, 4 * PATIENCE_S):
                 lines = []
                 while (line := run.stderr.readline()) and text not in line:
                     lines.append(line)

@@ -14,7 +14,7 @@ import unittest
 from xml.etree import ElementTree
 
 from harness.local_cluster import LocalCluster
-from harness.waiting import PATIENCE_S, until
+from harness.waiting import PATIENCE_S, killed_if_late, until
 
 SHOAL = ""
 FAULTS = "/apis/shoal.dev/v1alpha1/faults"
@@ -49,10 +49,11 @@ class ChaosRun(unittest.TestCase):
 
     def await_line(self, run, text):
         seen = ""
-        while text not in seen:
-            line = run.stderr.readline()
-            self.assertTrue(line, f"the run ended without saying {text!r}:\n{seen}")
-            seen += line
+        with killed_if_late(run, 4 * PATIENCE_S):
+            while text not in seen:
+                line = run.stderr.readline()
+                self.assertTrue(line, f"the run ended or hung without saying {text!r}:\n{seen}")
+                seen += line
 
     def finish(self, run):
         """Returns the report of a run, which must have left nothing behind."""

@@ -20,7 +20,7 @@ import unittest
 from harness.api import Api, tls_of
 from harness.local_cluster import inside, output_of
 from harness.pod_cluster import CORE, NETWORKING, PodCluster
-from harness.waiting import until
+from harness.waiting import killed_if_late, until
 from network_test import serve
 
 DNS, LARGE = "169.254.20.10", 1 << 18
@@ -361,7 +361,8 @@ class OtherRanges(unittest.TestCase):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         holder = self.enterContext(subprocess.Popen(["unshare", "-n", "sh", "-c", "ip link set lo up; echo; cat"],
                                                     stdin=subprocess.PIPE, stdout=subprocess.PIPE))
-        holder.stdout.readline()
+        with killed_if_late(holder):
+            self.assertEqual(holder.stdout.readline(), b"\n")
         self.enterContext(inside(f"/proc/{holder.pid}/ns/net"))
 
         def start(number, *flags):

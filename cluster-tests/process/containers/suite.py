@@ -7,13 +7,12 @@ import glob
 import select
 import subprocess
 import sys
-import threading
 import unittest
 
 from harness.containers import ContainerCluster
 from harness.processes import pids_of
 from harness.programs import ROOT
-from harness.waiting import PATIENCE_S, until
+from harness.waiting import killed_if_late, until
 
 # Each command prints one line for each thing that belongs to a pod. One shim without processes does not count:
 # containerd itself can lose one when it deletes a task (a known race), and CRI does not show it.
@@ -80,11 +79,9 @@ class ContainerTest(unittest.TestCase):
             [ROOT / "tools/kubectl", "--kubeconfig", cluster.kubeconfig, "--cache-dir", cluster.folder / "kubectl",
              "--context", f"{cluster.name}-{node}", *words],
             **{"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, **options})
-        limit = threading.Timer(PATIENCE_S, process.kill)
-        limit.start()
         self.addCleanup(process.__exit__, None, None, None)
         self.addCleanup(process.kill)
-        self.addCleanup(limit.cancel)
+        self.enterContext(killed_if_late(process))
         return process
 
     def attached(self, process):

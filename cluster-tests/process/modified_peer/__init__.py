@@ -6,7 +6,7 @@ import re
 import subprocess
 
 from harness.programs import ROOT
-from harness.waiting import until
+from harness.waiting import killed_if_late, until
 
 REPLY = {"reply": {"id": 1}}
 TRANSIENT = ("ServiceUnavailable", "Timeout", "TooManyRequests")
@@ -54,10 +54,11 @@ class ModifiedPeer:
 
     def send_once(self, verb, to, target, payload):
         """Returns whether the request has succeeded, and the answer or the text of the error."""
-        self.process.stdin.write(f"{verb} {to} {target} {len(payload)}\n".encode() + payload)
-        self.process.stdin.flush()
-        outcome, size = self.process.stdout.readline().split()
-        answer = self.process.stdout.read(int(size))
+        with killed_if_late(self.process):
+            self.process.stdin.write(f"{verb} {to} {target} {len(payload)}\n".encode() + payload)
+            self.process.stdin.flush()
+            outcome, size = self.process.stdout.readline().split()
+            answer = self.process.stdout.read(int(size))
         return (True, answer) if outcome == b"ok" else (False, answer.decode())
 
     def send(self, verb, to, target, payload):

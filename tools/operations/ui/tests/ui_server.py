@@ -7,7 +7,7 @@ import signal
 import subprocess
 import tempfile
 
-from harness.waiting import PATIENCE_S
+from harness.waiting import PATIENCE_S, killed_if_late
 
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
 
@@ -24,7 +24,8 @@ class UiServer:
 
     def __enter__(self):
         self.process = subprocess.Popen(self._command, env=self._environment, stdout=subprocess.PIPE, text=True)
-        self.link = json.loads(self.process.stdout.readline())["url"]
+        with killed_if_late(self.process):
+            self.link = json.loads(self.process.stdout.readline())["url"]
         self.origin, port, self.token = re.fullmatch(r"(http://127\.0\.0\.1:(\d+))/#token=(\w+)", self.link).groups()
         self.port = int(port)
         return self
