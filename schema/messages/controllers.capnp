@@ -8,7 +8,8 @@ using Replica = import "replica.capnp";
 using Report = import "report.capnp";
 $Mail.folder("actors/controllers/runner");
 $Mail.namespace("controllers");
-$Mail.includes(["actors/controllers/framework/admit.hpp",
+$Mail.includes(["actors/controllers/decision/decision.hpp",
+    "actors/controllers/framework/admit.hpp",
     "actors/controllers/framework/recorded_reads.hpp"]);
 
 struct ControllerMail $Mail.mailbox {
@@ -166,6 +167,7 @@ struct Reconcile {
   # The start of the period in which this node has known a leader without a long interruption.
   epoch @6 :UInt64;  # The epoch of the shard.
   podsMax @7 :UInt32;  # If the plan creates more pods, it is carried out without them.
+  memory @8 :DecisionMemory $Mail.shared;  # From the last ProgramResult. Not set: it was empty.
 }
 
 struct Reconciliation {
@@ -194,19 +196,34 @@ struct ProgramResult {
   actors @4 :List(External.DesiredActor);  # All actors that the object should have.
   actorsStart @5 :ActorsStart;  # When the new actors start.
   editsObject @6 :Bool;  # An explicit plan writes the object, and perhaps its spec.
-  fights @7 :List(ProgramFight);  # The fields that other managers keep changing.
+  fights @7 :List(Fight);  # The fields that other managers keep changing.
+  memory @8 :DecisionMemory $Mail.shared;  # For the next reconcile. Not set: it has not changed.
+}
+
+struct DecisionMemory $Mail.cpp("decision::Memory") {
+  histories @0 :List(Mail.Entry(Text, RepairHistory));  # By the key of the repaired object.
+  settled @1 :List(UInt64);  # The hashes of configurations that would change nothing.
+}
+
+struct RepairHistory $Mail.cpp("decision::Memory::RepairHistory") {
+  fight @0 :Fight;  # The field that the controller has changed back.
+  version @1 :Text;  # The version of the object that was last repaired.
+  repairs @2 :UInt32;  # The number of recent repairs.
+  last @3 :Mail.WallTime;  # The time of the last one.
+  unconfirmed @4 :Bool;  # It is not known yet whether that one was committed.
+}
+
+struct Fight $Mail.cpp("decision::Fight") {
+  object @0 :Text;  # The kind and the name of the object with the field.
+  field @1 :Text;  # The path of the field.
+  manager @2 :Text;  # The other manager. Empty if it is unknown.
+  removed @3 :Bool;  # The other manager removes the field.
 }
 
 enum ActorsStart {
   later @0;  # The finalizer is not committed yet. Its commit causes another reconcile.
   now @1;
   ifCommitted @2;  # An explicit plan may add a finalizer with any of its units.
-}
-
-struct ProgramFight {
-  object @0 :Text;  # The kind and the name of the object with the field.
-  field @1 :Text;  # The path of the field.
-  manager @2 :Text;  # The other manager.
 }
 
 struct Proposal $Mail.cpp("controllers::Proposal") {

@@ -112,7 +112,7 @@ void ControllerActor::reconcile_object(const ObjectName& name) {
   job.pods_max = request.pods_max;
   const auto cause = enqueue_causes_.extract(name);
   job.cause = cause ? cause.mapped() : journal::Wake{journal::Trigger::scan};
-  if (external_) external_->begin(name);
+  if (external_) request.memory = external_->begin(name);
   workloads_->send(context(), name, std::move(request));
 }
 

@@ -40,20 +40,6 @@ void ExternalState::publish(ControllerReport report) {
   report_ = std::move(report);
 }
 
-decision::Memory ExternalState::memory_of(const ObjectName& name) const {
-  const std::lock_guard lock(mutex_);
-  const auto found = memories_.find(name);
-  return found == memories_.end() ? decision::Memory() : found->second;
-}
-
-void ExternalState::remember(const ObjectName& name, decision::Memory memory) {
-  const std::lock_guard lock(mutex_);
-  if (memory.empty())
-    memories_.erase(name);
-  else
-    memories_[name] = std::move(memory);
-}
-
 std::string external_shard(std::string_view controller) {
   return ControllerRow{.name = controller, .external_user = "any"}.shard(0);
 }

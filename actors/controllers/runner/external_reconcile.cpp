@@ -220,7 +220,7 @@ void ExternalReconcile::admit_decision() {
     return fail("Quarantined", "shoald has failed on an answer of the program");
   const WorkMark mark(component_of(shard_.row), external_state_.controller_key);
   const objects::ReadCheck readable;
-  decision::Memory memory = external_state_.memory_of(name_);
+  decision::Memory memory = request_.memory ? *request_.memory : decision::Memory();
   decision::confirm_repairs(memory, request_.last.committed > 0 && request_.last.refused == 0);
   auto decided = decision::decide(external_state_.scope, reader_->view(), {newest, caught_up_},
                                   name_.namespace_, name_.name, *decision_, write_, memory);
@@ -258,11 +258,9 @@ void ExternalReconcile::on(const CaughtUp& message) {
 
 void ExternalReconcile::note_decided(decision::Decided decided) {
   ProgramResult& program = *result_->program;
-  external_state_.remember(name_, std::move(decided.memory));
+  program.memory = std::make_shared<const decision::Memory>(std::move(decided.memory));
   reads_ = std::move(decided.reads);
-  for (auto& fight : decided.fights)
-    program.fights.push_back(
-        {std::move(fight.object), std::move(fight.field), std::move(fight.manager)});
+  program.fights = std::move(decided.fights);
   result_->proposals = std::move(decided.admitted.proposals);
   result_->settled = std::move(decided.admitted.settled);
   result_->reports = std::move(decided.plan.reports);

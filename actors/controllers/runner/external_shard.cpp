@@ -180,6 +180,13 @@ std::vector<ObjectName> ExternalShard::primaries(const objects::View& view) cons
   return names;
 }
 
+std::shared_ptr<const decision::Memory> ExternalShard::begin(const ObjectName& name) {
+  known_.insert(name);
+  const auto found = external_state_->memories.find(name);
+  if (found == external_state_->memories.end()) return nullptr;
+  return found->second;
+}
+
 bool ExternalShard::may_propose(size_t units_in_flight, size_t bytes_in_flight) const {
   const auto& bounds = external_state_->options.bounds;
   return units_in_flight < bounds.units_in_flight_max &&
@@ -248,10 +255,13 @@ std::optional<objects::Report> ExternalShard::finish(const ObjectName& name,
   external_state_->reconciles.release(name);
   const auto actors = set_actors(name, finished);
   publish_later();
+  if (result.gone || (result.memory && result.memory->empty()))
+    external_state_->memories.erase(name);
+  else if (result.memory)
+    external_state_->memories[name] = result.memory;
   if (result.gone) {
     known_.erase(name);
     health_.forget(key);
-    external_state_->remember(name, {});
     return std::nullopt;
   }
   // A skipped reconcile says nothing about the object, so its health and its back-off stay.

@@ -39,7 +39,8 @@ class ExternalShard {
   // Also returns objects that were deleted since their last reconcile.
   std::vector<ObjectName> primaries(const objects::View& view) const;
 
-  void begin(const ObjectName& name) { known_.insert(name); }
+  // Returns the memory for the object's reconcile, or null if it has none.
+  std::shared_ptr<const decision::Memory> begin(const ObjectName& name);
   bool may_propose(size_t units_in_flight, size_t bytes_in_flight) const;
   struct Finished {
     const Uid& uid;

@@ -25,17 +25,15 @@ class ExternalState {
   OpenReconciles reconciles{to_program, options.bounds.decided_bytes_max};
   ActorTable actors{to_program, options.bounds};
   CpuShare cpu;
+  // Only the shard uses this. It has no empty memories.
+  std::map<ObjectName, std::shared_ptr<const decision::Memory>> memories;
 
   ControllerReport report() const;
   void publish(ControllerReport report);
 
-  decision::Memory memory_of(const ObjectName& name) const;
-  void remember(const ObjectName& name, decision::Memory memory);
-
  private:
   mutable std::mutex mutex_;
   ControllerReport report_;
-  std::map<ObjectName, decision::Memory> memories_;  // only those that are not empty
 };
 
 }  // namespace shoal::controllers
