@@ -7,8 +7,7 @@ using Call = import "call.capnp";
 using External = import "external.capnp";
 $Mail.folder("node/api/sessions");
 $Mail.namespace("sessions");
-$Mail.includes(["actors/controllers/runner/external_controller.hpp",
-                "node/api/sessions/rules/access.hpp"]);
+$Mail.includes(["node/api/sessions/rules/access.hpp"]);
 
 struct LeadsMail $Mail.mailbox {
   union {
@@ -44,27 +43,3 @@ struct SessionState {
   silent @2 :Bool;  # The program has not answered for some seconds.
   end @3 :External.Goodbye $Mail.optional;  # The first reason to end the session.
 }
-
-struct SessionMail $Mail.mailbox {
-  union {
-    changed @0 :Void;  # The connection has input or room for output, or is closed. It may be lost.
-    send @1 :SendToProgram;  # Write a message to the connection.
-    setLink @2 :SetLink;  # Sent at each change, and repeated every second.
-    end @3 :EndSession;  # If it is lost, the connection is closed without a goodbye.
-  }
-}
-
-struct SendToProgram {
-  message @0 :External.ToProgram;  # It is dropped if the session has ended.
-}
-
-struct SetLink {
-  link @0 :Link;  # Receives the messages of the program. Null: the program is a standby.
-}
-
-struct EndSession {
-  why @0 :External.Goodbye;  # The program gets this as its last message.
-}
-
-struct Link $Mail.handle("std::shared_ptr<controllers::ProgramLink>") { id @0 :UInt64; }
-# The way to the actors of a controller.

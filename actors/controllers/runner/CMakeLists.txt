@@ -3,4 +3,4 @@
 shoal_module(controller_runner
              LINKS replica controllers controller_protocol decision actor webhook_client supervision metrics mail
              TEST_LINKS controllers_testing
-             MESSAGES controllers.capnp)
+             MESSAGES controllers.capnp program.capnp)

@@ -98,7 +98,7 @@ class ActorTable {
   void accept_updates(Entry& entry, Synced& synced);
 
   const ProgramSender& to_program_;
-  const ExternalBounds& bounds_;
+  const ExternalBounds bounds_;
   mutable std::mutex mutex_;
   Entries entries_;
   std::map<uint64_t, std::string> paths_;     // of the actors that have not ended, by id

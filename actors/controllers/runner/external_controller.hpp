@@ -9,8 +9,8 @@
 // The owner of a session, or a test, runs this branch for as long as the program is the active
 // replica:
 //
-//   auto link = std::make_shared<ProgramLink>(options);
-//   tree.supervisor.send(StartChild{external_controller(tree.setup, link), reply});
+//   auto link = std::make_shared<ProgramLink>(session, options);
+//   tree.supervisor.send(StartChild{external_controller(tree.setup, options, link), reply});
 //   link->deliver(message);  // for each message of the program
 //   link->close();           // when the session ends, or the Controller's spec changes
 //   tree.supervisor.send(StopChild{name, reply});
@@ -33,7 +33,7 @@
 namespace shoal::controllers {
 
 struct ControllersSetup;
-class ExternalState;
+class ProgramLink;
 
 inline constexpr size_t reported_objects_max = 16;  // for each list of a ControllerReport
 
@@ -88,11 +88,8 @@ struct ExternalBounds {
 struct ExternalOptions {
   std::string name;  // of the Controller object
   external::ControllerSpec spec;
-  // Passes a message to the session. Any thread calls it, under a lock that keeps the order. It
-  // must only enqueue the message, and must not call the link.
-  std::function<void(external::ToProgram)> send;
   // Whether this node may raise the shard's epoch above the one in this snapshot, and may go on
-  // hosting the shard. Any thread calls it. Unset: always.
+  // hosting the shard. It must be pure. Unset: always.
   std::function<bool(const store::Snapshot&)> may_host = {};
   // The result of close() for the last session. Objects with `crashes` are reconciled late, so that
   // the others get their turn.
@@ -108,27 +105,8 @@ struct ExternalOptions {
 // The name of the shard: "external:website".
 std::string external_shard(std::string_view controller);
 
-// Connects the actors of one controller with one session. Thread safe; nothing blocks.
-class ProgramLink {
- public:
-  explicit ProgramLink(ExternalOptions options);
-
-  // Passes a message to the actor that it is for, and ignores `hello`, `pong` and late answers. An
-  // error means that the program has broken the protocol, and the session should end.
-  Status deliver(external::FromProgram message);
-  ControllerReport report() const;
-  // Afterwards nothing is sent, and the shard is idle. The oldest open reconciles are added to
-  // the failing objects of the result, with the reason ProgramEnded.
-  ControllerReport close();
-
-  const std::shared_ptr<ExternalState>& state() const { return state_; }
-
- private:
-  std::shared_ptr<ExternalState> state_;
-};
-
 // A supervisor with the name of the controller. Use each link only once.
 ActorSpec external_controller(std::shared_ptr<const ControllersSetup> setup,
-                              const std::shared_ptr<ProgramLink>& link);
+                              ExternalOptions options, std::shared_ptr<ProgramLink> link);
 
 }  // namespace shoal::controllers

@@ -543,6 +543,16 @@ TEST(ExternalController, rests_while_its_controller_object_is_quarantined) {
   EXPECT_EQ(value_in(program, "a"), "1");
 }
 
+TEST(ProgramSender, notes_that_the_mailbox_of_the_session_has_refused_a_message) {
+  const Ref<SessionMail> session(std::make_shared<Mailbox>(1));
+  ProgramSender sender(session);
+  sender.set_epoch(1, 1);
+  EXPECT_FALSE(sender.send(2, external::StopActor{7}));
+  EXPECT_FALSE(sender.overflowed());
+  EXPECT_TRUE(sender.send(1, external::StopActor{7}));
+  EXPECT_TRUE(sender.overflowed());
+}
+
 TEST(CpuShare, long_steps_get_a_quarter_of_a_thread_and_short_ones_all_of_it) {
   const auto busy_percent = [](Duration step) {
     CpuShare share;

@@ -53,8 +53,8 @@ ExternalReconcile::ExternalReconcile(Context& context, const ShardSetup& shard, 
 }
 
 ExternalReconcile::~ExternalReconcile() {
-  if (id_ != 0) external_state_.reconciles.abandon(id_);
-  if (result_) external_state_.reconciles.release(name_);  // otherwise, the shard does that
+  if (id_ != 0) external_state_.link->reconciles.abandon(id_);
+  if (result_) external_state_.link->reconciles.release(name_);  // otherwise, the shard does that
 }
 
 void ExternalReconcile::run(const ContinueReconcile& next) {
@@ -88,8 +88,8 @@ bool ExternalReconcile::is_quarantined(const objects::View& view) const {
 }
 
 void ExternalReconcile::ask() {
-  if (request_.epoch != external_state_.to_program.epoch()) return answer();
-  if (external_state_.reconciles.unanswered_bytes() >
+  if (request_.epoch != external_state_.link->to_program.epoch()) return answer();
+  if (external_state_.link->reconciles.unanswered_bytes() >
       external_state_.options.bounds.unanswered_bytes_max)
     return (void)self_.send_later(unanswered_recheck,
                                   ContinueReconcile{number_, ReconcileStep::ask});
@@ -119,11 +119,11 @@ void ExternalReconcile::ask() {
   message.children = std::move(subject->children);
   message.now_unix_ms = to_unix_ns(context_.wall()) / 1'000'000;
   message.seed = XXH3_64bits(subject->uid.data(), subject->uid.size());
-  message.actors = external_state_.actors.states(name_, subject->uid);
+  message.actors = external_state_.link->actors.states(name_, subject->uid);
   for (const auto& [why, status] : request_.last.reasons)
     message.refusals.push_back(excerpt((why.empty() ? "" : why + ": ") + status.message()));
-  id_ = external_state_.reconciles.open(request_.epoch, name_,
-                                        Ref<WorkloadMail>(context_.mailbox()), std::move(message));
+  id_ = external_state_.link->reconciles.open(
+      request_.epoch, name_, Ref<WorkloadMail>(context_.mailbox()), std::move(message));
   if (id_ == 0) return answer();
   asked_at_ = progressed_at_ = context_.now();
   check_deadline();
@@ -133,7 +133,7 @@ void ExternalReconcile::check_deadline() {
   if (id_ == 0) return;
   const auto& bounds = external_state_.options.bounds;
   const MonoTime now = context_.now();
-  const uint64_t progress = external_state_.reconciles.progress(id_);
+  const uint64_t progress = external_state_.link->reconciles.progress(id_);
   if (std::exchange(progress_, progress) != progress || serving_) progressed_at_ = now;
   if (now - progressed_at_ >= bounds.answer_deadline ||
       now - asked_at_ >= bounds.answer_deadline_max)
@@ -155,9 +155,9 @@ void ExternalReconcile::on(const ProgramRead& message) {
 void ExternalReconcile::serve(const external::Read& read) {
   if (id_ == 0) return;
   // The oldest reconcile never waits, because a program may work on one at a time.
-  if (external_state_.reconciles.unanswered_bytes() >
+  if (external_state_.link->reconciles.unanswered_bytes() >
           external_state_.options.bounds.unanswered_bytes_max &&
-      !external_state_.reconciles.is_oldest(id_))
+      !external_state_.link->reconciles.is_oldest(id_))
     return (void)self_.send_later(unanswered_recheck,
                                   ContinueReconcile{number_, ReconcileStep::serve, read});
   serving_ = false;
@@ -172,7 +172,7 @@ void ExternalReconcile::serve(const external::Read& read) {
     message.error = items.status().message();
   else
     message.items = std::move(*items);
-  external_state_.reconciles.answer_read(std::move(message));
+  external_state_.link->reconciles.answer_read(std::move(message));
 }
 
 void ExternalReconcile::on(const std::shared_ptr<const external::Decision>& decided) {
@@ -235,7 +235,7 @@ void ExternalReconcile::admit_decision() {
   for (const Proposal& proposal : decided.admitted.proposals)
     for (const log::Write& write : proposal.transaction.writes)
       bytes += write.body ? write.body->size() : 0;
-  if (const Status held = external_state_.reconciles.hold(name_, bytes); !held.ok())
+  if (const Status held = external_state_.link->reconciles.hold(name_, bytes); !held.ok())
     return fail("WriteRefused", held.message());
   note_decided(std::move(decided));
   answer();
@@ -283,7 +283,7 @@ void ExternalReconcile::fail(std::string_view reason, std::string_view message) 
 }
 
 void ExternalReconcile::answer() {
-  if (id_ != 0) external_state_.reconciles.abandon(std::exchange(id_, 0));
+  if (id_ != 0) external_state_.link->reconciles.abandon(std::exchange(id_, 0));
   if (deadline_timer_) context_.cancel(*deadline_timer_);
   if (reader_)
     for (const auto& read : reader_->recorded().all()) reads_.add(read);

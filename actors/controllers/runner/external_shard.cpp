@@ -40,7 +40,7 @@ ExternalShard::ExternalShard(Context& context, WorkQueue& queue,
       external_state_(std::move(external_state)),
       supervisor_(std::move(supervisor)),
       health_(external_state_->options.bounds.write_burst_max),
-      report_(external_state_->report()),
+      report_(external_state_->link->report()),
       suspects_(report_.failing) {
   std::erase_if(suspects_, [](const FailingObject& each) { return each.crashes == 0; });
   for (const auto& suspect : suspects_) health_.suspect(suspect);
@@ -52,18 +52,18 @@ ExternalShard::~ExternalShard() {
 
 bool ExternalShard::may_host(const store::Snapshot& snapshot) const {
   const auto& allowed = external_state_->options.may_host;
-  return !external_state_->to_program.closed() && (!allowed || allowed(snapshot));
+  return !external_state_->link->to_program.closed() && (!allowed || allowed(snapshot));
 }
 
 void ExternalShard::lead(ClusterEpoch cluster, ShardEpoch epoch) {
-  external_state_->to_program.set_epoch(epoch.value, fencing_token_of(cluster, epoch));
+  external_state_->link->to_program.set_epoch(epoch.value, fencing_token_of(cluster, epoch));
   publish();
 }
 
 void ExternalShard::stand_by() {
-  external_state_->to_program.set_epoch(0, 0);
-  external_state_->reconciles.clear();
-  stop_proxies(external_state_->actors.clear());
+  external_state_->link->to_program.set_epoch(0, 0);
+  external_state_->link->reconciles.clear();
+  stop_proxies(external_state_->link->actors.clear());
   publish();
 }
 
@@ -80,7 +80,7 @@ bool ExternalShard::follow(const objects::View& view, const objects::Quarantine&
 }
 
 std::set<ObjectName> ExternalShard::take_reported() {
-  return external_state_->actors.take_changed();
+  return external_state_->link->actors.take_changed();
 }
 
 // The suspects are reconciled one by one, so that the next crash identifies the cause. The first
@@ -196,11 +196,12 @@ bool ExternalShard::may_propose(size_t units_in_flight, size_t bytes_in_flight) 
 ActorTable::Changes ExternalShard::set_actors(const ObjectName& name, const Finished& finished) {
   const ProgramResult& result = finished.result;
   // Without a decision, only the actors of a predecessor with the same name are stopped.
-  if (!result.gone && !result.decided && !external_state_->actors.has_others(name, finished.uid))
+  if (!result.gone && !result.decided &&
+      !external_state_->link->actors.has_others(name, finished.uid))
     return {};
   const bool may_add = result.actors_start == ActorsStart::now ||
                        (result.actors_start == ActorsStart::if_committed && finished.complete);
-  auto changes = external_state_->actors.set(name, finished.uid, result.actors, may_add);
+  auto changes = external_state_->link->actors.set(name, finished.uid, result.actors, may_add);
   stop_proxies(changes.removed);
   for (const auto& proxy : changes.added) start_proxy(proxy);
   return changes;
@@ -208,7 +209,7 @@ ActorTable::Changes ExternalShard::set_actors(const ObjectName& name, const Fini
 
 // A start fails while the proxy of the last actor with this path is still ending.
 void ExternalShard::start_proxy(const Proxy& proxy) {
-  if (!external_state_->actors.has(proxy)) return;
+  if (!external_state_->link->actors.has(proxy)) return;
   auto spec = worker<ProxyActor>(proxy.path, proxy.ref, external_state_, proxy.path,
                                  Ref<ControllerMail>(context_.mailbox()));
   spec.restart(Restart::transient);
@@ -217,7 +218,7 @@ void ExternalShard::start_proxy(const Proxy& proxy) {
 }
 
 void ExternalShard::on(const ProxyStarted& m) {
-  if (m.status.ok() || !external_state_->actors.has({m.proxy.path, m.proxy.ref})) return;
+  if (m.status.ok() || !external_state_->link->actors.has({m.proxy.path, m.proxy.ref})) return;
   stop_proxies({m.proxy.path});
   self_.send_later(proxy_start_retry, m.proxy);
 }
@@ -242,7 +243,7 @@ void ExternalShard::find_failure(const ObjectName& name, const Finished& finishe
     return;
   }
   if (!of_actors.ok()) out.message = of_actors.message();
-  for (const auto& actor : external_state_->actors.states(name, finished.uid))
+  for (const auto& actor : external_state_->link->actors.states(name, finished.uid))
     if (!actor.failure.empty()) out.message = "the actor " + actor.name + ": " + actor.failure;
   if (!out.message.empty()) out.reason = "ActorFailed";
 }
@@ -252,7 +253,7 @@ std::optional<objects::Report> ExternalShard::finish(const ObjectName& name,
                                                      WorkQueue::Done& done) {
   const ObjectHealth::Key key{name.namespace_, name.name};
   const ProgramResult& result = finished.result;
-  external_state_->reconciles.release(name);
+  external_state_->link->reconciles.release(name);
   const auto actors = set_actors(name, finished);
   publish_later();
   if (result.gone || (result.memory && result.memory->empty()))
@@ -300,7 +301,7 @@ std::optional<objects::Report> ExternalShard::finish(const ObjectName& name,
 }
 
 void ExternalShard::publish() {
-  report_.epoch = external_state_->to_program.fencing_token();
+  report_.epoch = external_state_->link->to_program.fencing_token();
   report_.problem_reason = quarantined_            ? "Quarantined"
                            : missing_kind_.empty() ? ""
                                                    : "KindNotFound";
@@ -313,7 +314,7 @@ void ExternalShard::publish() {
     report_.problem_message = reach_.message();
   }
   health_.describe(report_);
-  external_state_->publish(report_);
+  external_state_->link->publish(report_);
 }
 
 void ExternalShard::publish_later() {

@@ -4,13 +4,16 @@
 // nothing of an earlier epoch after `standBy` or `lead`. Thread safe.
 
 #include <algorithm>
-#include <functional>
+#include <atomic>
 #include <mutex>
 
 #include "actors/controllers/external/external.capnp.hpp"
+#include "schema/actor/ref.hpp"
 #include "schema/base/ids.hpp"
 
 namespace shoal::controllers {
+
+struct SessionMail;
 
 // The ids of reconciles and actors begin with their epoch. An answer that was under way when the
 // epoch or the link changed therefore matches nothing.
@@ -27,15 +30,15 @@ inline uint64_t fencing_token_of(ClusterEpoch cluster, ShardEpoch shard) {
 
 class ProgramSender {
  public:
-  explicit ProgramSender(std::function<void(external::ToProgram)> send) : send_(std::move(send)) {}
+  explicit ProgramSender(Ref<SessionMail> session) : session_(std::move(session)) {}
 
   // Sends `standBy` for the epoch 0, and otherwise `lead` with the fencing token.
   void set_epoch(uint64_t epoch, uint64_t token) {
     const std::lock_guard lock(mutex_);
-    if (!send_ || epoch == epoch_) return;
+    if (!session_ || epoch == epoch_) return;
     epoch_ = epoch;
     token_ = token;
-    epoch ? send_(external::Lead{token}) : send_(external::StandBy{});
+    epoch ? post(external::Lead{token}) : post(external::StandBy{});
   }
   uint64_t epoch() const {
     const std::lock_guard lock(mutex_);
@@ -49,22 +52,27 @@ class ProgramSender {
   bool send(uint64_t epoch, external::ToProgram message) const {
     const std::lock_guard lock(mutex_);
     if (epoch == 0 || epoch != epoch_) return false;
-    send_(std::move(message));
+    post(std::move(message));
     return true;
   }
   void close() {
     const std::lock_guard lock(mutex_);
-    send_ = nullptr;
+    session_ = {};
     epoch_ = token_ = 0;
   }
   bool closed() const {
     const std::lock_guard lock(mutex_);
-    return !send_;
+    return !session_;
   }
+  // Whether the mailbox of the session has refused a message. The session must then end.
+  bool overflowed() const { return overflowed_; }
 
  private:
+  void post(external::ToProgram message) const;  // program_link.cpp
+
+  mutable std::atomic<bool> overflowed_ = false;
   mutable std::mutex mutex_;
-  std::function<void(external::ToProgram)> send_;
+  Ref<SessionMail> session_;
   uint64_t epoch_ = 0, token_ = 0;
 };
 

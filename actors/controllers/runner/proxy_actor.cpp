@@ -12,7 +12,7 @@ ProxyActor::ProxyActor(Context& context, std::shared_ptr<ExternalState> external
       shard_(std::move(shard)) {}
 
 ProxyActor::~ProxyActor() {
-  external_state_->actors.stop(proxy_);
+  external_state_->link->actors.stop(proxy_);
 }
 
 Status ProxyActor::start() {
@@ -28,18 +28,18 @@ void ProxyActor::on(const PollProxy&) {
 }
 
 void ProxyActor::sync(bool force_start) {
-  const auto synced = external_state_->actors.sync(proxy_, force_start);
+  const auto synced = external_state_->link->actors.sync(proxy_, force_start);
   if (synced.changed) (void)shard_.send(Changed{});
   if (synced.removed) context().stop();
   if (!synced.failure.empty()) context().die("the program's actor has failed: " + synced.failure);
 }
 
 void ProxyActor::on(const MessageOut& m) {
-  external_state_->actors.forward(proxy_, m);
+  external_state_->link->actors.forward(proxy_, m);
 }
 
 void ProxyActor::on(const MessageIn& m) {
-  external_state_->actors.receive(proxy_, m);
+  external_state_->link->actors.receive(proxy_, m);
 }
 
 }  // namespace shoal::controllers

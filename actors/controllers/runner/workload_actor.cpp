@@ -67,7 +67,7 @@ void WorkloadActor::on(const Reconcile& m) {
   }
   if (!shard_->external_state) return reconcile(view, m);
   // A request of an earlier epoch must not replace a current one.
-  if (m.epoch != shard_->external_state->to_program.epoch()) return;
+  if (m.epoch != shard_->external_state->link->to_program.epoch()) return;
   external_reconcile_ = nullptr;
   external_reconcile_ =
       std::make_unique<ExternalReconcile>(context(), *shard_, name_, m, ++reconciles_);

@@ -8,9 +8,10 @@
 #include <deque>
 #include <set>
 
-#include "actors/controllers/runner/external_controller.hpp"
+#include "actors/controllers/runner/program.capnp.hpp"
 #include "actors/controllers/testing/notation.hpp"
 #include "actors/controllers/testing/world.hpp"
+#include "schema/actor/fake_actor.hpp"
 #include "schema/base/json/lookup.hpp"
 
 namespace shoal::controllers::testing {
@@ -52,7 +53,6 @@ class FakeProgram {
     options.spec.primary = {"example.com/v1", "Widget"};
     options.spec.children.push_back({"v1", "ConfigMap"});
     options.spec.serviceAccount = {"default", "site"};
-    options.send = [this](external::ToProgram message) { inbox_.push_back(std::move(message)); };
     world.set_program([this] { return step(); });
   }
   ~FakeProgram() {
@@ -60,9 +60,11 @@ class FakeProgram {
   }
 
   void connect() {
-    link = std::make_shared<ProgramLink>(options);
+    const auto session = fake_actor<SessionMail>(
+        [this](SessionMail m) { inbox_.push_back(std::move(std::get<SendToProgram>(m).message)); });
+    link = std::make_shared<ProgramLink>(session, options);
     (void)world.tree().supervisor.send(
-        StartChild{external_controller(world.tree().setup, link), {}});
+        StartChild{external_controller(world.tree().setup, options, link), {}});
   }
   // Like the end of a session.
   ControllerReport disconnect() {

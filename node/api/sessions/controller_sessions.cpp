@@ -136,6 +136,10 @@ void ControllerSessions::check_active(const objects::View& view, const Controlle
     active.end({"Silent", "the program has not answered; a standby takes over", true});
     update_program(active, view, false);
   }
+  if (active_->link->to_program.overflowed()) {
+    active.end({"NodeBusy", "too many messages wait for the session", true});
+    update_program(active, view, false);
+  }
   if (const auto& end = active.state.end)
     return deactivate(end->reason == "Disconnected" || is_programs_defect(end->reason));
   if (controller && controller->metadata.uid == active_->uid &&
@@ -165,18 +169,11 @@ void ControllerSessions::activate(const objects::View& view, const Controller& c
   options.audit.source_ip = opened.address;
   options.catch_up = setup_->catch_up;
   options.shortage = setup_->shortage;
-  options.send = [actor = chosen->actor, leads = setup_->leads_actor, name = name_,
-                  id = opened.id](external::ToProgram message) {
-    if (actor.send(SendToProgram{std::move(message)}) != Delivery::refused_full) return;
-    SessionState busy;
-    busy.end = external::Goodbye{"NodeBusy", "too many messages wait for the session", true};
-    (void)leads.send(SessionReport{name, id, std::move(busy)});
-  };
   options.may_host = [shard = shard_, node = setup_->node()](const store::Snapshot& state) {
     return may_host(state, shard, node);
   };
   options.suspects = last_report_ ? last_report_->failing : suspects_in(controller->status);
-  const auto link = std::make_shared<controllers::ProgramLink>(std::move(options));
+  const auto link = std::make_shared<controllers::ProgramLink>(chosen->actor, options);
   active_ = Active{opened.id,
                    chosen->actor,
                    link,
@@ -198,7 +195,7 @@ void ControllerSessions::activate(const objects::View& view, const Controller& c
   };
   ++awaited_;
   setup_->controllers_supervisor.send_unbounded(
-      StartChild{controllers::external_controller(setup_->controllers, link),
+      StartChild{controllers::external_controller(setup_->controllers, std::move(options), link),
                  reply_here<Done>(context_, supervisor_deadline, started)});
 }
 

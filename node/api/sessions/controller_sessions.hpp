@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include "actors/controllers/runner/external_controller.hpp"
+#include "actors/controllers/runner/program_link.hpp"
 #include "node/api/sessions/rules/controller_status.hpp"
 #include "node/api/sessions/setup.hpp"
 

@@ -3,7 +3,7 @@
 #include <mutex>
 
 #include "actors/controllers/external/framing.hpp"
-#include "actors/controllers/runner/external_controller.hpp"
+#include "actors/controllers/runner/program_link.hpp"
 #include "node/api/sessions/rules/shard_holder.hpp"
 #include "schema/codec/mail/mail.hpp"
 
@@ -68,7 +68,7 @@ SessionActor::~SessionActor() {
 }
 
 Status SessionActor::start() {
-  const auto notify = [actor = self()] { (void)actor.send(Changed{}); };
+  const auto notify = [actor = self()] { (void)actor.send(ConnectionChanged{}); };
   exchange_.on_input([weak = std::weak_ptr(input_), notify](std::string_view bytes) {
     if (const auto input = weak.lock(); input && input->add(bytes)) notify();
   });
@@ -80,7 +80,7 @@ Status SessionActor::start() {
   return {};
 }
 
-void SessionActor::on(const Changed&) {
+void SessionActor::on(const ConnectionChanged&) {
   // The input is read after this check, so the last bytes of the program are not lost.
   const bool closed = exchange_.closed();
   read();
@@ -107,13 +107,13 @@ void SessionActor::end(external::Goodbye why) {
   link_ = nullptr;
   input_->discard_all();
   report();
-  (void)self().send(Changed{});  // to say goodbye
+  (void)self().send(ConnectionChanged{});  // to say goodbye
 }
 
 void SessionActor::ping() {
   const SessionBounds& bounds = setup_->bounds;
   context().later(bounds.ping_every, [this] { ping(); }, "ping");
-  on(Changed{});
+  on(ConnectionChanged{});
   if (state_.end) return report();
   if (unanswered_ >= bounds.ends_after_pings) {
     const auto seconds = std::to_string(unanswered_ * bounds.ping_every / std::chrono::seconds(1));
@@ -136,7 +136,7 @@ bool SessionActor::may_read() {
   if (std::exchange(paused_, true)) return false;
   const auto resume = [this] {
     paused_ = false;
-    on(Changed{});
+    on(ConnectionChanged{});
   };
   context().later(period_ends_ - now, resume, "resume");
   return false;

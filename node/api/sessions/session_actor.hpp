@@ -18,7 +18,7 @@ class SessionActor final : public Actor<SessionActor, SessionMail> {
   SessionActor(Context& context, std::shared_ptr<const SessionsSetup> setup, OpenSession opened);
   ~SessionActor() override;
   Status start() override;
-  void on(const Changed&);
+  void on(const ConnectionChanged&);
   void on(const SendToProgram& m);
   void on(const SetLink& m) { link_ = m.link; }
   void on(const EndSession& m) { end(m.why); }

@@ -7,10 +7,17 @@
 
 #include "actors/controllers/decision/scope.hpp"
 #include "actors/controllers/runner/messages.hpp"
+#include "actors/controllers/runner/program.capnp.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/api/sessions/sessions.capnp.hpp"
 
 namespace shoal::sessions {
+
+using controllers::ConnectionChanged;
+using controllers::EndSession;
+using controllers::SendToProgram;
+using controllers::SessionMail;
+using controllers::SetLink;
 
 struct SessionBounds {
   size_t per_controller_max = 8;  // sessions on one node

@@ -1,5 +1,8 @@
 #include "tools/sdk/tester/relay.hpp"
 
+#include "actors/controllers/runner/program.capnp.hpp"
+#include "schema/actor/fake_actor.hpp"
+
 namespace shoal::tester {
 
 Relay::Relay(Harness& harness, controllers::testing::World& world, ScriptedActors& actors,
@@ -12,12 +15,15 @@ Relay::Relay(Harness& harness, controllers::testing::World& world, ScriptedActor
   controllers::ExternalOptions options;
   options.name = harness.description.name;
   options.spec = harness.spec;
-  options.send = [this](external::ToProgram message) { sent_.push_back(std::move(message)); };
   options.bounds.write_burst_max = UINT32_MAX;  // it would hide writes without end
-  link_ = std::make_shared<controllers::ProgramLink>(std::move(options));
+  const auto session = fake_actor<controllers::SessionMail>([this](controllers::SessionMail m) {
+    sent_.push_back(std::move(std::get<controllers::SendToProgram>(m).message));
+  });
+  link_ = std::make_shared<controllers::ProgramLink>(session, options);
   world.set_program([this] { return step(); });
   auto& tree = world.tree();
-  (void)tree.supervisor.send(StartChild{controllers::external_controller(tree.setup, link_), {}});
+  (void)tree.supervisor.send(
+      StartChild{controllers::external_controller(tree.setup, options, link_), {}});
 }
 
 Relay::~Relay() {

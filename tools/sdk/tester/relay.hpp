@@ -5,7 +5,7 @@
 
 #include <deque>
 
-#include "actors/controllers/runner/external_controller.hpp"
+#include "actors/controllers/runner/program_link.hpp"
 #include "actors/controllers/testing/world.hpp"
 #include "tools/sdk/tester/harness.hpp"
 #include "tools/sdk/tester/scripted_actors.hpp"
