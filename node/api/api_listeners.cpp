@@ -52,7 +52,7 @@ Status ApiListeners::install(const tls::KeyPair& certificate,
   serve.client_ca_pem = client_ca_pem;
   serve.io_threads = ThreadCounts::of_this_machine().api_loops;
   SHOAL_ASSIGN(api_server_, http::Listener::open(serve, api_));
-  supervisor_.send_unbounded(StartChild{api_server_->actor("listener"), {}});
+  supervisor_.start_child_unbounded(api_server_->actor("listener"));
   return {};
 }
 
@@ -69,7 +69,7 @@ Status ApiListeners::serve_kubelet_api(const tls::KeyPair& certificate,
   if (!server.ok())
     return {server.status().code(), server.status().message() + "; see --listen-kubelet"};
   kubelet_server_ = std::move(*server);
-  supervisor_.send_unbounded(StartChild{kubelet_server_->actor("kubelet-listener"), {}});
+  supervisor_.start_child_unbounded(kubelet_server_->actor("kubelet-listener"));
   return {};
 }
 

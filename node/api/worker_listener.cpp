@@ -46,7 +46,7 @@ Status WorkerListener::install(const identity::WorkerCertificate& issued,
     options.client_ca_pem = issued.client_authorities;
     SHOAL_ASSIGN(listener_, http::Listener::open(std::move(options), responder_));
     server_.listener = -1;
-    supervisor_.send_unbounded(StartChild{listener_->actor("kubelet-listener"), {}});
+    supervisor_.start_child_unbounded(listener_->actor("kubelet-listener"));
   }
   client_authorities_ = authorities;
   return {};

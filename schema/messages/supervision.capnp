@@ -14,8 +14,9 @@ struct SupervisorMail $Mail.mailbox {
 }
 
 struct StartChild {
-  spec @0 :ActorSpec;  # The child.
-  reply @1 :Mail.Reply(Mail.Done);
+  id @0 :Text;  # The last part of the child's path.
+  spec @1 :UInt64;  # The number under which SupervisorRef has registered the child's ActorSpec.
+  reply @2 :Mail.Reply(Mail.Done);
   # Answered when the child has started for the first time; alreadyExists if its id is in use.
 }
 
@@ -23,9 +24,6 @@ struct StopChild {
   id @0 :Text;  # The last part of the child's path.
   reply @1 :Mail.Reply(Mail.Done);  # Answered when the child has ended; notFound for an unknown id.
 }
-
-struct ActorSpec $Mail.handle("ActorSpec") { id @0 :UInt64; }
-# Contains the child's mailbox and the function that constructs it.
 
 struct ChildEvent $Mail.cpp("ChildEvent") {
   what @0 :Transition;  # A child has started or ended, or the supervisor itself must end.

@@ -10,7 +10,7 @@
 // replica:
 //
 //   auto link = std::make_shared<ProgramLink>(session, options);
-//   tree.supervisor.send(StartChild{external_controller(tree.setup, options, link), reply});
+//   tree.supervisor.start_child(external_controller(tree.setup, options, link), reply);
 //   link->deliver(message);  // for each message of the program
 //   link->close();           // when the session ends, or the Controller's spec changes
 //   tree.supervisor.send(StopChild{name, reply});

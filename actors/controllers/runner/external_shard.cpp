@@ -214,7 +214,7 @@ void ExternalShard::start_proxy(const Proxy& proxy) {
                                  Ref<ControllerMail>(context_.mailbox()));
   spec.restart(Restart::transient);
   auto started = self_.reply_as(ProxyStarted{{proxy.path, proxy.ref}}, proxy_start_deadline);
-  (void)supervisor_.send(StartChild{std::move(spec), std::move(started)});
+  (void)supervisor_.start_child(std::move(spec), std::move(started));
 }
 
 void ExternalShard::on(const ProxyStarted& m) {

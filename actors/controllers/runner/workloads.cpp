@@ -19,7 +19,7 @@ WorkloadRef Workloads::start(Context& context, const ObjectName& name) {
     self.send(WorkloadNotStarted{name});
     ref.mailbox()->close();  // the actor never ran: senders of waiting messages get an error
   });
-  (void)supervisor_.send(StartChild{std::move(spec), started});
+  (void)supervisor_.start_child(std::move(spec), started);
   return ref;
 }
 

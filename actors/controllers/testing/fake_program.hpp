@@ -63,8 +63,8 @@ class FakeProgram {
     const auto session = fake_actor<SessionMail>(
         [this](SessionMail m) { inbox_.push_back(std::move(std::get<SendToProgram>(m).message)); });
     link = std::make_shared<ProgramLink>(session, options);
-    (void)world.tree().supervisor.send(
-        StartChild{external_controller(world.tree().setup, options, link), {}});
+    (void)world.tree().supervisor.start_child(
+        external_controller(world.tree().setup, options, link));
   }
   // Like the end of a session.
   ControllerReport disconnect() {

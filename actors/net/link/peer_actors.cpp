@@ -34,7 +34,7 @@ void PeerActors::start(const NodeName& peer) {
   const auto open = [on_death](Context&) -> Result<std::unique_ptr<Service>> {
     return std::unique_ptr<Service>(std::make_unique<PeerLink>(on_death));
   };
-  supervisor_.send_unbounded(StartChild{service(peer, "PeerLink", open), {}});
+  supervisor_.start_child_unbounded(service(peer, "PeerLink", open));
 }
 
 // If the peer is added again while its actor is stopping, the supervisor refuses the new actor. It

@@ -223,14 +223,14 @@ TEST_P(Shuffled, children_of_a_dynamic_supervisor_start_stop_and_survive_its_dea
   for (int i = 0; i < 20; ++i) {
     refs.push_back(make_ref<CounterActor>());
     auto spec = w.counter("web-" + std::to_string(i), refs.back());
-    (void)pods.send(StartChild{spec, Reply<Done>([&](Result<Done> r) { started += r.ok(); })});
+    (void)pods.start_child(spec, Reply<Done>([&](Result<Done> r) { started += r.ok(); }));
   }
   w.system->run_ready();
   EXPECT_EQ(started, 20);
   EXPECT_EQ(w.system->tree().size(), 22u);
   Status again;
-  (void)pods.send(StartChild{w.counter("web-3", refs[3]),
-                             Reply<Done>([&](Result<Done> r) { again = r.status(); })});
+  (void)pods.start_child(w.counter("web-3", refs[3]),
+                         Reply<Done>([&](Result<Done> r) { again = r.status(); }));
   bool stopped = false;
   (void)pods.send(StopChild{"web-4", Reply<Done>([&](Result<Done> r) { stopped = r.ok(); })});
   w.system->run_ready();
@@ -244,13 +244,27 @@ TEST_P(Shuffled, children_of_a_dynamic_supervisor_start_stop_and_survive_its_dea
   EXPECT_EQ(w.system->tree().size(), 21u);
 }
 
+TEST(SupervisorRef, keeps_no_spec_whose_request_was_lost) {
+  const auto pods = make_supervisor_ref();
+  auto events = std::make_shared<EventLog>();
+  const std::weak_ptr<EventLog> argument = events;
+  Status answer;
+  (void)pods.start_child(
+      worker<CounterActor>("web", make_ref<CounterActor>(), std::string("web"), std::move(events)),
+      Reply<Done>([&](Result<Done> r) { answer = r.status(); }));
+  EXPECT_FALSE(argument.expired());
+  pods.mailbox()->close();
+  EXPECT_EQ(answer.code(), Code::unavailable);
+  EXPECT_TRUE(argument.expired());
+}
+
 TEST_P(Shuffled, a_planned_stop_without_grace_does_not_count_as_a_death) {
   World w(GetParam());
   auto pods = make_supervisor_ref();
   w.system->run({}, {supervisor("pods", {.strategy = Strategy::simple_one_for_one}, {}, pods)});
   auto spec = w.counter("web", make_ref<CounterActor>());
   spec.shutdown(Shutdown::kill());
-  (void)pods.send(StartChild{spec, {}});
+  (void)pods.start_child(spec);
   w.system->run_ready();
   bool stopped = false;
   (void)pods.send(StopChild{"web", Reply<Done>([&](Result<Done> r) { stopped = r.ok(); })});
@@ -300,7 +314,7 @@ TEST(System, equal_seeds_give_equal_runs) {
     auto pods = make_supervisor_ref();
     w.system->run({}, {supervisor("pods", {.strategy = Strategy::simple_one_for_one}, {}, pods)});
     for (int i = 0; i < 8; ++i) {
-      (void)pods.send(StartChild{w.counter(std::to_string(i), make_ref<CounterActor>()), {}});
+      (void)pods.start_child(w.counter(std::to_string(i), make_ref<CounterActor>()));
     }
     w.system->run_ready();
     return w.events->lines;

@@ -1,6 +1,8 @@
 #include "actors/runtime/supervision/supervisor_actor.hpp"
 
 #include <algorithm>
+#include <mutex>
+#include <optional>
 
 #include "schema/base/log/logging.hpp"
 
@@ -17,6 +19,57 @@ std::vector<ChildRules> rules_of(const SupervisorActor::Table& table) {
 
 }  // namespace
 
+// It has a lock because threads that are not actors start children too, such as that of the links.
+class RegisteredSpecs {
+ public:
+  uint64_t add(ActorSpec spec) {
+    const std::lock_guard lock(mutex_);
+    specs_.emplace(++last_number_, std::move(spec));
+    return last_number_;
+  }
+  std::optional<ActorSpec> find(uint64_t number) const {
+    const std::lock_guard lock(mutex_);
+    const auto found = specs_.find(number);
+    if (found == specs_.end()) return std::nullopt;
+    return found->second;
+  }
+  void remove(uint64_t number) {
+    Specs::node_type gone;  // its destructor may run any code, so it outlives the lock
+    const std::lock_guard lock(mutex_);
+    gone = specs_.extract(number);
+  }
+
+ private:
+  using Specs = std::map<uint64_t, ActorSpec>;
+
+  mutable std::mutex mutex_;
+  Specs specs_;
+  uint64_t last_number_ = 0;
+};
+
+SupervisorRef::SupervisorRef(std::shared_ptr<Mailbox> mailbox)
+    : Ref<SupervisorMail>(std::move(mailbox)), specs_(std::make_shared<RegisteredSpecs>()) {}
+
+// A reply is also answered when its message is refused or lost, so no spec stays registered.
+StartChild SupervisorRef::register_spec(ActorSpec spec, Reply<Done> reply) const {
+  std::string id = spec.rules.id;
+  const uint64_t number = specs_->add(std::move(spec));
+  const auto answered = [specs = specs_, number, reply = std::move(reply)](Result<Done> result) {
+    specs->remove(number);
+    reply.answer(std::move(result));
+  };
+  return StartChild{std::move(id), number, Reply<Done>(answered)};
+}
+
+Delivery SupervisorRef::start_child(ActorSpec spec, Reply<Done> reply) const {
+  if (!specs_) return Delivery::refused_closed;
+  return send(register_spec(std::move(spec), std::move(reply)));
+}
+
+void SupervisorRef::start_child_unbounded(ActorSpec spec, Reply<Done> reply) const {
+  if (specs_) send_unbounded(register_spec(std::move(spec), std::move(reply)));
+}
+
 SupervisorRef make_supervisor_ref() {
   return SupervisorRef(std::make_shared<Mailbox>(supervisor_letters_max));
 }
@@ -31,8 +84,9 @@ ActorSpec supervisor(std::string id, SupervisorFlags flags, std::vector<ActorSpe
   spec.mailbox = ref.mailbox();
   auto table = std::make_shared<SupervisorActor::Table>();
   for (auto& child : children) table->add(std::move(child));
-  spec.make = [flags, table](Context& context) -> std::unique_ptr<ActorBase> {
-    return std::make_unique<SupervisorActor>(context, flags, table);
+  spec.make = [flags, table,
+               registered = ref.specs()](Context& context) -> std::unique_ptr<ActorBase> {
+    return std::make_unique<SupervisorActor>(context, flags, table, registered);
   };
   return spec;
 }
@@ -43,9 +97,11 @@ void SupervisorActor::Table::add(ActorSpec spec) {
 }
 
 SupervisorActor::SupervisorActor(Context& context, SupervisorFlags flags,
-                                 std::shared_ptr<Table> table)
+                                 std::shared_ptr<Table> table,
+                                 std::shared_ptr<const RegisteredSpecs> registered)
     : Actor(context),
       table_(std::move(table)),
+      registered_(std::move(registered)),
       state_(make_supervisor_state(flags, rules_of(*table_))) {}
 
 // Children are still running only if the supervisor was killed or crashed. They are killed with it.
@@ -74,13 +130,16 @@ const ActorSpec* SupervisorActor::spec(const std::string& id) const {
 }
 
 void SupervisorActor::on(const StartChild& m) {
-  const auto& id = m.spec.rules.id;
+  const auto& id = m.id;
   if (spec(id)) return m.reply.answer(Status(Code::already_exists, "child " + id + " exists"));
   if (state_.ending) return m.reply.answer(Status(Code::unavailable, "the supervisor is ending"));
-  m.spec.mailbox->reopen();
-  table_->add(m.spec);
-  if (m.reply) runs_[id].started.push_back(m.reply);
-  step(AddChild{m.spec.rules});
+  auto child = registered_->find(m.spec);
+  if (!child) return;  // a repeated message, which has been answered
+  const ChildRules rules = child->rules;
+  child->mailbox->reopen();
+  table_->add(std::move(*child));
+  runs_[id].started.push_back(m.reply);
+  step(AddChild{rules});
 }
 
 void SupervisorActor::on(const StopChild& m) {

@@ -23,7 +23,8 @@ class SupervisorActor final : public Actor<SupervisorActor, SupervisorMail>, pub
     std::map<std::string, std::pair<uint64_t, ActorSpec>> specs;
     uint64_t next = 0;
   };
-  SupervisorActor(Context& context, SupervisorFlags flags, std::shared_ptr<Table> table);
+  SupervisorActor(Context& context, SupervisorFlags flags, std::shared_ptr<Table> table,
+                  std::shared_ptr<const RegisteredSpecs> registered);
   ~SupervisorActor() override;
 
   Status start() override;
@@ -50,6 +51,7 @@ class SupervisorActor final : public Actor<SupervisorActor, SupervisorMail>, pub
   std::string path_of(const std::string& id) const { return context().path() + "/" + id; }
 
   std::shared_ptr<Table> table_;
+  std::shared_ptr<const RegisteredSpecs> registered_;
   SupervisorState state_;
   std::map<std::string, Run> runs_;
   uint64_t next_run_ = 0;

@@ -192,9 +192,9 @@ TEST(Threads, ten_thousand_cheap_children) {
   constexpr int count = 10'000;
   auto begin = Steady::now();
   for (int i = 0; i < count; ++i) {
-    StartChild start{worker<EchoActor>(std::to_string(i), make_ref<EchoActor>()),
-                     Reply<Done>([&](Result<Done> r) { started += r.ok(); })};
-    ASSERT_EQ(pods.send(std::move(start)), Delivery::accepted);
+    const auto spec = worker<EchoActor>(std::to_string(i), make_ref<EchoActor>());
+    const Reply<Done> reply([&](Result<Done> r) { started += r.ok(); });
+    ASSERT_EQ(pods.start_child(spec, reply), Delivery::accepted);
   }
   while (started < count) std::this_thread::sleep_for(std::chrono::milliseconds(1));
   std::cout << "start a child: " << micros_since(begin) / count << " us\n";

@@ -26,7 +26,7 @@ void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name
       PodActorState{parts, std::make_shared<const PodName>(std::move(name)), ref});
   auto spec = worker<PodActor>(id, ref, std::move(state), std::move(runtime_status));
   spec.shutdown(Shutdown::kill());
-  parts->pods.send_unbounded(StartChild{std::move(spec), {}});
+  parts->pods.start_child_unbounded(std::move(spec));
   (void)ref.send(ReconcilePod{});
 }
 

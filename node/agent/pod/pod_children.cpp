@@ -48,7 +48,7 @@ void PodChildren::start(const core::Pod& pod) {
 void PodChildren::start_child(const core::Pod& pod, const core::Container& spec) {
   const auto start = [this](ActorSpec actor) {
     actor.shutdown(Shutdown::kill());
-    pod_.node.pods.send_unbounded(StartChild{std::move(actor), {}});
+    pod_.node.pods.start_child_unbounded(std::move(actor));
   };
   auto& child = state_.children.emplace_back();
   child.container = std::make_shared<const PodContainer>(

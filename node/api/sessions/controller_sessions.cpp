@@ -194,9 +194,9 @@ void ControllerSessions::activate(const objects::View& view, const Controller& c
     actor.send_unbounded(SendToProgram{external::StandBy{}});
   };
   ++awaited_;
-  setup_->controllers_supervisor.send_unbounded(
-      StartChild{controllers::external_controller(setup_->controllers, std::move(options), link),
-                 reply_here<Done>(context_, supervisor_deadline, started)});
+  setup_->controllers_supervisor.start_child_unbounded(
+      controllers::external_controller(setup_->controllers, std::move(options), link),
+      reply_here<Done>(context_, supervisor_deadline, started));
 }
 
 void ControllerSessions::deactivate(bool blames_program) {

@@ -81,7 +81,7 @@ void LeadsActor::on(const OpenSession& m) {
   const Reply<Done> started([exchange = m.exchange](const Result<Done>& result) {
     if (!result.ok()) exchange->abort();
   });
-  setup_->supervisor.send_unbounded(StartChild{std::move(spec), started});
+  setup_->supervisor.start_child_unbounded(std::move(spec), started);
   tick_after(tick_period);
 }
 

@@ -97,7 +97,7 @@ class SessionsTest : public ::testing::Test {
     setup_->controllers = with_tokens;
     setup_->controllers_supervisor = world_.tree().supervisor;
     setup_->is_raft_leader = [] { return true; };
-    world_.tree().supervisor.send_unbounded(StartChild{sessions_tree(setup_), {}});
+    world_.tree().supervisor.start_child_unbounded(sessions_tree(setup_));
     pass(100ms);
   }
 

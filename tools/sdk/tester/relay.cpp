@@ -22,8 +22,7 @@ Relay::Relay(Harness& harness, controllers::testing::World& world, ScriptedActor
   link_ = std::make_shared<controllers::ProgramLink>(session, options);
   world.set_program([this] { return step(); });
   auto& tree = world.tree();
-  (void)tree.supervisor.send(
-      StartChild{controllers::external_controller(tree.setup, options, link_), {}});
+  (void)tree.supervisor.start_child(controllers::external_controller(tree.setup, options, link_));
 }
 
 Relay::~Relay() {
