@@ -4,7 +4,7 @@
 // The index exists only in memory, beside the cache of decoded objects, and only for namespaces in
 // which a controller of this node has searched. The first search reads all pods of the namespace.
 // Later ones read the pods that have changed since, which the watch window names. The result
-// depends only on the view. Thread safe.
+// depends only on the view. The index is a pure cache, so it has a lock and no owner.
 
 #include <functional>
 #include <string>

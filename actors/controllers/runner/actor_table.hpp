@@ -2,7 +2,8 @@
 // ActorTable holds the desired and the observed state of the long-lived actors of one external
 // controller. The shard writes the desired state, the session notes what the program has sent, and
 // the ProxyActor of each entry acts on the difference. The state is kept here and not in the
-// messages, so a proxy that is killed or loses a message still catches up. Thread safe.
+// messages, so a proxy that is killed or loses a message still catches up. These actors write it
+// under a lock, because it must survive the end of a proxy or the shard, and any lost message.
 
 #include <atomic>
 #include <map>

@@ -1,7 +1,8 @@
 #pragma once
 // CpuShare limits the time that the control scheduler spends on the work of one external
 // controller. Short steps may fill one thread. Long steps, which delay other actors, get a quarter
-// of one. Thread safe; the time is an argument.
+// of one. The time is an argument. It has a lock because each workload actor consults it before
+// each step, and an owner would cost two messages for each of them.
 
 #include <mutex>
 

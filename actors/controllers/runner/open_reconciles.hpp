@@ -1,7 +1,8 @@
 #pragma once
 // OpenReconciles lists the reconciles that wait for the program, and passes its reads and decisions
 // to their workload actors. For each reconcile, it accepts one read at a time and one decision, so
-// a program cannot fill their mailboxes. Thread safe.
+// a program cannot fill their mailboxes. The session, the shard and the workload actors write it
+// under a lock, because an owner would need several more messages for each reconcile.
 
 #include <map>
 #include <mutex>

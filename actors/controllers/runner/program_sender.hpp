@@ -1,7 +1,8 @@
 #pragma once
 // ProgramSender passes messages to the program of an external controller. Each message belongs to
 // an epoch of the shard, and is dropped unless the program leads in that epoch. So the program gets
-// nothing of an earlier epoch after `standBy` or `lead`. Thread safe.
+// nothing of an earlier epoch after `standBy` or `lead`. Its lock makes the check of the epoch and
+// the sending one step for all actors of the controller.
 
 #include <algorithm>
 #include <atomic>

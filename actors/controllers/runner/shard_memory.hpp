@@ -1,6 +1,6 @@
 #pragma once
 // ShardMemory holds the caches that the workload actors of one shard share, and that outlive them.
-// Losing it only costs time. Thread safe.
+// Losing it only costs time. It is a pure cache, so it has a lock and no owner.
 
 #include <algorithm>
 #include <atomic>

@@ -1,6 +1,6 @@
 #pragma once
 // Subscriptions lists the shards whose watched kinds change at run time, so that they are notified
-// of changes like the others. Thread safe.
+// of changes like the others. It has a lock because the thread that applies log entries reads it.
 
 #include <atomic>
 #include <map>

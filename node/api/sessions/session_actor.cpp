@@ -17,7 +17,8 @@ constexpr size_t waiting_input_max = 256u << 10;
 }  // namespace
 
 // The bytes that the I/O thread has read. They are not sent as messages, because a stream must not
-// lose any. The socket is not read while many of them are waiting. Thread safe.
+// lose any. The socket is not read while many of them are waiting. It has a lock because the I/O
+// thread is not an actor.
 class SessionActor::Input {
  public:
   explicit Input(std::shared_ptr<http::Exchange> exchange) : exchange_(std::move(exchange)) {}
