@@ -28,6 +28,8 @@
 
 namespace shoal::agent {
 
+using AgentSetups = std::map<NodeName, std::shared_ptr<const AgentSetup>>;
+
 // Returns the kinds that the agent watches: pods, nodes, and objects that configure pods.
 store::ResourceFilter watched_resources();
 

@@ -5,7 +5,6 @@
 #include "actors/api/rest/print.hpp"
 #include "actors/cluster/usage/usage.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
-#include "node/agent/agent.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/parts/agent_metrics.hpp"
@@ -14,7 +13,6 @@
 #include "node/agent/resources/machine/machine.hpp"
 #include "node/agent/volumes/claims/claimed_volume.hpp"
 #include "node/runtime/shim/host/files.hpp"
-#include "schema/base/metrics/metrics.hpp"
 
 namespace shoal::kubelet {
 namespace {
@@ -139,13 +137,13 @@ std::vector<VolumePlace> volume_places(const agent::AgentSetup& setup) {
 void KubeletActor::on(const ReadPage& m) {
   if (m.page == Page::health)
     return m.reply.answer(api::Answer{.content_type = "text/plain", .body = "ok"});
-  if (m.page == Page::pods) return m.reply.answer(pods_answer(*m.node));
-  if (m.page == Page::probe_metrics) return m.reply.answer(probes_answer(*m.node));
-  auto& node = nodes_[m.node->node];
-  if (m.page == Page::metrics)
-    return measure_volumes(*m.node, node, [m, &node] {
-      m.reply.answer(metrics_answer(m.metrics->render() + pod_metrics(*m.node, node.volumes)));
-    });
+  if (!setups_.contains(m.node))
+    return m.reply.answer(Status(Code::not_found, "node " + m.node + " does not run here"));
+  const agent::AgentSetup& setup = *setups_.at(m.node);
+  if (m.page == Page::pods) return m.reply.answer(pods_answer(setup));
+  if (m.page == Page::probe_metrics) return m.reply.answer(probes_answer(setup));
+  auto& node = nodes_[m.node];
+  if (m.page == Page::metrics) return measure_volumes(setup, node, m);
   if (context().now() - node.last.read < reuse_for)
     return m.reply.answer(stats_answer(m.page, node.last));
   if (node.waiting.size() >= waiting_requests_max)
@@ -153,58 +151,58 @@ void KubeletActor::on(const ReadPage& m) {
         {Code::too_many_requests, "too many requests wait for this node; try again"}, {}));
   node.waiting.push_back(m);
   if (node.waiting.size() > 1) return;
-  node.next = {m.node->node, context().wall(), context().now(), m.node->facts.cpu.value(),
-               m.node->facts.memory.value()};
+  node.next = {setup.node, context().wall(), context().now(), setup.facts.cpu.value(),
+               setup.facts.memory.value()};
   node.missing_parts = 1;
-  if (m.node->machine) {
-    measure_machine(*m.node, node);
-    measure_networks(*m.node, node);
-    measure_cgroups(*m.node, node);
+  if (setup.machine) {
+    measure_machine(setup, node);
+    measure_networks(setup, node);
+    measure_cgroups(setup, node);
   }
   if (m.page == Page::summary) {
     ++node.missing_parts;
-    measure_volumes(*m.node, node, [this, &node] { finish_part(node); });
+    measure_volumes(setup, node, m);
   }
-  measure_pods(*m.node, node);
+  measure_pods(setup, node);
   finish_part(node);
 }
 
 void KubeletActor::measure_machine(const agent::AgentSetup& setup, Measurements& node) {
   node.next.machine = machine_usage();
   ++node.missing_parts;
-  const auto reply =
-      reply_here<agent::Levels>(measure_timeout, [this, &node](Result<agent::Levels> levels) {
-        if (levels.ok()) node.next.levels = std::move(*levels);
-        finish_part(node);
-      });
+  const auto reply = reply_as(MachineMeasured{setup.node}, measure_timeout);
   setup.measuring->post([reply, machine = setup.machine] { reply.answer(machine->levels("")); });
 }
 
+void KubeletActor::on(const MachineMeasured& m) {
+  Measurements& node = nodes_.at(m.node);
+  if (m.status.ok()) node.next.levels = m.value;
+  finish_part(node);
+}
+
 void KubeletActor::measure_networks(const agent::AgentSetup& setup, Measurements& node) {
-  using Networks = std::map<Uid, NetworkStats>;
   node.next.network = parse_network_counters(shim::read_file("/proc/net/dev"));
   ++node.missing_parts;
-  const auto reply = reply_here<Networks>(measure_timeout, [this, &node](Result<Networks> all) {
-    if (all.ok()) node.next.pod_networks = std::move(*all);
-    finish_part(node);
-  });
+  const auto reply = reply_as(NetworksMeasured{setup.node}, measure_timeout);
   setup.measuring->post([reply, machine = setup.machine, pods = active_pods(setup)] {
-    Networks all;
+    std::map<Uid, NetworkStats> all;
     for (const auto& [pod, uid] : pods)
       all[pod->metadata.uid] = parse_network_counters(machine->network_counters(uid));
     reply.answer(std::move(all));
   });
 }
 
+void KubeletActor::on(const NetworksMeasured& m) {
+  Measurements& node = nodes_.at(m.node);
+  if (m.status.ok()) node.next.pod_networks = m.value;
+  finish_part(node);
+}
+
 void KubeletActor::measure_cgroups(const agent::AgentSetup& setup, Measurements& node) {
-  using Cgroups = decltype(NodeStats::cgroups);
   ++node.missing_parts;
-  const auto reply = reply_here<Cgroups>(measure_timeout, [this, &node](Result<Cgroups> all) {
-    if (all.ok()) node.next.cgroups = std::move(*all);
-    finish_part(node);
-  });
+  const auto reply = reply_as(CgroupsMeasured{setup.node}, measure_timeout);
   setup.measuring->post([reply, machine = setup.machine, pods = active_pods(setup)] {
-    Cgroups all;
+    std::map<Uid, std::vector<CgroupCounters>> all;
     for (const auto& [pod, uid] : pods)
       for (const std::string& cgroup : machine->container_cgroups(uid))
         all[pod->metadata.uid].push_back(read_cgroup(machine->layout, cgroup));
@@ -212,41 +210,64 @@ void KubeletActor::measure_cgroups(const agent::AgentSetup& setup, Measurements&
   });
 }
 
+void KubeletActor::on(const CgroupsMeasured& m) {
+  Measurements& node = nodes_.at(m.node);
+  if (m.status.ok()) node.next.cgroups = m.value;
+  finish_part(node);
+}
+
 void KubeletActor::measure_volumes(const agent::AgentSetup& setup, Measurements& node,
-                                   const std::function<void()>& then) {
+                                   const ReadPage& request) {
   const bool fresh = node.volumes_read && context().now() - *node.volumes_read < reuse_volumes_for;
-  if (!setup.machine || fresh || std::exchange(node.measuring_volumes, true)) return then();
-  const auto in_time = reply_here<Done>(volumes_wait_max, [then](const Result<Done>&) { then(); });
-  const auto store = [this, &node, in_time](const VolumesOfPods& all) {
-    node.volumes = all;
-    node.volumes_read = context().now();
-    node.measuring_volumes = false;
-    in_time.answer(Done{});
-  };
-  setup.measuring_volumes->post(
-      [store, back = context().reentry(), places = volume_places(setup), time = context().wall()] {
-        VolumesOfPods all;
-        for (const auto& [pod, name, claim, path] : places)
-          if (const auto usage = agent::measure_volume(path))
-            all[pod].push_back({name, claim, time, *usage});
-        back.post([store, all] { store(all); }, "volumes");
-      });
+  if (!setup.machine || fresh || std::exchange(node.measuring_volumes, true))
+    return continue_with_volumes(node, request);
+  node.waiting_for_volumes = request;
+  send_later(volumes_wait_max, VolumesOverdue{setup.node});
+  setup.measuring_volumes->post([self = incarnation(), node_name = setup.node,
+                                 places = volume_places(setup), time = context().wall()] {
+    VolumesOfPods all;
+    for (const auto& [pod, name, claim, path] : places)
+      if (const auto usage = agent::measure_volume(path))
+        all[pod].push_back({name, claim, time, *usage});
+    self.send(VolumesMeasured{node_name, std::move(all)});
+  });
+}
+
+void KubeletActor::on(const VolumesMeasured& m) {
+  Measurements& node = nodes_.at(m.node);
+  node.volumes = m.volumes;
+  node.volumes_read = context().now();
+  node.measuring_volumes = false;
+  end_wait_for_volumes(node);
+}
+
+void KubeletActor::end_wait_for_volumes(Measurements& node) {
+  if (const auto request = std::exchange(node.waiting_for_volumes, std::nullopt))
+    continue_with_volumes(node, *request);
+}
+
+// For the summary, the volumes are only one part of the measurement.
+void KubeletActor::continue_with_volumes(Measurements& node, const ReadPage& request) {
+  if (request.page == Page::summary) return finish_part(node);
+  request.reply.answer(
+      metrics_answer(metrics_->render() + pod_metrics(*setups_.at(request.node), node.volumes)));
 }
 
 void KubeletActor::measure_pods(const agent::AgentSetup& setup, Measurements& node) {
-  using Stats = std::vector<runtime::ContainerStats>;
   for (const auto& [pod, uid] : active_pods(setup)) {
     ++node.missing_parts;
-    const auto reply =
-        reply_here<Stats>(measure_timeout, [this, &node, pod = pod](Result<Stats> stats) {
-          if (stats.ok())
-            node.next.add(*pod, *stats);
-          else if (stats.status().code() != Code::not_found)
-            node.next.incomplete = true;
-          finish_part(node);
-        });
+    const auto reply = reply_as(PodMeasured{setup.node, pod.value}, measure_timeout);
     ask(setup.runtime.ref, runtime::ReadStats{uid, reply});
   }
+}
+
+void KubeletActor::on(const PodMeasured& m) {
+  Measurements& node = nodes_.at(m.node);
+  if (m.status.ok())
+    node.next.add(*m.pod, m.value);
+  else if (m.status.code() != Code::not_found)
+    node.next.incomplete = true;
+  finish_part(node);
 }
 
 void KubeletActor::finish_part(Measurements& node) {

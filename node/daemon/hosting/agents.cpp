@@ -334,6 +334,13 @@ const agent::AgentRef* Agents::find(const std::string& node) const {
   return found == simulated_by_name_.end() ? nullptr : &found->second;
 }
 
+agent::AgentSetups Agents::setups() const {
+  agent::AgentSetups all;
+  all.emplace(own_.setup->node, own_.setup);
+  for (const auto& hosted : simulated_) all.emplace(hosted.setup->node, hosted.setup);
+  return all;
+}
+
 std::shared_ptr<const agent::AgentSetup> Agents::setup_of(const std::string& node) const {
   if (own_.setup->node == node) return own_.setup;
   for (const auto& hosted : simulated_)

@@ -62,6 +62,7 @@ class Agents {
   void changed(const store::ResourceFilter& of, Revision revision) const;
   // Returns null unless this process represents the node.
   std::shared_ptr<const agent::AgentSetup> setup_of(const std::string& node) const;
+  agent::AgentSetups setups() const;
   // These convert between a pod's uid in the API and in the runtime, which differ for static pods.
   Uid runtime_uid(const Uid& in_api) const;
   std::function<Uid(const Uid&)> api_uids() const;

@@ -145,9 +145,11 @@ Status add_streams(Parts& node) {
   node.add(node.proxy->actor("proxy"));
   node.streams = std::make_unique<PodStreams>(
       StreamsSetup{node.options, *node.state, *node.cluster, *node.agents, node.keys.get(),
-                   node.certificates.get(), node.metrics, node.clock, node.proxy, kubelet});
+                   node.certificates.get(), node.clock, node.proxy, kubelet});
   if (node.api) node.api->streams = node.streams.get();
-  if (!node.options.api_only) node.add(worker<kubelet::KubeletActor>("kubelet-api", kubelet));
+  if (!node.options.api_only)
+    node.add(worker<kubelet::KubeletActor>("kubelet-api", kubelet, node.agents->setups(),
+                                           &node.metrics));
   return {};
 }
 

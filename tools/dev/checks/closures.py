@@ -5,14 +5,12 @@ from includes import is_test
 from source_tree import fault
 
 FOLDERS = ("storage/replica/", "actors/controllers/", "actors/scheduler/", "node/agent/")
-# It serves requests of the API, like the actors of actors/api.
-EXCEPT = "node/agent/kubelet/"
 CLOSURE = re.compile(r"\b(later|reentry)\(|\breply_here\b")
 
 
 def own_messages_are_declared(tree):
     for file in tree.cpp():
-        if not file.path.startswith(FOLDERS) or file.path.startswith(EXCEPT) or is_test(file):
+        if not file.path.startswith(FOLDERS) or is_test(file):
             continue
         for found in CLOSURE.finditer(file.code):
             yield fault(file, file.code.count("\n", 0, found.start()) + 1,

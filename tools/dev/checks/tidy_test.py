@@ -69,6 +69,7 @@ class Rules(unittest.TestCase):
     def test_the_agent_declares_its_own_messages(self):
         for call in ("context().later(1s, f);", "context.reentry().post(f);", "reply_here<Done>(1s, f);"):
             self.breaks(closures.own_messages_are_declared, "node/agent/pod/a.cpp", call)
+            self.breaks(closures.own_messages_are_declared, "node/agent/kubelet/a.cpp", call)
             self.keeps(closures.own_messages_are_declared, "actors/feed/a.cpp", call)
         self.keeps(closures.own_messages_are_declared, "node/agent/a.cpp", "send_later(1s, Relist{});")
 

@@ -173,12 +173,11 @@ void PodStreams::pass_on(const std::string& node, const std::string& tenant,
 
 void PodStreams::answer_kubelet(const api::KubeletRequest& request,
                                 std::shared_ptr<http::Exchange> exchange) const {
-  const auto node = setup_.options.api_only ? nullptr : setup_.agents.setup_of(request.node);
-  if (!node)
+  if (setup_.options.api_only || !setup_.agents.find(request.node))
     return pass_on(request.node, "", {.target = request.forwarded_url(), .repeatable = true},
                    "error trying to reach service", std::move(exchange));
   const auto reply = api::reply_to(std::move(exchange));
-  if (setup_.kubelet.send(kubelet::ReadPage{request.page, node, &setup_.metrics, reply}) !=
+  if (setup_.kubelet.send(kubelet::ReadPage{request.page, request.node, reply}) !=
       Delivery::accepted)
     reply.answer(Status(Code::too_many_requests, "the kubelet API is busy; try again"));
 }

@@ -39,7 +39,6 @@ struct StreamsSetup {
   const identity::ClusterKeys*
       keys;  // this and the next are null on a worker, which forwards nothing
   const identity::NodeCertificates* certificates;
-  metrics::Registry& metrics;
   const Clock& clock;
   std::shared_ptr<http::Proxy> proxy;
   Ref<kubelet::KubeletActor::Mail> kubelet;
