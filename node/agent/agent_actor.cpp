@@ -7,6 +7,7 @@
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/parts/static_pods.hpp"
 #include "node/agent/resources/node_object.hpp"
+#include "node/agent/resources/resources.capnp.hpp"
 #include "node/agent/static_pods/manifest.hpp"
 #include "node/agent/volumes/claims/claimed_volume.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
@@ -451,7 +452,7 @@ void AgentActor::on(const ChildStopped& m) {
   stopping_.erase(m.id);
   admission_.forget(m.id);  // the pod's actor may have noticed the deletion first
   parts_->table->erase(m.id);
-  parts_->resources->forget(m.uid);
+  if (parts_->resources_actor) parts_->resources_actor.send_unbounded(PodGone{m.id, m.uid});
   if (parts_->prober) parts_->prober.send_unbounded(EndNetworkChecks{m.uid});
   seen_.erase(m.id);
   check_soon();

@@ -20,11 +20,14 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
   parts->runtime_name = setup->runtime.capabilities.name;
   parts->runs_images = setup->runtime.capabilities.images;
   parts->table = std::make_shared<PodTable>(setup->pod_cidr);
-  parts->resources = std::make_shared<ResourceState>();
+  const auto resources = std::make_shared<ResourceState>();
+  parts->resources = resources;
   if (!setup->simulated) parts->prober = make_ref<ProberActor>();
-  if (setup->machine)
+  if (setup->machine) {
+    parts->resources_actor = make_ref<ResourcesActor>();
     for (const auto& [pod, eviction] : setup->machine->recorded_evictions())
-      parts->resources->evict(pod, eviction);
+      resources->evict(pod, eviction);
+  }
   parts->setup = std::move(setup);
   parts->agent = agent;
   parts->registrar = make_ref<RegistrarActor>();
@@ -39,7 +42,8 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
   children.push_back(
       supervisor("pods", {.strategy = Strategy::simple_one_for_one}, {}, parts->pods));
   if (parts->setup->machine)
-    children.push_back(worker<ResourcesActor>("resources", make_ref<ResourcesActor>(), shared));
+    children.push_back(
+        worker<ResourcesActor>("resources", parts->resources_actor, shared, resources));
   children.push_back(worker<RegistrarActor>("registrar", parts->registrar, shared));
   children.push_back(worker<AgentActor>("agent", agent, shared));
   if (parts->static_pods)

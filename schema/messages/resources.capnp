@@ -2,24 +2,39 @@
 # The actor that measures a real node, and evicts pods while a resource is scarce.
 
 using Mail = import "mail.capnp";
+using Agent = import "agent.capnp";
 using Calls = import "runtime.capnp";
 using Core = import "/schema/kinds/core/pod.capnp";
+using Pods = import "pod.capnp";
 $Mail.folder("node/agent/resources");
 $Mail.namespace("agent");
 $Mail.includes(["node/agent/resources/eviction/victims.hpp"]);
 
 struct ResourcesMail $Mail.mailbox {
-  # All of these are the actor's own messages.
   union {
-    measureNode @0 :Void;  # Measure the machine, and evict a pod if a resource is scarce.
-    nodeMeasured @1 :NodeMeasured;  # The result of that measurement.
-    refreshImages @2 :Void;  # Ask the runtime for its images.
-    imagesListed @3 :ImagesListed;  # Its answer.
-    imagesRemoved @4 :ImagesRemoved;  # The runtime has removed unused images.
-    statsRead @5 :StatsRead;  # The runtime has measured a candidate for an eviction.
-    podsMeasured @6 :PodsMeasured;  # All candidates were measured, so one can be chosen.
-    checkShutdown @7 :Void;  # Stop the pods if the machine shuts down.
+    limitExceeded @0 :LimitExceeded;  # A pod must be evicted, because it exceeds its own limit.
+    podReleased @1 :PodReleased;  # The processes and files of a pod that has ended are gone.
+    podGone @2 :Agent.PodGone;  # The actor of a pod has ended, so forget its eviction.
+
+    # The actor's own messages.
+    measureNode @3 :Void;  # Measure the machine, and evict a pod if a resource is scarce.
+    nodeMeasured @4 :NodeMeasured;  # The result of that measurement.
+    refreshImages @5 :Void;  # Ask the runtime for its images.
+    imagesListed @6 :ImagesListed;  # Its answer.
+    imagesRemoved @7 :ImagesRemoved;  # The runtime has removed unused images.
+    statsRead @8 :StatsRead;  # The runtime has measured a candidate for an eviction.
+    podsMeasured @9 :PodsMeasured;  # All candidates were measured, so one can be chosen.
+    checkShutdown @10 :Void;  # Stop the pods if the machine shuts down.
   }
+}
+
+struct LimitExceeded {
+  uid @0 :Text;  # The uid of the pod.
+  eviction @1 :Pods.Eviction;  # The reason and the grace period.
+}
+
+struct PodReleased {
+  uid @0 :Text;  # The uid of the pod.
 }
 
 struct NodeMeasured {

@@ -23,6 +23,7 @@ inline constexpr size_t pod_mailbox_max = 64;
 
 using PodRef = Ref<PodMail>;
 class ResourceState;
+struct ResourcesMail;
 
 struct PodName {
   std::string namespace_, name;
@@ -123,11 +124,12 @@ struct NodeParts {
   std::shared_ptr<const AgentSetup> setup;
   AgentRef agent;
   Ref<RegistrarMail> registrar;
-  Ref<StaticPodsMail> static_pods;  // only with AgentSetup::static_pods
+  Ref<StaticPodsMail> static_pods;     // only with AgentSetup::static_pods
+  Ref<ResourcesMail> resources_actor;  // only with AgentSetup::machine
   Ref<ProberMail> prober;  // null: simulated pods have no network, and pass every network check
   SupervisorRef pods = make_supervisor_ref();
   std::shared_ptr<PodTable> table;
-  std::shared_ptr<ResourceState> resources;
+  std::shared_ptr<const ResourceState> resources;
   std::string runtime_name;
   bool runs_images = false;  // runtime::Capabilities::images
 };

@@ -5,6 +5,7 @@
 #include "node/agent/parts/agent_metrics.hpp"
 #include "node/agent/resources/machine/machine.hpp"
 #include "node/agent/resources/resource_state.hpp"
+#include "node/agent/resources/resources.capnp.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 #include "schema/base/log/logging.hpp"
 
@@ -26,10 +27,10 @@ void PodLimits::enforce(const PodPtr& pod) {
   if (pod_.may_have_sandbox() || std::exchange(released_, true)) return;
   pod_.setup().files->post(
       pod_.name.namespace_, pod_.name.uid,
-      [pod, resources = pod_.node.resources,
+      [pod, resources = pod_.node.resources_actor,
        logs = pod_.tracked.eviction || pod->status.reason == "Evicted", folder = pod_.folder()] {
         release_storage(folder, logs);
-        resources->mark_released(pod->metadata.uid);
+        resources.send_unbounded(PodReleased{pod->metadata.uid});
       });
 }
 
@@ -51,7 +52,8 @@ void PodLimits::finish_shutdown(const core::Pod& pod, bool waits_for_drivers) {
       is_terminal(pod.status.phase)
           ? !pod_.may_have_sandbox() && !waits_for_drivers
           : pod_.tracked.report_failed && is_terminal(phase_of(in, facts_of(in)).phase);
-  if (done) pod_.node.resources->mark_released(pod_.name.uid);
+  if (done && !std::exchange(shutdown_finished_, true))
+    pod_.node.resources_actor.send_unbounded(PodReleased{pod_.name.uid});
 }
 
 void PodLimits::limit_sandbox(const core::Pod& pod) {
@@ -90,10 +92,12 @@ void PodLimits::check_storage(const PodPtr& pod) {
   ask(pod_.runtime(), runtime::ReadStats{pod_.name.uid, reply});
 }
 
+// If the request for an eviction is refused, the next measurement repeats it.
 void PodLimits::on(const StorageMeasured& m) {
   measuring_ = false;
   measured_ = pod_.context.now();
-  if (m.exceeded && !pod_.tracked.eviction) pod_.node.resources->evict(pod_.name.uid, *m.exceeded);
+  if (m.exceeded && !pod_.tracked.eviction)
+    (void)pod_.node.resources_actor.send(LimitExceeded{pod_.name.uid, *m.exceeded});
   pod_.reconcile();
 }
 

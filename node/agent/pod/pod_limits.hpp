@@ -30,6 +30,7 @@ class PodLimits {
   LocalPod& pod_;
   std::optional<runtime::Resources> applied_;  // as last sent to the runtime
   bool released_ = false;                      // the pod's storage has been released
+  bool shutdown_finished_ = false;
   bool rank_recorded_ = false;
   bool measuring_ = false;
   MonoTime measured_{};

@@ -1,10 +1,10 @@
 #pragma once
 // ResourceState holds what ResourcesActor has found and decided, for the other actors of its node.
-// It survives their restarts. Thread safe.
-
-#include <mutex>
+// It survives their restarts. Only ResourcesActor changes it; any thread may call the const
+// functions, which read published snapshots.
 
 #include "node/agent/resources/eviction/victims.hpp"
+#include "schema/base/published.hpp"
 #include "schema/kinds/core/node.hpp"
 
 namespace shoal::agent {
@@ -18,51 +18,56 @@ struct NodeReport {
 
 class ResourceState {
  public:
-  std::shared_ptr<const NodeReport> report() const {  // null until the first one
-    std::lock_guard lock(mutex_);
-    return report_;
-  }
-  void set_report(NodeReport report) {
-    std::lock_guard lock(mutex_);
-    report_ = std::make_shared<const NodeReport>(std::move(report));
-  }
-
   struct Evicted {
     Eviction eviction;
     bool released = false;  // the pod's processes and files are gone
     bool awaited = false;
   };
+
+  std::shared_ptr<const NodeReport> report() const { return *report_.get(); }  // null at first
   std::optional<Evicted> evicted(const Uid& pod) const {
-    std::lock_guard lock(mutex_);
-    const auto found = evicted_.find(pod);
-    return found == evicted_.end() ? std::nullopt : std::optional(found->second);
+    const auto all = evicted_.get();
+    const auto found = all->find(pod);
+    return found == all->end() ? std::nullopt : std::optional(found->second);
+  }
+
+  void set_report(NodeReport report) {
+    report_.publish(std::make_shared<const NodeReport>(std::move(report)));
   }
   void evict(const Uid& pod, Eviction eviction) {
-    std::lock_guard lock(mutex_);
-    evicted_[pod].eviction = std::move(eviction);
-    evicted_[pod].awaited = false;
+    auto all = *evicted_.get();
+    all[pod].eviction = std::move(eviction);
+    all[pod].awaited = false;
+    evicted_.publish(std::move(all));
   }
   // Returns an evicted pod that is not released yet, and its grace period; each pod only once.
   std::optional<std::pair<Uid, Duration>> next_to_await() {
-    std::lock_guard lock(mutex_);
-    for (auto& [pod, state] : evicted_)
-      if (!state.released && !std::exchange(state.awaited, true))
-        return std::pair(pod, state.eviction.grace);
+    const auto before = evicted_.get();
+    for (const auto& [pod, state] : *before) {
+      if (state.released || state.awaited) continue;
+      auto all = *before;
+      all[pod].awaited = true;
+      evicted_.publish(std::move(all));
+      return std::pair(pod, state.eviction.grace);
+    }
     return std::nullopt;
   }
   void mark_released(const Uid& pod) {
-    std::lock_guard lock(mutex_);
-    if (evicted_.contains(pod)) evicted_[pod].released = true;
+    if (!evicted(pod)) return;
+    auto all = *evicted_.get();
+    all[pod].released = true;
+    evicted_.publish(std::move(all));
   }
   void forget(const Uid& pod) {
-    std::lock_guard lock(mutex_);
-    evicted_.erase(pod);
+    if (!evicted(pod)) return;
+    auto all = *evicted_.get();
+    all.erase(pod);
+    evicted_.publish(std::move(all));
   }
 
  private:
-  mutable std::mutex mutex_;
-  std::shared_ptr<const NodeReport> report_;
-  std::map<Uid, Evicted> evicted_;
+  Published<std::shared_ptr<const NodeReport>> report_;
+  Published<std::map<Uid, Evicted>> evicted_;
 };
 
 }  // namespace shoal::agent

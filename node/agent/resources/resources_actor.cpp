@@ -27,7 +27,7 @@ constexpr Duration postponement_max = 120s;  // while the disk gains room, or th
 }  // namespace
 
 Status ResourcesActor::start() {
-  if (const auto before = parts_->resources->report())
+  if (const auto before = state_->report())
     report_ = *before;
   else if (const auto node = setup().view().get<core::Node>("", setup().node))
     report_ = report_in(node->status);
@@ -37,6 +37,13 @@ Status ResourcesActor::start() {
   on(CheckShutdown{});
   on(MeasureNode{});
   return {};
+}
+
+void ResourcesActor::on(const LimitExceeded& m) {
+  const PodRef actor = parts_->table->find_uid(m.uid);
+  if (!actor || state_->evicted(m.uid)) return;
+  state_->evict(m.uid, m.eviction);
+  (void)actor.send(ReconcilePod{});
 }
 
 ResourcesActor::Pods ResourcesActor::active_pods() const {
@@ -60,15 +67,15 @@ void ResourcesActor::on(const ImagesListed& m) {
 }
 
 void ResourcesActor::publish() {
-  if (const auto before = parts_->resources->report(); before && *before == report_) return;
-  parts_->resources->set_report(report_);
+  if (const auto before = state_->report(); before && *before == report_) return;
+  state_->set_report(report_);
   (void)parts_->registrar.send(NodeChanged{});
 }
 
 void ResourcesActor::on(const MeasureNode&) {
   // Only a measurement that begins after the victim is gone can justify another eviction.
   if (victim_) {
-    const auto state = parts_->resources->evicted(victim_->uid);
+    const auto state = state_->evicted(victim_->uid);
     const bool overdue =
         adopted_at_ && context().now() > std::max(victim_->killed, *adopted_at_) + release_timeout;
     if (!state || state->released || overdue) {
@@ -114,7 +121,7 @@ void ResourcesActor::on(const NodeMeasured& m) {
 // Pods that were evicted for their own limits, or before a restart, also make room.
 void ResourcesActor::await_victim() {
   if (victim_) return;
-  if (const auto next = parts_->resources->next_to_await())
+  if (const auto next = state_->next_to_await())
     victim_ = {next->first, context().now() + next->second, next->second};
 }
 
@@ -176,14 +183,14 @@ void ResourcesActor::on(const PodsMeasured& m) {
   await_victim();
   if (victim_ || !shortage_ || shortage_->signal != signal) return;
   std::erase_if(pods, [&](const PodUsage& each) {
-    const auto before = parts_->resources->evicted(each.pod->metadata.uid);
+    const auto before = state_->evicted(each.pod->metadata.uid);
     return before && (before->released || before->eviction.grace <= shortage_->grace_max);
   });
   const PodUsage* chosen = choose_victim(*shortage_, pods);
   const PodRef actor = chosen ? parts_->table->find_uid(chosen->pod->metadata.uid) : PodRef();
   if (!actor || postpone_eviction(pods, *chosen)) return;
   postponed_.reset();
-  parts_->resources->evict(chosen->pod->metadata.uid, eviction_for(*shortage_, *chosen));
+  state_->evict(chosen->pod->metadata.uid, eviction_for(*shortage_, *chosen));
   if (setup().metrics) setup().metrics->evictions.with({name_of(shortage_->signal)}).add();
   images_removed_ = false;
   await_victim();
@@ -213,7 +220,7 @@ ResourcesActor::Pods ResourcesActor::pods_to_shut_down() const {
   for (auto& pod : setup().view().by_index<core::Pod>("node", setup().node))
     if (pod && !is_mirror_pod(*pod)) pods.push_back(std::move(pod.value));
   std::erase_if(pods, [this](const auto& pod) {
-    const auto state = parts_->resources->evicted(pod->metadata.uid);
+    const auto state = state_->evicted(pod->metadata.uid);
     return state ? state->released : is_terminal(pod->status.phase);
   });
   return pods;
@@ -231,8 +238,8 @@ void ResourcesActor::on(const CheckShutdown&) {
   const Pods pods = pods_to_shut_down();
   for (auto& [uid, eviction] : shutdown_victims(pods, elapsed, grace_max)) {
     const PodRef actor = parts_->table->find_uid(uid);
-    if (!actor || parts_->resources->evicted(uid)) continue;
-    parts_->resources->evict(uid, std::move(eviction));
+    if (!actor || state_->evicted(uid)) continue;
+    state_->evict(uid, std::move(eviction));
     (void)actor.send(ReconcilePod{});
   }
   const auto node = setup().view().get<core::Node>("", setup().node);

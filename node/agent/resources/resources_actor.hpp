@@ -12,9 +12,14 @@ namespace shoal::agent {
 
 class ResourcesActor final : public Actor<ResourcesActor, ResourcesMail> {
  public:
-  ResourcesActor(Context& context, std::shared_ptr<const NodeParts> parts)
-      : Actor(context), parts_(std::move(parts)) {}
+  // `state` is the object that the other actors read as NodeParts::resources.
+  ResourcesActor(Context& context, std::shared_ptr<const NodeParts> parts,
+                 std::shared_ptr<ResourceState> state)
+      : Actor(context), parts_(std::move(parts)), state_(std::move(state)) {}
   Status start() override;
+  void on(const LimitExceeded& m);
+  void on(const PodReleased& m) { state_->mark_released(m.uid); }
+  void on(const PodGone& m) { state_->forget(m.uid); }
   void on(const MeasureNode&);
   void on(const NodeMeasured& m);
   void on(const RefreshImages&);
@@ -48,6 +53,7 @@ class ResourcesActor final : public Actor<ResourcesActor, ResourcesMail> {
   const AgentSetup& setup() const { return *parts_->setup; }
 
   std::shared_ptr<const NodeParts> parts_;
+  std::shared_ptr<ResourceState> state_;
   PressureHistory history_;
   NodeReport report_;
   std::optional<std::string> image_folder_;  // nothing until the runtime has answered
