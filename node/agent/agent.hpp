@@ -6,7 +6,7 @@
 //   <node>/agent                    AgentActor: finds this node's pods, writes their status
 //   <node>/registrar                RegistrarActor: maintains the Node object and its Lease
 //   <node>/resources                ResourcesActor: measures a real node, and evicts pods
-//   <node>/static-pods              StaticPodsActor: runs the manifests of a folder
+//   <node>/static-pods              StaticPodsActor: turns the manifests of a folder into pods
 //   <node>/pods/<namespace>/<name>  PodActor: decides for one pod; below its path are the actors of
 //                                   its containers and probes (pod/pod_children.hpp)
 //   <node>/runtime                  serves the messages for the container runtime

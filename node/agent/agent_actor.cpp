@@ -52,8 +52,9 @@ store::ResourceFilter watched_resources() {
   return watched;
 }
 
-AgentActor::AgentActor(Context& context, std::shared_ptr<const NodeParts> parts)
-    : Actor(context), parts_(std::move(parts)) {
+AgentActor::AgentActor(Context& context, std::shared_ptr<const NodeParts> parts,
+                       std::shared_ptr<PodTable> table)
+    : Actor(context), parts_(std::move(parts)), table_(std::move(table)) {
   admission_.reserve_ports(setup().own_ports);
 }
 
@@ -66,6 +67,47 @@ Status AgentActor::start() {
   check_soon();
   send_later(relist_delay(setup(), context().random()), Relist{});
   return {};
+}
+
+// Adds the pod to the table and starts its actor, unless it has one already. The actor then
+// reconciles the pod.
+void AgentActor::start_pod_actor(const PodName& name, RuntimeStatusPtr runtime_status,
+                                 std::optional<Rejection> rejection, LastSeen last_seen,
+                                 bool finished) {
+  const std::string id = name.id();
+  const auto entry = table_->find(id);
+  const PodRef ref = entry ? entry->ref : make_ref<PodActor>(pod_mailbox_max);
+  const bool needs_address = !parts_->runs_images && !rejection && !finished;
+  // Add the entry first, because the actor reads it when it starts.
+  table_->put(id, {name.uid, ref, std::move(rejection), entry ? entry->allocation : Allocation(),
+                   std::move(last_seen),
+                   needs_address ? table_->addresses().claim(name.uid) : std::string()});
+  auto state = std::make_shared<PodActorState>(
+      PodActorState{parts_, std::make_shared<const PodName>(name), ref});
+  auto spec = worker<PodActor>(id, ref, std::move(state), std::move(runtime_status));
+  spec.shutdown(Shutdown::kill());
+  parts_->pods.start_child_unbounded(std::move(spec));
+  (void)ref.send(ReconcilePod{});
+}
+
+// Static pods do not wait for a leader, so this may happen before the adoption.
+void AgentActor::on(const StartStaticPods&) {
+  const auto& static_pods = setup().static_pods;
+  if (!static_pods || !static_pods->loaded()) return;
+  if (!table_->static_pods_adopted()) {
+    const StaticPods::Sandboxes found = static_pods->found();
+    // A new pod must not get an address that is in use.
+    for (const auto& sandbox : found) table_->addresses().hold(sandbox.uid, sandbox.ip);
+    for (const auto& sandbox : found) {
+      const PodName name{sandbox.pod_namespace, sandbox.name, sandbox.uid};
+      if (is_static_uid(name.uid) && !table_->find(name.id()))
+        start_pod_actor(name, std::make_shared<const runtime::SandboxStatus>(sandbox));
+    }
+    table_->mark_static_pods_adopted();
+  }
+  for (const auto& pod : static_pods->all())
+    if (const PodName name = PodName::of(*pod); !table_->find(name.id()))
+      start_pod_actor(name, nullptr);
 }
 
 void AgentActor::on(const Changed&) {
@@ -130,6 +172,7 @@ void AgentActor::on(const SandboxesListed& m) {
 // Before the agent does anything else under a new epoch, it begins to stop pods that are not bound
 // to this node any more.
 void AgentActor::adopt(const SandboxesListed& listed) {
+  on(StartStaticPods{});
   const NodeEpoch epoch = *listed.adoption;
   const objects::View view = setup().view();
   std::set<Uid> bound;
@@ -137,13 +180,13 @@ void AgentActor::adopt(const SandboxesListed& listed) {
     bound.insert(object->uid);
     return true;
   });
-  auto table = parts_->table->all();
+  auto table = table_->all();
   found_.clear();
   std::map<std::pair<std::string, std::string>, size_t> names;
   for (const auto& each : listed.value) ++names[{each.pod_namespace, each.name}];
   for (const auto& each : listed.value) {
     auto runtime_status = std::make_shared<const runtime::SandboxStatus>(each);
-    parts_->table->hold_address(runtime_status->uid, runtime_status->ip);
+    table_->addresses().hold(runtime_status->uid, runtime_status->ip);
     if (bound.contains(runtime_status->uid) || may_be_static(runtime_status->uid) ||
         stop_orphan(runtime_status,
                     names[{runtime_status->pod_namespace, runtime_status->name}] - 1))
@@ -164,10 +207,10 @@ void AgentActor::adopt(const SandboxesListed& listed) {
 // A successor with the same name starts afterwards. Returns false if another pod has that name.
 bool AgentActor::stop_orphan(const RuntimeStatusPtr& orphan, size_t same_name_count) {
   if (is_static_uid(orphan->uid)) return false;
-  if (parts_->table->find_uid(orphan->uid)) return true;
+  if (table_->find_uid(orphan->uid)) return true;
   const PodName name{orphan->pod_namespace, orphan->name, orphan->uid};
-  if (same_name_count > 0 || parts_->table->find(name.id())) return false;
-  start_pod_actor(parts_, name, orphan, std::nullopt, {before_start_[orphan->uid], std::nullopt});
+  if (same_name_count > 0 || table_->find(name.id())) return false;
+  start_pod_actor(name, orphan, std::nullopt, {before_start_[orphan->uid], std::nullopt});
   return true;
 }
 
@@ -178,7 +221,7 @@ void AgentActor::on(const RemoveOrphan& m) {
 void AgentActor::on(const SandboxRemoved& m) {
   if (!m.status.ok() && m.status.code() != Code::not_found)
     return (void)send_later(retry_after, RemoveOrphan{m.uid});
-  parts_->table->release_address(m.uid);
+  table_->addresses().release(m.uid);
   if (setup().files) remove_folder(m.uid);
   orphans_.erase(m.uid);
   if (orphans_.empty()) finish_adoption(epoch_);
@@ -189,7 +232,7 @@ void AgentActor::finish_adoption(NodeEpoch epoch) {
   adopting_ = false;
   adopted_ = epoch;
   seen_.clear();
-  parts_->table->adopt(epoch);
+  table_->adopt(epoch);
   (void)parts_->registrar.send(AgentReady{epoch});
   reconcile();
   if (!setup().files) return;
@@ -208,7 +251,7 @@ void AgentActor::on(const FoldersListed& m) {
     return true;
   });
   for (const Uid& uid : stale)
-    if (!parts_->table->find_uid(uid) && !may_be_static(uid)) remove_folder(uid);
+    if (!table_->find_uid(uid) && !may_be_static(uid)) remove_folder(uid);
 }
 
 // A large folder must not delay the jobs of the node itself, which have the group "".
@@ -234,7 +277,7 @@ void AgentActor::finish_relist(const SandboxesListed& listed) {
   std::map<Uid, RuntimeStatusPtr> runtime_status;
   for (const auto& each : listed.value)
     runtime_status[each.uid] = std::make_shared<const runtime::SandboxStatus>(each);
-  for (const auto& [id, entry] : parts_->table->all()) {
+  for (const auto& [id, entry] : table_->all()) {
     auto at = runtime_status.find(entry.uid);
     (void)entry.ref.send(
         PodRuntimeStatus{at == runtime_status.end() ? nullptr : at->second, asked});
@@ -267,7 +310,7 @@ void AgentActor::sync_pods(const objects::View& view) {
     return true;
   });
   // Deleted pods make room before new ones are admitted.
-  for (const auto& [id, entry] : parts_->table->all_except(here))
+  for (const auto& [id, entry] : table_->all_except(here))
     if (!is_static_uid(entry.uid)) {
       seen_.erase(id);
       admission_.forget(id);
@@ -298,10 +341,10 @@ void AgentActor::sync_pods(const objects::View& view) {
 void AgentActor::allocate(const core::Pod& pod) {
   const std::string id = pod.metadata.namespace_ + "/" + pod.metadata.name;
   const WorkMark mark(admission_component, "/pods/" + id);
-  auto entry = parts_->table->find(id);
+  auto entry = table_->find(id);
   if (!entry || entry->uid != pod.metadata.uid) return;
   entry->allocation = admission_.allocate(pod);
-  parts_->table->put(id, *entry);
+  table_->put(id, *entry);
   (void)entry->ref.send(ReconcilePod{});
 }
 
@@ -338,15 +381,15 @@ void AgentActor::see_pod(const core::Pod& pod, const store::ObjectPtr& stored) {
   if (setup().static_pods && is_mirror_pod(pod)) return see_mirror(pod, id);
   auto runtime_status = found_.find(name.uid);
   auto rejection = admission_.see(pod, runtime_status != found_.end());
-  auto entry = parts_->table->find(id);
+  auto entry = table_->find(id);
   seen.is_new = !entry && runtime_status == found_.end();
   if (!entry || (entry->uid == name.uid && first)) {
-    start_pod_actor(parts_, name, runtime_status == found_.end() ? nullptr : runtime_status->second,
-                    std::move(rejection), {stored, epoch_});
+    start_pod_actor(name, runtime_status == found_.end() ? nullptr : runtime_status->second,
+                    std::move(rejection), {stored, epoch_}, is_terminal(pod.status.phase));
   } else {
     if (entry->uid == name.uid) {
       entry->last_seen = {stored, epoch_};
-      parts_->table->put(id, *entry);
+      table_->put(id, *entry);
     }
     (void)entry->ref.send(ReconcilePod{!first});
   }
@@ -368,8 +411,8 @@ void AgentActor::see_unreadable(const store::ObjectPtr& stored) {
   const auto parts = objects::split_key(stored->key);
   const PodName name{std::string(parts.namespace_), std::string(parts.name), stored->uid};
   if (const auto runtime_status = found_.find(name.uid);
-      runtime_status != found_.end() && !parts_->table->find(name.id()))
-    start_pod_actor(parts_, name, runtime_status->second, std::nullopt, {stored, epoch_});
+      runtime_status != found_.end() && !table_->find(name.id()))
+    start_pod_actor(name, runtime_status->second, std::nullopt, {stored, epoch_});
 }
 
 // A mirror pod only reserves the resources of its static pod.
@@ -384,12 +427,12 @@ void AgentActor::see_mirror(const core::Pod& pod, const std::string& id) {
   else
     admission_.forget(id);
   (void)parts_->static_pods.send(StaticPodsChanged{});
-  if (auto earlier = parts_->table->find(id)) (void)earlier->ref.send(ReconcilePod{});
+  if (auto earlier = table_->find(id)) (void)earlier->ref.send(ReconcilePod{});
 }
 
 bool AgentActor::may_be_static(const Uid& uid) const {
   return setup().static_pods && is_static_uid(uid) &&
-         (!setup().static_pods->loaded() || parts_->table->find_uid(uid));
+         (!table_->static_pods_adopted() || table_->find_uid(uid));
 }
 
 void AgentActor::see_references(const store::Snapshot& snapshot) {
@@ -410,7 +453,7 @@ void AgentActor::see_references(const store::Snapshot& snapshot) {
       changed = changed || before == references_.end() || before->second != revision;
     }
     if (std::exchange(seen.is_new, false) || !changed) continue;
-    if (auto at = parts_->table->find(id)) (void)at->ref.send(ReconcilePod{true});
+    if (auto at = table_->find(id)) (void)at->ref.send(ReconcilePod{true});
   }
   references_ = std::move(now);
 }
@@ -435,13 +478,13 @@ void AgentActor::await_exits() {
 
 void AgentActor::on(const RuntimeExits& m) {
   for (const runtime::ContainerExited& exited : m.exits)
-    if (auto ref = parts_->table->find_uid(exited.key.pod_uid)) (void)ref.send(PodExit{exited});
+    if (auto ref = table_->find_uid(exited.key.pod_uid)) (void)ref.send(PodExit{exited});
   await_exits();
 }
 
 // The actor of the pod is finished. It must be stopped, because another pod may have the same name.
 void AgentActor::on(const PodGone& m) {
-  auto entry = parts_->table->find(m.id);
+  auto entry = table_->find(m.id);
   if (!entry || entry->uid != m.uid) return;
   if (!stopping_.insert(m.id).second) return;
   parts_->pods.send_unbounded(
@@ -451,7 +494,7 @@ void AgentActor::on(const PodGone& m) {
 void AgentActor::on(const ChildStopped& m) {
   stopping_.erase(m.id);
   admission_.forget(m.id);  // the pod's actor may have noticed the deletion first
-  parts_->table->erase(m.id);
+  table_->erase(m.id);
   if (parts_->resources_actor) parts_->resources_actor.send_unbounded(PodGone{m.id, m.uid});
   if (parts_->prober) parts_->prober.send_unbounded(EndNetworkChecks{m.uid});
   seen_.erase(m.id);

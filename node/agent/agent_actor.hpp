@@ -22,7 +22,9 @@ inline constexpr Duration relist_every = 30s;
 
 class AgentActor final : public Actor<AgentActor, AgentMail> {
  public:
-  AgentActor(Context& context, std::shared_ptr<const NodeParts> parts);
+  // `table` is the object that the other actors read as NodeParts::table.
+  AgentActor(Context& context, std::shared_ptr<const NodeParts> parts,
+             std::shared_ptr<PodTable> table);
   Status start() override;
   void on(const Changed& m);
   void on(const RuntimeExits& m);
@@ -30,6 +32,7 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
   void on(const PermitGranted& m) { status_writer_.add_permit(m.permit); }
   void on(const PodGone& m);
   void on(const ReadLog& m) { log_readers_.add(m); }
+  void on(const StartStaticPods&);
   void on(const SyncPods&);
   void on(const CaughtUp& m);
   void on(const RetryAdoption&);
@@ -52,6 +55,9 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
     bool is_new = false;                  // its actor is new, and reads these objects anyway
   };
 
+  void start_pod_actor(const PodName& name, RuntimeStatusPtr runtime_status,
+                       std::optional<Rejection> rejection = {}, LastSeen last_seen = {},
+                       bool finished = false);
   void await_exits();
   void check_soon();
   void reconcile();
@@ -75,6 +81,7 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
   const AgentSetup& setup() const { return *parts_->setup; }
 
   std::shared_ptr<const NodeParts> parts_;
+  std::shared_ptr<PodTable> table_;
   NodeEpoch epoch_;
   std::optional<NodeEpoch> adopted_;  // the epoch under which the pods were taken over
   bool caught_up_ = false;

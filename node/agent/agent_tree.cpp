@@ -19,7 +19,8 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
   auto parts = std::make_shared<NodeParts>();
   parts->runtime_name = setup->runtime.capabilities.name;
   parts->runs_images = setup->runtime.capabilities.images;
-  parts->table = std::make_shared<PodTable>(setup->pod_cidr);
+  const auto table = std::make_shared<PodTable>(setup->pod_cidr);
+  parts->table = table;
   const auto resources = std::make_shared<ResourceState>();
   parts->resources = resources;
   if (!setup->simulated) parts->prober = make_ref<ProberActor>();
@@ -45,7 +46,7 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
     children.push_back(
         worker<ResourcesActor>("resources", parts->resources_actor, shared, resources));
   children.push_back(worker<RegistrarActor>("registrar", parts->registrar, shared));
-  children.push_back(worker<AgentActor>("agent", agent, shared));
+  children.push_back(worker<AgentActor>("agent", agent, shared, table));
   if (parts->static_pods)
     children.push_back(worker<StaticPodsActor>("static-pods", parts->static_pods, shared));
   return children;

@@ -18,20 +18,21 @@ struct AgentMail $Mail.mailbox {
     permitGranted @3 :PermitGranted;  # The agent may begin another write.
     podGone @4 :PodGone;  # Nothing is left of a pod, so its actor can be stopped.
     readLog @5 :ReadLog;  # Stream the log of a container.
+    startStaticPods @6 :Void;  # A static pod may lack its actor. May be lost or repeated.
 
     # The actor's own messages.
-    syncPods @6 :Void;  # Handle the changes since the last such message.
-    caughtUp @7 :CaughtUp;  # The replica has caught up with the leader after a start.
-    retryAdoption @8 :Void;  # The leader or the runtime had failed, so ask again.
-    relist @9 :Void;  # Compare the runtime's pods with the known ones.
-    sandboxesListed @10 :SandboxesListed;  # The runtime's pods, for an adoption or a relist.
-    removeOrphan @11 :RemoveOrphan;  # Try again to kill a pod that must not run here.
-    sandboxRemoved @12 :SandboxRemoved;  # The attempt to kill such a pod has ended.
-    foldersListed @13 :FoldersListed;  # The pods that have files on the disk.
-    childStopped @14 :ChildStopped;  # The actor of a pod has ended after PodGone.
-    statusWritten @15 :StatusWritten;  # The write for a PodStatusReport has ended.
-    readMoreLog @16 :ReadMoreLog;  # The pause of a stream of a log has ended.
-    logChunkRead @17 :LogChunkRead;  # The runtime has read the next lines for such a stream.
+    syncPods @7 :Void;  # Handle the changes since the last such message.
+    caughtUp @8 :CaughtUp;  # The replica has caught up with the leader after a start.
+    retryAdoption @9 :Void;  # The leader or the runtime had failed, so ask again.
+    relist @10 :Void;  # Compare the runtime's pods with the known ones.
+    sandboxesListed @11 :SandboxesListed;  # The runtime's pods, for an adoption or a relist.
+    removeOrphan @12 :RemoveOrphan;  # Try again to kill a pod that must not run here.
+    sandboxRemoved @13 :SandboxRemoved;  # The attempt to kill such a pod has ended.
+    foldersListed @14 :FoldersListed;  # The pods that have files on the disk.
+    childStopped @15 :ChildStopped;  # The actor of a pod has ended after PodGone.
+    statusWritten @16 :StatusWritten;  # The write for a PodStatusReport has ended.
+    readMoreLog @17 :ReadMoreLog;  # The pause of a stream of a log has ended.
+    logChunkRead @18 :LogChunkRead;  # The runtime has read the next lines for such a stream.
   }
 }
 
@@ -170,13 +171,14 @@ struct WriteEnded {
 
 struct StaticPodsMail $Mail.mailbox {
   union {
-    staticPodsChanged @0 :Void;  # A static pod or a mirror pod has changed.
+    staticPodsChanged @0 :Void;  # A mirror pod has changed.
+    podStatusReport @1 :PodStatusReport;  # Store the status of a static pod, or remove the pod.
 
     # The actor's own messages.
-    scanManifests @1 :Void;  # Read the folder again.
-    manifestsScanned @2 :ManifestsScanned;  # It has been read.
-    sandboxesListed @3 :SandboxesListed;  # The runtime's pods, for their adoption.
-    writeEnded @4 :WriteEnded;  # A write of a mirror pod has ended.
+    scanManifests @2 :Void;  # Read the folder again.
+    manifestsScanned @3 :ManifestsScanned;  # It has been read.
+    sandboxesListed @4 :SandboxesListed;  # The runtime's pods, for their adoption.
+    writeEnded @5 :WriteEnded;  # A write of a mirror pod has ended.
   }
 }
 

@@ -4,8 +4,8 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 #include <set>
+#include <vector>
 
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/agent/lifecycle/pod_input.hpp"
@@ -13,6 +13,7 @@
 #include "node/agent/parts/address_pool.hpp"
 #include "node/agent/parts/pod.capnp.hpp"
 #include "node/agent/parts/setup.hpp"
+#include "schema/base/published.hpp"
 #include "schema/base/work_mark.hpp"
 
 namespace shoal::agent {
@@ -43,9 +44,9 @@ struct LastSeen {
   std::optional<NodeEpoch> epoch;  // of the node; nothing: before the agent started
 };
 
-// PodTable contains the actor of each pod, and the epoch with which the agent has taken over the
-// node. It survives restarts of the agent and the registrar, so other actors can continue. Thread
-// safe.
+// PodTable contains the actor and the address of each pod, and the epoch with which the agent has
+// taken over the node. It survives restarts of actors. Only AgentActor changes it; any thread may
+// call the const functions, which read published snapshots.
 class PodTable {
  public:
   explicit PodTable(const std::string& cidr) : addresses_(cidr) {}
@@ -56,68 +57,40 @@ class PodTable {
     std::optional<Rejection> rejection;
     Allocation allocation = {};
     LastSeen last_seen = {};
+    std::string address = {};  // for a new sandbox; empty: the pod has none from the node's range
   };
-  std::map<std::string, Entry> all() const {
-    std::lock_guard lock(mutex_);
-    return entries_;
-  }
-  std::map<std::string, Entry> all_except(const std::set<std::string_view>& ids) const {
-    std::lock_guard lock(mutex_);
-    std::map<std::string, Entry> others;
-    for (const auto& entry : entries_)
-      if (!ids.contains(entry.first)) others.insert(entry);
-    return others;
-  }
-  std::optional<Entry> find(const std::string& id) const {
-    std::lock_guard lock(mutex_);
-    auto at = entries_.find(id);
-    return at == entries_.end() ? std::nullopt : std::optional(at->second);
-  }
-  PodRef find_uid(const Uid& uid) const {
-    std::lock_guard lock(mutex_);
-    auto at = by_uid_.find(uid);
-    return at == by_uid_.end() ? PodRef() : at->second;
-  }
-  void put(const std::string& id, Entry entry) {
-    std::lock_guard lock(mutex_);
-    by_uid_[entry.uid] = entry.ref;
-    entries_[id] = std::move(entry);
-  }
-  void erase(const std::string& id) {
-    std::lock_guard lock(mutex_);
-    if (auto at = entries_.find(id); at != entries_.end()) {
-      addresses_.release(at->second.uid);
-      by_uid_.erase(at->second.uid);
-      entries_.erase(at);
-    }
-  }
-  void adopt(NodeEpoch epoch) {
-    std::lock_guard lock(mutex_);
-    adopted_ = epoch;
-  }
-  std::optional<NodeEpoch> adopted() const {
-    std::lock_guard lock(mutex_);
-    return adopted_;
-  }
-  std::string claim_address(const Uid& uid) {
-    std::lock_guard lock(mutex_);
-    return addresses_.claim(uid);
-  }
-  void hold_address(const Uid& uid, const std::string& address) {
-    std::lock_guard lock(mutex_);
-    addresses_.hold(uid, address);
-  }
-  void release_address(const Uid& uid) {
-    std::lock_guard lock(mutex_);
-    addresses_.release(uid);
-  }
+  // An id is a result of PodName::id().
+  std::map<std::string, Entry> all() const { return all_except({}); }
+  std::map<std::string, Entry> all_except(const std::set<std::string_view>& ids) const;
+  std::optional<Entry> find(const std::string& id) const;
+  PodRef find_uid(const Uid& uid) const;
+  std::optional<NodeEpoch> adopted() const { return *adopted_.get(); }
+  // Whether the static pods that an earlier process has left running have got their actors.
+  bool static_pods_adopted() const { return *static_pods_adopted_.get(); }
+
+  void put(const std::string& id, Entry entry);
+  void erase(const std::string& id);  // also releases the pod's address
+  void adopt(NodeEpoch epoch) { adopted_.publish(epoch); }
+  void mark_static_pods_adopted() { static_pods_adopted_.publish(true); }
+  AddressPool& addresses() { return addresses_; }
 
  private:
-  mutable std::mutex mutex_;
-  std::map<std::string, Entry> entries_;  // by "<namespace>/<name>"
-  std::map<Uid, PodRef> by_uid_;
+  // Each entry is published separately, so the index is copied only when a pod comes or goes.
+  struct Row {
+    std::string id;
+    Uid uid;
+    Published<Entry> entry;
+  };
+  using Rows = std::vector<std::shared_ptr<Row>>;
+  struct Index {
+    Rows by_id, by_uid;  // sorted
+  };
+  std::shared_ptr<Row> row_of(const std::string& id) const;
+
+  Published<Index> index_;
+  Published<std::optional<NodeEpoch>> adopted_;
+  Published<bool> static_pods_adopted_;
   AddressPool addresses_;
-  std::optional<NodeEpoch> adopted_;
 };
 
 struct NodeParts {
@@ -128,7 +101,7 @@ struct NodeParts {
   Ref<ResourcesMail> resources_actor;  // only with AgentSetup::machine
   Ref<ProberMail> prober;  // null: simulated pods have no network, and pass every network check
   SupervisorRef pods = make_supervisor_ref();
-  std::shared_ptr<PodTable> table;
+  std::shared_ptr<const PodTable> table;
   std::shared_ptr<const ResourceState> resources;
   std::string runtime_name;
   bool runs_images = false;  // runtime::Capabilities::images

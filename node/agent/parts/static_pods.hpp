@@ -1,14 +1,16 @@
 #pragma once
 // StaticPods takes the place of the replica for the static pods of a node: it holds their objects
-// with their status. It survives restarts of actors. Thread safe.
+// with their status. It survives restarts of actors. Only StaticPodsActor changes it; any thread
+// may call the const functions, which read published snapshots.
 
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <vector>
 
+#include "node/runtime/runtime.hpp"
 #include "schema/base/ids.hpp"
+#include "schema/base/published.hpp"
 #include "schema/kinds/core/pod.hpp"
 
 namespace shoal::agent {
@@ -16,6 +18,7 @@ namespace shoal::agent {
 class StaticPods {
  public:
   using PodPtr = std::shared_ptr<const core::Pod>;
+  using Sandboxes = std::vector<runtime::SandboxStatus>;
   explicit StaticPods(std::string folder) : folder_(std::move(folder)) {}
   const std::string& folder() const { return folder_; }  // empty: the node has no static pods
 
@@ -35,15 +38,16 @@ class StaticPods {
 
   // Whether the folder has been read. Until then, it is unknown which static pods should keep
   // running.
-  bool loaded() const;
-  void mark_loaded();
+  bool loaded() const { return found_.get()->has_value(); }
+  // `found` are all sandboxes that the runtime has at this time.
+  void mark_loaded(Sandboxes found) { found_.publish(std::move(found)); }
+  Sandboxes found() const { return found_.get()->value_or(Sandboxes()); }
 
  private:
   const std::string folder_;
-  mutable std::mutex mutex_;
-  std::map<Uid, PodPtr> pods_;
-  std::map<Uid, Uid> mirrors_;
-  bool loaded_ = false;
+  Published<std::map<Uid, PodPtr>> pods_;
+  Published<std::map<Uid, Uid>> mirrors_;
+  Published<std::optional<Sandboxes>> found_;
 };
 
 }  // namespace shoal::agent

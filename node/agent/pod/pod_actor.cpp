@@ -13,23 +13,6 @@
 
 namespace shoal::agent {
 
-void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name,
-                     std::shared_ptr<const runtime::SandboxStatus> runtime_status,
-                     std::optional<Rejection> rejection, LastSeen last_seen) {
-  const std::string id = name.id();
-  auto entry = parts->table->find(id);
-  PodRef ref = entry ? entry->ref : make_ref<PodActor>(pod_mailbox_max);
-  // Add the entry first, because the actor reads it when it starts.
-  parts->table->put(id, {name.uid, ref, std::move(rejection),
-                         entry ? entry->allocation : Allocation(), std::move(last_seen)});
-  auto state = std::make_shared<PodActorState>(
-      PodActorState{parts, std::make_shared<const PodName>(std::move(name)), ref});
-  auto spec = worker<PodActor>(id, ref, std::move(state), std::move(runtime_status));
-  spec.shutdown(Shutdown::kill());
-  parts->pods.start_child_unbounded(std::move(spec));
-  (void)ref.send(ReconcilePod{});
-}
-
 PodActor::PodActor(Context& context, std::shared_ptr<PodActorState> state,
                    std::shared_ptr<const runtime::SandboxStatus> runtime_status)
     : Actor(context),

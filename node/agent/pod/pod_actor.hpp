@@ -74,10 +74,4 @@ class PodActor final : public Actor<PodActor, PodMail>, public WorksOnObject {
   std::unique_ptr<const core::Pod> removed_;  // stands in for the object while the pod is stopped
 };
 
-// Adds the pod to the table and starts its actor, unless it has one already. The actor then
-// reconciles the pod.
-void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name,
-                     std::shared_ptr<const runtime::SandboxStatus> runtime_status,
-                     std::optional<Rejection> rejection, LastSeen last_seen = {});
-
 }  // namespace shoal::agent

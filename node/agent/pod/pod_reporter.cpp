@@ -6,7 +6,6 @@
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/status.hpp"
 #include "node/agent/parts/agent_metrics.hpp"
-#include "node/agent/parts/static_pods.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "storage/objects/pod_move.hpp"
@@ -145,25 +144,17 @@ void PodReporter::request_deletion() {
   if (!waits_for_answer()) send(nullptr, "");
 }
 
-void PodReporter::store_locally(const core::PodStatus* status) {
-  if (status)
-    pod_.setup().static_pods->set_status(pod_.name.uid, *status);
-  else
-    pod_.setup().static_pods->erase(pod_.name.uid);
-  (void)pod_.node.static_pods.send(StaticPodsChanged{});
-  report_after_ = pod_.context.now() + status_write_gap;
-  pod_.requeue_in(Duration::zero());
-}
-
 void PodReporter::send(std::shared_ptr<const core::PodStatus> status, std::string based_on) {
   reported_ = true;
   if (delay_) pod_.context.cancel(*std::exchange(delay_, std::nullopt));
-  if (is_static_uid(pod_.name.uid)) return store_locally(status.get());
   in_flight_ = true;
   auto reply = pod_.self.reply_as(StatusReported{!status}, report_timeout);
-  (void)pod_.node.agent.send(PodStatusReport{pod_.name.namespace_, pod_.name.name, pod_.name.uid,
-                                             std::move(status), std::move(based_on),
-                                             std::move(reply)});
+  PodStatusReport report{pod_.name.namespace_, pod_.name.name,      pod_.name.uid,
+                         std::move(status),    std::move(based_on), std::move(reply)};
+  if (is_static_uid(pod_.name.uid))
+    (void)pod_.node.static_pods.send(std::move(report));
+  else
+    (void)pod_.node.agent.send(std::move(report));
 }
 
 void PodReporter::on(const StatusReported& m) {
@@ -173,7 +164,7 @@ void PodReporter::on(const StatusReported& m) {
   const bool held_back = std::exchange(held_back_, false);
   // The pause prevents a busy loop if the deletion has changed nothing.
   if (m.status.ok() && m.deletion) return pod_.requeue_in(status_write_gap);
-  // Otherwise the agent notifies this actor when it sees the new status.
+  // Otherwise the receiver of the report notifies this actor when it sees the new status.
   if (m.status.ok()) return held_back ? pod_.reconcile() : void();
   // The write failed because the object has changed or there is no leader. The next check uses the
   // current state.

@@ -1,6 +1,6 @@
 #pragma once
-// PodReporter is the part of a pod's actor that reports on the pod: its status to the agent, its
-// problems as Events, and its transitions in the log.
+// PodReporter is the part of a pod's actor that reports on the pod: its status to the agent (for a
+// static pod, to StaticPodsActor), its problems as Events, and its transitions in the log.
 
 #include "node/agent/pod/local_pod.hpp"
 
@@ -33,7 +33,6 @@ class PodReporter {
   void send(std::shared_ptr<const core::PodStatus> status, std::string based_on);
   bool waits_for_answer();
   void reconcile_after_delay();
-  void store_locally(const core::PodStatus* status);
 
   LocalPod& pod_;
   bool in_flight_ = false;

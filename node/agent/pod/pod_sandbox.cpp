@@ -74,7 +74,8 @@ void PodSandbox::check_policies(const core::Pod& pod, const objects::View& view)
 void PodSandbox::run(const core::Pod& pod) {
   pod_.tracked.sandbox_starting = true;
   SpecContext where = pod_.spec_context();
-  if (!pod_.node.runs_images) where.pod_ip = pod_.node.table->claim_address(pod_.name.uid);
+  if (const auto entry = pod_.node.table->find(pod_.name.id()); entry && !pod_.node.runs_images)
+    where.pod_ip = entry->address;
   const auto answer = pod_.self.reply_as(SandboxCreated{});
   runtime::SandboxSpec spec = sandbox_spec(pod, where);
   for (const auto& init : pod.spec.initContainers)

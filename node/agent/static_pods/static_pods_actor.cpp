@@ -1,8 +1,8 @@
 #include "node/agent/static_pods/static_pods_actor.hpp"
 
+#include <algorithm>
 #include <filesystem>
 
-#include "node/agent/pod/pod_actor.hpp"
 #include "node/agent/static_pods/manifest.hpp"
 #include "node/runtime/shim/host/files.hpp"
 #include "schema/base/json/parse.hpp"
@@ -44,16 +44,28 @@ Result<Manifests> read_manifests(const std::string& folder) {
 
 Status StaticPodsActor::start() {
   if (pods().folder().empty())
-    pods().mark_loaded();
+    pods().mark_loaded({});
   else
     on(ScanManifests{});
+  request_actors();
   return {};
 }
 
 void StaticPodsActor::on(const StaticPodsChanged&) {
   if (!pods().loaded()) return adopt();
   if (scanned_) keep_pods({});
+  request_actors();
   keep_mirrors();
+}
+
+void StaticPodsActor::on(const PodStatusReport& m) {
+  if (m.status)
+    pods().set_status(m.uid, *m.status);
+  else
+    pods().erase(m.uid);
+  m.reply.answer(Done{});
+  (void)parts_->table->find_uid(m.uid).send(ReconcilePod{});
+  on(StaticPodsChanged{});
 }
 
 void StaticPodsActor::on(const ScanManifests&) {
@@ -95,12 +107,9 @@ void StaticPodsActor::adopt() {
 void StaticPodsActor::on(const SandboxesListed& m) {
   adopting_ = false;
   if (!m.status.ok()) return;
-  auto all = m.value;
-  // The agent may still wait for a leader, and a new pod must not get an address that is in use.
-  for (const auto& each : all) parts_->table->hold_address(each.uid, each.ip);
-  std::erase_if(all, [](const auto& each) { return !is_static_uid(each.uid); });
-  keep_pods(all);
-  pods().mark_loaded();
+  keep_pods(m.value);
+  pods().mark_loaded(m.value);
+  request_actors();
 }
 
 // All versions of a pod have the same id, so a new one starts only when the old one is gone.
@@ -117,7 +126,9 @@ void StaticPodsActor::keep_pods(const std::vector<runtime::SandboxStatus>& found
     if (!pods().loaded() && stored) resume_status(pod, *stored, has_sandbox);
     pods().add(std::move(pod));
   };
+  std::set<std::string> taken;  // ids of pods that may not have an actor yet
   for (const auto& pod : pods().all()) {
+    taken.insert(PodName::of(*pod).id());
     if (is_wanted(PodName::of(*pod)) || !pod->metadata.deletionTimestamp.is_zero()) continue;
     pods().terminate(pod->metadata.uid, api::Time::from_unix_ns(to_unix_ns(context().wall())));
     if (const auto actor = parts_->table->find_uid(pod->metadata.uid))
@@ -125,16 +136,25 @@ void StaticPodsActor::keep_pods(const std::vector<runtime::SandboxStatus>& found
   }
   for (const auto& sandbox : found) {
     const PodName name{sandbox.pod_namespace, sandbox.name, sandbox.uid};
-    if (parts_->table->find(name.id())) continue;
     // Without an object, the actor removes the pod.
-    if (is_wanted(name)) add(*wanted[name.id()], true);
-    start_pod_actor(parts_, name, std::make_shared<const runtime::SandboxStatus>(sandbox), {});
+    if (is_static_uid(name.uid) && taken.insert(name.id()).second && is_wanted(name))
+      add(*wanted[name.id()], true);
   }
-  for (const auto& [id, pod] : wanted) {
-    if (parts_->table->find(id)) continue;
-    add(*pod, false);
-    start_pod_actor(parts_, PodName::of(*pod), nullptr, {});
-  }
+  // The table does not show yet which ids belong to the sandboxes that were found.
+  if (pods().loaded() && !parts_->table->static_pods_adopted()) return;
+  for (const auto& [id, pod] : wanted)
+    if (!taken.contains(id) && !parts_->table->find(id)) add(*pod, false);
+}
+
+// A request that is lost is repeated after the next scan.
+void StaticPodsActor::request_actors() const {
+  if (!pods().loaded()) return;
+  const auto all = pods().all();
+  const auto has_actor = [this](const StaticPods::PodPtr& pod) {
+    return static_cast<bool>(parts_->table->find_uid(pod->metadata.uid));
+  };
+  if (!parts_->table->static_pods_adopted() || !std::ranges::all_of(all, has_actor))
+    (void)parts_->agent.send(StartStaticPods{});
 }
 
 void StaticPodsActor::keep_mirrors() {

@@ -1,6 +1,7 @@
 #pragma once
-// StaticPodsActor starts a PodActor for each manifest in a folder, whether or not the cluster has a
-// leader, and maintains the mirror pods of its node. See docs/reference/static-pods.md.
+// StaticPodsActor keeps a pod in StaticPods for each manifest in a folder, and maintains the mirror
+// pods of its node. The agent starts the actors of these pods, whether or not the cluster has a
+// leader. See docs/reference/static-pods.md.
 
 #include <map>
 #include <string>
@@ -27,6 +28,7 @@ class StaticPodsActor final : public Actor<StaticPodsActor, StaticPodsMail> {
       : Actor(context), parts_(std::move(parts)) {}
   Status start() override;
   void on(const StaticPodsChanged&);
+  void on(const PodStatusReport& m);
   void on(const ScanManifests&);
   void on(const ManifestsScanned& m);
   void on(const SandboxesListed& m);
@@ -42,6 +44,7 @@ class StaticPodsActor final : public Actor<StaticPodsActor, StaticPodsMail> {
   void see_files(const Manifests& manifests);
   void adopt();
   void keep_pods(const std::vector<runtime::SandboxStatus>& found);
+  void request_actors() const;
   void keep_mirrors();
   Status write_mirror(const core::Pod* pod, const meta::ObjectMeta& name,
                       const meta::ObjectMeta& node, const objects::View& view);
