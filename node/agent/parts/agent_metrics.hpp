@@ -1,6 +1,6 @@
 #pragma once
 // Metrics about the pods of all agents in a process, with the names that the kubelet uses where
-// possible. Thread safe.
+// possible. Thread safe: like all metrics, the counters of probes are shared, and have a lock.
 
 #include <memory>
 

@@ -1,7 +1,8 @@
 #pragma once
 // HostPorts forwards ports of the node to pods. Each port has a TCP proxy in this process, which
 // needs neither root nor the kernel's packet filters. Connections end with the process, and the pod
-// sees the node as its client. Thread safe: it outlives the pods' actors.
+// sees the node as its client. It outlives the pods' actors, and has a lock because the thread of
+// the loop calls close_connections().
 
 #include <map>
 #include <memory>

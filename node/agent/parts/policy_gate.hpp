@@ -1,7 +1,8 @@
 #pragma once
 // While a cluster has NetworkPolicies, a node drops the packets of a pod until the rules of that
 // pod are in place. PolicyGate tells the actors of pods when that has happened, so that their
-// containers do not lose their first packets. It survives restarts of actors. Thread safe.
+// containers do not lose their first packets. It survives restarts of actors. It has a lock,
+// because a Sync calls update() from a thread of the blocking pool.
 
 #include <map>
 #include <mutex>

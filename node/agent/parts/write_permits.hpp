@@ -1,7 +1,8 @@
 #pragma once
 // WritePermits limits the status writes of all simulated nodes of a process together. Thousands of
 // agents would otherwise overflow the queue of the proposer, and then use all CPU time to plan
-// writes that it refuses. Thread safe; must be owned by a shared_ptr.
+// writes that it refuses. It is a semaphore with a lock, because any thread may destroy a permit,
+// for example with a killed actor or its mail. Must be owned by a shared_ptr.
 
 #include <deque>
 #include <memory>

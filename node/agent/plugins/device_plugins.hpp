@@ -61,7 +61,8 @@ class DevicePlugins {
   DeviceCheckpoint checkpoint_, saved_;
   std::map<std::string, Link> links_;  // by resource
   std::map<Uid, Failure> failures_;    // has an entry for each pod whose allocation is unfinished
-  std::mutex mutex_;                   // for the following two
+  // The following two have a lock, because the gRPC server calls add() on the loop.
+  std::mutex mutex_;
   std::map<std::string, std::string> registered_;  // sockets by resource, until update()
   std::set<std::string> resources_;
   std::unique_ptr<http::GrpcServer> server_;  // the last member, because it uses others on the loop

@@ -1,6 +1,7 @@
 #pragma once
 // DeviceWatch watches the devices of one device plugin on an I/O loop, until the plugin ends the
-// stream or the object is destroyed. Thread safe.
+// stream or the object is destroyed. Its state has a lock, because the loop writes it and the
+// thread of a Sync reads it.
 
 #include <mutex>
 

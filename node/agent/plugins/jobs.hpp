@@ -1,6 +1,7 @@
 #pragma once
 // Jobs runs the calls of drivers as tasks on an I/O loop, and passes their results back to
-// the thread that owns it. The callers limit the number of their jobs.
+// the thread that owns it. The callers limit the number of their jobs. Neither thread is an actor,
+// so the queue of results has a lock.
 
 #include <memory>
 #include <mutex>

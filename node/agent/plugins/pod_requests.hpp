@@ -1,6 +1,6 @@
 #pragma once
 // PodRequests connects the actors of pods with the Sync that calls the drivers. It survives
-// restarts of both. Thread safe.
+// restarts of both. It has a lock, because the Sync runs on a thread of the blocking pool.
 
 #include <functional>
 #include <mutex>

@@ -1,6 +1,7 @@
 #pragma once
 // NodeShutdown connects the thread that learns that the machine shuts down with ResourcesActor,
-// which stops the pods. It survives restarts of that actor. Thread safe.
+// which stops the pods. It survives restarts of that actor. It has a lock, because that thread is
+// not an actor and blocks until the end.
 
 #include <condition_variable>
 #include <mutex>
