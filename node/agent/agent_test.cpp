@@ -2,6 +2,8 @@
 // events for each seed.
 
 #include "node/agent/agent_world.hpp"
+#include "node/agent/parts/static_pods.hpp"
+#include "node/agent/static_pods/manifest.hpp"
 #include "storage/objects/operation.hpp"
 
 namespace shoal::agent {
@@ -500,6 +502,30 @@ TEST(Logs, errors_have_the_messages_of_the_kubelet) {
   EXPECT_EQ(ask("web", "other", false), "container other is not valid for pod web");
   EXPECT_EQ(ask("web", "app", true),
             "previous terminated container \"app\" in pod \"web\" not found");
+}
+
+TEST_P(Shuffled, a_static_pod_runs_and_ends_although_its_owners_are_killed) {
+  const auto pod = parse_static_pod(
+      "{apiVersion: v1, kind: Pod, metadata: {name: web}, "
+      "spec: {terminationGracePeriodSeconds: 1, containers: [{name: app, image: any}]}}",
+      "sim-1");
+  ASSERT_TRUE(pod.ok()) << pod.status().to_string();
+  const Uid uid = pod->metadata.uid;
+  const auto pods = std::make_shared<StaticPods>("");
+  pods->add(*pod);
+  World w(GetParam(), {"sim-1"}, pods);
+  w.pass(1ms);
+  for (const auto& actor : w.system->tree())
+    if (actor.path.ends_with("/agent") || actor.path.ends_with("/static-pods"))
+      (void)w.system->kill(actor.path);
+  w.pass(5s);
+  EXPECT_EQ(pods->find(uid)->status.phase, "Running");
+  EXPECT_EQ(pods->find(uid)->status.podIP, "10.1.1.10");
+  EXPECT_EQ(w.list().size(), 1u);
+  pods->terminate(uid, api::Time::from_unix_ns(to_unix_ns(w.clock.wall())));
+  w.pass(60s);  // the next relist notifies the pod's actor
+  EXPECT_FALSE(pods->find(uid));
+  EXPECT_TRUE(w.list().empty());
 }
 
 TEST(WritePermits, hold_back_the_status_of_all_nodes_and_outlast_killed_agents) {

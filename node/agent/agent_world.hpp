@@ -10,7 +10,9 @@
 namespace shoal::agent {
 
 struct World {
-  explicit World(uint64_t seed, std::vector<std::string> nodes = {"sim-1"}) {
+  // `static_pods` requires a single node.
+  explicit World(uint64_t seed, std::vector<std::string> nodes = {"sim-1"},
+                 std::shared_ptr<StaticPods> static_pods = nullptr) {
     SystemOptions options;
     options.clock = &clock;
     options.seed = seed;
@@ -42,6 +44,7 @@ struct World {
     for (const auto& node : nodes) {
       auto made =
           make_simulated_node(host, node, "10.1." + std::to_string(++number) + ".0/24", clock);
+      made.setup->static_pods = static_pods;
       runtimes.push_back(made.setup->runtime.ref);
       replica.agents.push_back(made.agent);
       children.push_back(simulated_node(made.setup, made.agent));

@@ -8,6 +8,7 @@
 #include "node/agent/logs/log_text.hpp"
 #include "node/agent/parts/address_pool.hpp"
 #include "node/agent/parts/host_ports.hpp"
+#include "node/agent/parts/node_parts.hpp"
 #include "node/agent/resources/node_object.hpp"
 #include "schema/kinds/core/pod.hpp"
 
@@ -36,6 +37,23 @@ TEST(AddressPool, is_empty_at_the_end_of_its_range) {
 TEST(AddressPool, returns_nothing_for_an_invalid_range) {
   for (const char* bad : {"", "10.0.0.0", "10.0.0/24", "10.0.0.0/33", "fd00::/64", "10.0.0.999/24"})
     EXPECT_EQ(AddressPool(bad).claim("a"), "") << bad;
+}
+
+TEST(PodTable, finds_pods_by_id_and_by_uid_until_they_are_erased) {
+  PodTable table("10.244.1.0/24");
+  const PodRef a(std::make_shared<Mailbox>()), b(std::make_shared<Mailbox>());
+  table.put("default/b", {"1", b, std::nullopt});
+  table.put("default/a", {"2", a, std::nullopt});
+  table.put("default/a", {"2", a, std::nullopt, {}, {}, table.addresses().claim("2")});
+  EXPECT_EQ(table.find("default/a").value().address, "10.244.1.10");
+  EXPECT_EQ(table.find_uid("1").mailbox(), b.mailbox());
+  EXPECT_EQ(table.find_uid("2").mailbox(), a.mailbox());
+  EXPECT_EQ(table.all().size(), 2u);
+  table.erase("default/a");
+  EXPECT_FALSE(table.find("default/a").has_value());
+  EXPECT_EQ(table.find_uid("2").mailbox(), nullptr);
+  EXPECT_EQ(table.addresses().size(), 0u);
+  EXPECT_TRUE(table.find("default/b").has_value());
 }
 
 const char* const lines =

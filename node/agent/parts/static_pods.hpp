@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "node/runtime/runtime.hpp"
+#include "node/runtime/state.hpp"
 #include "schema/base/ids.hpp"
 #include "schema/base/published.hpp"
 #include "schema/kinds/core/pod.hpp"
