@@ -6,6 +6,7 @@
 #include "node/agent/static_pods/manifest.hpp"
 #include "node/runtime/shim/host/files.hpp"
 #include "schema/base/json/parse.hpp"
+#include "schema/kinds/core/node.hpp"
 
 namespace shoal::agent {
 namespace {
