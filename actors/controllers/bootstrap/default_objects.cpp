@@ -1,5 +1,6 @@
 #include "actors/controllers/bootstrap/default_objects.hpp"
 
+#include "schema/base/invariant.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/kinds/apiregistration/apiregistration.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -20,7 +21,7 @@ const schema::Kind& kind_of(const json::Value& tree) {
   const auto slash = type.find('/');
   const auto* kind = find_kind_by_name(type.substr(0, slash), type.substr(slash + 1),
                                        tree.find("kind")->text_or_empty());
-  SHOAL_CHECK(kind, "a default object has an unknown kind");
+  SHOAL_INVARIANT(kind, "each default object has a known kind");
   return *kind;
 }
 
@@ -73,13 +74,13 @@ schema::Box tracking_map(WallTime now) {
 DefaultObjects::DefaultObjects(const Ipv4Range& service_range) {
   for (const auto text : default_texts()) {
     const auto list = json::parse(text);
-    SHOAL_CHECK(list.ok() && list->is_array(), "the default objects are not a JSON list");
+    SHOAL_INVARIANT(list.ok() && list->is_array(), "the default objects are a JSON list");
     for (const auto& tree : list->elements()) {
       const auto& kind = kind_of(tree);
       schema::Box object(*kind.structure);
       const auto status = schema::decode_json_tree(tree, *kind.structure, object.get(),
                                                    {schema::Strictness::strict, true});
-      SHOAL_CHECK(status.ok(), "a default object cannot be decoded");
+      SHOAL_INVARIANT(status.ok(), "each default object can be decoded");
       set_range(object, service_range);
       const bool has_conditions = kind.has_status && !lacks_conditions(object);
       all_.push_back({&kind, std::move(object), has_conditions});

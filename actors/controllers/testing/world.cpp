@@ -6,6 +6,8 @@
 #include "actors/api/access/auth/tokens.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/scheduler/model/match.hpp"
+#include "schema/base/check.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "storage/replica/testing/fakes.hpp"
 
@@ -34,6 +36,10 @@ SystemOptions options(const Clock& clock, uint64_t seed) {
   made.clock = &clock;
   made.seed = seed;
   made.deterministic = true;
+  // The restart of the actor would hide the bug.
+  made.on_crash = [](const CrashReport& report) {
+    SHOAL_CHECK(!is_broken_invariant(report.reason), report.reason.c_str());
+  };
   return made;
 }
 

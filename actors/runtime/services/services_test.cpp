@@ -10,6 +10,7 @@
 #include "actors/runtime/services/service.hpp"
 #include "actors/runtime/services/thread_executor.hpp"
 #include "actors/runtime/supervision/system.hpp"
+#include "schema/base/invariant.hpp"
 
 namespace shoal {
 namespace {
@@ -152,6 +153,31 @@ TEST(BlockingPool, an_exception_ends_the_actor_that_posted_the_job) {
   })});
   ASSERT_TRUE(restarted.try_acquire_for(patience));
   EXPECT_EQ(system->find("n1/s")->last_crash->reason, "exception: broken");
+}
+
+TEST(Service, a_broken_invariant_restarts_only_its_actor) {
+  const std::function<void()> fail = [] { SHOAL_INVARIANT(1 > 2, "numbers are in order"); };
+  const std::function<void(Context&)> places[] = {
+      [&](Context&) { fail(); }, [&](Context& context) { context.later(1ms, fail); },
+      [&](Context& context) { EXPECT_TRUE(context.blocking_pool().post({"files"}, fail).ok()); },
+      [&](Context&) { Thread("failing", fail).join(); }};
+  for (const auto& place : places) {
+    Signal restarted(0);
+    auto system = run_with_threads(
+        {starting_with([&](Context& context) {
+           context.generation() == 1 ? place(context) : restarted.release();
+         }),
+         service("sibling", "Test", [](Context&) -> Result<std::unique_ptr<Service>> {
+           return std::make_unique<Service>();
+         })});
+    ASSERT_TRUE(restarted.try_acquire_for(patience));
+    const std::string reason = system->find("n1/s")->last_crash->reason;
+    EXPECT_TRUE(is_broken_invariant(reason)) << reason;
+    EXPECT_NE(reason.find("services_test.cpp:"), reason.npos) << reason;
+    EXPECT_TRUE(reason.ends_with(": numbers are in order (1 > 2)")) << reason;
+    // It may not have been started yet.
+    EXPECT_EQ(system->find("n1/sibling").value_or(ActorView()).restarts, 0u);
+  }
 }
 
 TEST(Service, an_exception_on_its_thread_builds_it_anew) {

@@ -7,6 +7,7 @@
 #include "actors/runtime/supervision/system.hpp"
 #include "actors/scheduler/runner/scheduler_actor.hpp"
 #include "actors/scheduler/testing/replica.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/resource/resource.hpp"
@@ -22,6 +23,9 @@ struct World {
     options.clock = &clock;
     options.seed = seed;
     options.deterministic = true;
+    options.on_crash = [](const CrashReport& report) {
+      EXPECT_FALSE(is_broken_invariant(report.reason)) << report.reason;
+    };
     system = System::create(std::move(options));
   }
   void start() {

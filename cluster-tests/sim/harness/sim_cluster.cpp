@@ -5,6 +5,7 @@
 #include "actors/cluster/rules/join.hpp"
 #include "actors/cluster/rules/roles.hpp"
 #include "cluster-tests/sim/harness/administrator.hpp"
+#include "schema/base/invariant.hpp"
 #include "storage/raft/config_change.hpp"
 #include "storage/raft/quorum.hpp"
 
@@ -79,7 +80,11 @@ NodeEvents SimCluster::events() {
                              const raft::SnapshotMeta& meta) {
     replicas_.membership(node, entries, meta);
   };
-  events.crashed = [this](const std::string&, const CrashReport&) { ++deaths_; };
+  events.crashed = [this](const std::string&, const CrashReport& report) {
+    ++deaths_;
+    if (is_broken_invariant(report.reason))
+      violations_.add("invariants_hold", report.path + ": " + report.reason);
+  };
   events.cannot_start = [this](const std::string& node, const std::string& why) {
     violations_.add("every_death_is_answered", node + " cannot start: " + why);
   };

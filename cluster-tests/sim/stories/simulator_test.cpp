@@ -4,6 +4,7 @@
 
 #include "cluster-tests/sim/harness/run.hpp"
 #include "cluster-tests/sim/harness/sim_cluster.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::sim {
@@ -34,6 +35,26 @@ TEST(Simulator, a_plan_of_faults_is_a_function_of_its_seed) {
   for (const auto& fault : plan_faults(Random(4), {})) another += print(fault) + "\n";
   EXPECT_EQ(one, same);
   EXPECT_NE(one, another);
+}
+
+TEST(Simulator, a_broken_invariant_is_a_violation_although_the_actor_recovers) {
+  SimCluster cluster(1, 3, 0, 0);
+  cluster.start();
+  cluster.run_for(10ms);
+  SimNode& node = cluster.node(0);
+  const auto proposer = [&] { return node.system().find("n1/proposer").value(); };
+  const auto runs_as = [&](uint64_t generation) {
+    return cluster.run_until(5s, [&] { return proposer().generation == generation; });
+  };
+  ASSERT_TRUE(node.system().kill("n1/proposer").ok());
+  ASSERT_TRUE(runs_as(2));
+  EXPECT_TRUE(cluster.violations().empty());
+
+  Reentry(node.proposer().mailbox(), 2).post([] { SHOAL_INVARIANT(false, "it is planted"); });
+  ASSERT_TRUE(runs_as(3));
+  ASSERT_EQ(cluster.violations().all().size(), 1u);
+  EXPECT_EQ(cluster.violations().all()[0].checker, "invariants_hold");
+  EXPECT_EQ(cluster.violations().all()[0].what, "n1/proposer: " + proposer().last_crash->reason);
 }
 
 // A simulated node runs the table of services of shoald, except for the rows that need a real

@@ -9,6 +9,7 @@
 #include "node/daemon/services/node_metrics.hpp"
 #include "node/daemon/services/services.hpp"
 #include "node/guard/watchdog/watchdog.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::daemon {
@@ -50,7 +51,14 @@ Status follow_promotion(Parts& node) {
 }  // namespace
 
 Status open_actor_system(Parts& node) {
-  node.system = System::create(system_options(node));
+  auto& broken = node.metrics.counter("shoal_invariants_broken_total",
+                                      "Deaths of actors because of a broken invariant");
+  SystemOptions options = system_options(node);
+  options.on_crash = [&broken, next = std::move(options.on_crash)](const CrashReport& report) {
+    if (is_broken_invariant(report.reason)) broken.add();
+    if (next) next(report);
+  };
+  node.system = System::create(std::move(options));
   return {};
 }
 

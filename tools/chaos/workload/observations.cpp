@@ -78,8 +78,7 @@ std::vector<std::string> waiting_work(const SampledLists& lists) {
 std::string reason_and_message(const json::Value& state) {
   std::string message(trim(text_at(state, "message")));
   if (message.size() > trouble_bytes_max) message = message.substr(0, trouble_bytes_max) + "...";
-  std::ranges::replace_if(
-      message, [](unsigned char c) { return c < ' '; }, ' ');
+  std::ranges::replace_if(message, [](unsigned char c) { return c < ' '; }, ' ');
   return text_at(state, "reason") + (message.empty() ? "" : ": " + message);
 }
 
@@ -224,6 +223,21 @@ void require_running_actors(const json::Value& actors, Conditions& conditions) {
     if (state != "running" && state != "starting")
       conditions.require(false, subject, fmt::format("{} is {}", subject, state));
   }
+}
+
+void require_intact_invariants(const std::string& node, std::string_view metrics,
+                               Conditions& conditions) {
+  constexpr std::string_view series = "\nshoal_invariants_broken_total ";
+  const size_t found = metrics.find(series);
+  if (found == metrics.npos)
+    return conditions.require(false, "metrics " + node,
+                              "the metrics of " + node + " cannot be read");
+  metrics.remove_prefix(found + series.size());
+  const std::string_view count = metrics.substr(0, metrics.find('\n'));
+  // The subject has the count, so that a failure before the run does not excuse later ones.
+  conditions.require(
+      count == "0", fmt::format("invariants {} {}", node, count),
+      fmt::format("{} has broken invariants ({}); see actor_died in its log", node, count));
 }
 
 void require_ready_pods(const json::Value& pods, const std::map<std::string, size_t>& wanted,

@@ -52,6 +52,9 @@ void excuse_earlier_problems(std::map<std::string, std::string>& earlier, Condit
 void require_healthy_nodes(const Sample& sample, Conditions& conditions);
 // `actors` lists the actors that are not running.
 void require_running_actors(const json::Value& actors, Conditions& conditions);
+// `metrics` is the page /metrics of the node; empty if it could not be read.
+void require_intact_invariants(const std::string& node, std::string_view metrics,
+                               Conditions& conditions);
 // `wanted` has the number of pods for each app.
 void require_ready_pods(const json::Value& pods, const std::map<std::string, size_t>& wanted,
                         Conditions& conditions);

@@ -135,5 +135,23 @@ TEST(Manifests, pass_a_url_unchanged_to_the_callers) {
             (json::Array{"0", "0.250", "2", "http://a/$$(POD_IP)\"'", "a"}));
 }
 
+TEST(Observations, only_invariants_that_broke_before_the_run_are_excused) {
+  const auto conditions_at = [](const std::string& count) {
+    Conditions conditions;
+    require_intact_invariants("n1", "up 1\nshoal_invariants_broken_total " + count + "\nz 1\n",
+                              conditions);
+    return conditions;
+  };
+  EXPECT_TRUE(conditions_at("0").unmet.empty());
+  auto earlier = conditions_at("1").unmet;
+  Conditions same = conditions_at("1"), more = conditions_at("2"), unread;
+  excuse_earlier_problems(earlier, same);
+  EXPECT_TRUE(same.unmet.empty());
+  excuse_earlier_problems(earlier, more);
+  EXPECT_EQ(more.unmet.size(), 1u);
+  require_intact_invariants("n1", "", unread);
+  EXPECT_EQ(unread.unmet.size(), 1u);
+}
+
 }  // namespace
 }  // namespace shoal::chaos

@@ -135,6 +135,10 @@ Conditions RunningWorkload::check(Duration since, uint64_t work_done, const std:
                                                   .stop = stop});
     conditions.require(reply.ok(), "node " + route,
                        fmt::format("a read on {} fails: {}", route, reply.failure()));
+    if (!reply.ok()) continue;
+    const Reply metrics =
+        connections_.send(route, {.target = "/metrics", .timeout = 5s, .stop = stop});
+    require_intact_invariants(route, metrics.ok() ? metrics.body : std::string(), conditions);
   }
   const Reply actors = connections_.send_any(
       {.target = "/apis/shoal.dev/v1alpha1/actors?fieldSelector=status.state!%3Drunning",

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "schema/base/invariant.hpp"
+
 namespace shoal::chaos {
 namespace {
 
@@ -46,7 +48,7 @@ MessageRow message_row(std::string_view type) {
 
 Effect effect_of(const live::FaultSpec& spec) {
   const auto found = std::ranges::find(effects, spec.type, &EffectRow::type);
-  SHOAL_CHECK(found != std::end(effects), "each type of this family has an effect");
+  SHOAL_INVARIANT(found != std::end(effects), "each type of this family has an effect");
   return found->effect;
 }
 
