@@ -4,6 +4,7 @@
 
 #include "cluster-tests/sim/harness/run.hpp"
 #include "cluster-tests/sim/harness/sim_cluster.hpp"
+#include "schema/actor/context.hpp"
 #include "schema/base/invariant.hpp"
 #include "schema/base/log/logging.hpp"
 
@@ -46,6 +47,7 @@ TEST(Simulator, a_broken_invariant_is_a_violation_although_the_actor_recovers) {
   const auto runs_as = [&](uint64_t generation) {
     return cluster.run_until(5s, [&] { return proposer().generation == generation; });
   };
+  ASSERT_TRUE(runs_as(1));
   ASSERT_TRUE(node.system().kill("n1/proposer").ok());
   ASSERT_TRUE(runs_as(2));
   EXPECT_TRUE(cluster.violations().empty());
