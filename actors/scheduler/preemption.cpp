@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "actors/scheduler/model/work_marks.hpp"
+#include "schema/base/invariant.hpp"
 
 namespace shoal::scheduler {
 namespace {
@@ -167,6 +168,14 @@ Preemption::Outcome Preemption::run(NodeEvaluator& evaluator,
   }
   if (!best && cluster_.work.is_exhausted()) return {"the search takes too much work.", {}, {}};
   if (!best) return {fit_error(nodes.size(), reasons), {}, {}};
+  for (const auto& victim : best->victims) {
+    SHOAL_INVARIANT(victim.pod->cls->priority < evaluator.pod().priority,
+                    "a victim has a lower priority");
+    SHOAL_INVARIANT(victim.pod->node == best->node->name && !victim.pod->assumed,
+                    "a victim is bound to the chosen node");
+    SHOAL_INVARIANT(!victim.pod->leaving && !preempted_.contains(victim.key),
+                    "a pod is preempted only once");
+  }
   return accept(std::move(*best));
 }
 

@@ -5,6 +5,7 @@
 #include "actors/api/writes/registry/write_steps.hpp"
 #include "actors/scheduler/devices/reservations.hpp"
 #include "actors/scheduler/model/work_marks.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "storage/objects/key.hpp"
@@ -62,6 +63,8 @@ class Planner {
 
   void bind(size_t at, const PendingPod& pod, const Decision& decision, size_t node_pods_max) {
     const NodeName& node = decision.node;
+    SHOAL_INVARIANT(!node.empty() && decision.victims.empty(),
+                    "a binding has a node and no victims");
     auto [found, added] = of_node_.try_emplace(node, out_.list.size());
     if (added) {
       auto& proposal = out_.list.emplace_back(fenced(context_, fence_));

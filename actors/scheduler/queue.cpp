@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/base/invariant.hpp"
 #include "schema/base/rate_limiter.hpp"
 
 namespace shoal::scheduler {
@@ -11,6 +12,7 @@ Duration backoff_after(uint32_t attempts) {
 }
 
 void Queue::move(const std::string& key, Entry& entry, Where to, MonoTime due) {
+  SHOAL_INVARIANT(entry.where != Where::parked || parked_.contains(key), "a parked pod is listed");
   switch (entry.where) {
     case Where::ready:
       ready_.erase(entry.rank);
@@ -71,6 +73,7 @@ void Queue::drop(const std::string& key) {
 
 void Queue::take_one(std::string key, std::vector<PendingPod>& out) {
   auto& entry = entries_.at(key);
+  SHOAL_INVARIANT(entry.where != Where::in_progress, "a pod is in one batch at a time");
   out.push_back(entry.pod);
   move(key, entry, Where::in_progress);
   tried_.push_back(std::move(key));
@@ -94,6 +97,8 @@ std::vector<PendingPod> Queue::take_tried() {
 }
 
 std::vector<PendingPod> Queue::take(MonoTime now, size_t max) {
+  SHOAL_INVARIANT(ready_.size() + in_progress_.size() + waiting_.size() == entries_.size(),
+                  "each pod is either ready, in progress or waiting");
   while (!waiting_.empty() && waiting_.begin()->first <= now) {
     std::string key = waiting_.begin()->second;
     move(key, entries_.at(key), Where::ready);

@@ -8,6 +8,7 @@
 #include "actors/scheduler/node_evaluator.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
 #include "actors/scheduler/preemption.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal::scheduler {
@@ -105,6 +106,7 @@ class Round {
   }
 
   Decision place(const PendingPod& pod, const NodeState& node) {
+    SHOAL_INVARIANT(node.present, "a pod is placed on a node that exists");
     cluster_.assume(key_of(pod), pod.cls, node.name);
     for (auto& [id, other] : kept_) {
       const bool is_foreign = other.evaluator->pod().namespace_ != pod.namespace_;
@@ -248,6 +250,7 @@ std::vector<Decision> schedule_group(Round& round, Cluster& cluster,
   }
   const auto& first = *members.front().cls;
   if (const auto fit = size_t(cluster.members_of(first.group)); fit < first.group_min) {
+    SHOAL_INVARIANT(failure, "a group lacks room only if a member does not fit");
     cluster.forget_assumed();
     auto message = "pod group " + first.group + " needs " + std::to_string(first.group_min) +
                    " pods, but there is room for only " + std::to_string(fit) + ": " +

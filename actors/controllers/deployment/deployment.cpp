@@ -7,6 +7,7 @@
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/stable_pods.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "storage/objects/outline.hpp"
@@ -89,6 +90,8 @@ void write_set(RolloutSet& set, Plan& plan) {
   const auto name = set.next.metadata.name;
   objects::Unit unit;
   if (set.removed) {
+    SHOAL_INVARIANT(set.replicas() == 0 && set.next.status.replicas == 0,
+                    "only an empty ReplicaSet is cleaned up");
     unit = objects::unit_of(objects::remove_of(kind, set.next.metadata), "clean up " + name);
   } else if (!set.read) {
     unit = objects::unit_of(objects::create_of(std::move(set.next)), "create replica set " + name);

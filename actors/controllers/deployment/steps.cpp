@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "actors/controllers/deployment/rollout.hpp"
+#include "schema/base/invariant.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -24,6 +25,7 @@ bool roll_current(Rollout& rollout) {
   if (!set->read) return true;  // created in this reconcile with its first size
   int32_t has = set->replicas();
   int32_t size = has > rollout.wanted() ? rollout.wanted() : current_size(rollout, has);
+  SHOAL_INVARIANT(size <= rollout.wanted(), "the new ReplicaSet is not larger than its Deployment");
   return scale(rollout, *set, size);
 }
 

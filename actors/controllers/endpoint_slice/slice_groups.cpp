@@ -4,6 +4,7 @@
 #include <map>
 
 #include "actors/controllers/endpoint_slice/port_groups.hpp"
+#include "schema/base/invariant.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -95,6 +96,7 @@ class Group {
       taken.push_back(std::move(found->second));
       missing_.erase(found);
     }
+    SHOAL_INVARIANT(taken.size() == count || missing_.empty(), "each endpoint gets into a slice");
     return taken;
   }
 
@@ -102,6 +104,7 @@ class Group {
     if (held.endpoints.size() >= slice_endpoints_max) return;
     for (auto& endpoint : next(slice_endpoints_max - held.endpoints.size()))
       held.endpoints.push_back(std::move(endpoint));
+    SHOAL_INVARIANT(held.endpoints.size() <= slice_endpoints_max, "a slice is not overfilled");
   }
 
   Held* fullest_with_room() {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/controllers/framework/slow_start.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers {
@@ -95,6 +96,7 @@ bool Backpressure::advance(WaitQueue& queue, MonoTime now, std::vector<ObjectNam
   if (!is_overdue && (!has_room(queue, now) || pods_of_turns(now) >= pods_burst_max)) return false;
   const ObjectName& name = out.emplace_back(std::move(queue.workloads.front()));
   queue.workloads.pop_front();
+  SHOAL_INVARIANT(waiting_.contains(name), "only a waiting workload gets a turn");
   turns_[name] = {waiting_.extract(name).mapped(), now};
   queue.advanced = now;
   return true;

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 
+#include "schema/base/invariant.hpp"
 #include "schema/base/rate_limiter.hpp"
 
 namespace shoal::controllers {
 
 void WorkQueue::wait_until(const ObjectName& name, Entry& entry, MonoTime at) {
+  SHOAL_INVARIANT(!entry.in_progress, "an object in progress is not scheduled");
   at = std::max(at, entry.not_before);
   if (entry.due) {
     if (*entry.due <= at) return;
@@ -41,6 +43,7 @@ std::vector<ObjectName> WorkQueue::take(MonoTime now) {
     waited_.push_back(now - due_.begin()->first);
     due_.erase(due_.begin());
     Entry& entry = entries_[name];
+    SHOAL_INVARIANT(entry.due && !entry.in_progress, "an object is reconciled once at a time");
     entry.due.reset();
     entry.in_progress = true;
     entry.enqueued = false;
@@ -69,6 +72,8 @@ void WorkQueue::done(const ObjectName& name, MonoTime now, const Done& result) {
   if (result.requeue_after && (!stuck || *result.requeue_after > Duration::zero()))
     wait_until(name, entry, now + *result.requeue_after);
   if (!entry.due) entries_.erase(found);
+  SHOAL_INVARIANT(entries_.size() == in_progress_ + due_.size(),
+                  "each object is either in progress or scheduled");
 }
 
 std::optional<MonoTime> WorkQueue::next_due() const {

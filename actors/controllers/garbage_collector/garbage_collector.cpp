@@ -4,6 +4,7 @@
 
 #include "actors/api/writes/registry/write.hpp"
 #include "actors/controllers/framework/controller.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/kinds/apiextensions/apiextensions.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -30,6 +31,8 @@ objects::Operation changed(const AnyObject& object, Change change) {
 
 void drop_finalizer(const AnyObject& object, std::string_view finalizer, std::string why,
                     Plan& plan) {
+  SHOAL_INVARIANT(is_terminating(object.metadata()),
+                  "an object keeps its finalizers until it is deleted");
   auto operation = changed(
       object, [&](meta::ObjectMeta& metadata) { std::erase(metadata.finalizers, finalizer); });
   plan.units.push_back(objects::unit_of(std::move(operation), std::move(why)));
@@ -64,6 +67,9 @@ void collect(const OwnedObject& owned, Plan& plan) {
                        [&](const auto& owner) { return owner.state == state; });
   };
   if (any(OwnerState::solid)) return forget_owners(owned, plan);
+  SHOAL_INVARIANT(!owned.owners.empty() &&
+                      owned.owners.size() == owned.object.metadata().ownerReferences.size(),
+                  "an object is collected only after all its owners were looked up");
   bool waiting = any(OwnerState::waiting);
   auto operation = objects::remove_unchanged(*owned.object.kind, owned.object.metadata());
   operation.propagation = propagation_for(owned, waiting);

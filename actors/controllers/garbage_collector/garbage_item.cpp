@@ -4,6 +4,7 @@
 #include <set>
 
 #include "actors/api/writes/registry/write.hpp"
+#include "schema/base/invariant.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -82,6 +83,9 @@ GarbageItem garbage_item_of(const objects::View& view, const AnyObject& object,
   if (!orphans && !item.waits()) return item;
   const auto ancestors = ancestors_of(view, object);
   each_dependent(view, *object.kind, object.metadata(), [&](const AnyObject& dependent) {
+    SHOAL_INVARIANT(
+        !object.kind->namespaced || dependent.metadata().namespace_ == object.metadata().namespace_,
+        "a dependent is in the namespace of its owner");
     // Objects that own each other in a cycle do not block each other: they would wait forever.
     item.blocked |=
         !ancestors.contains(dependent.metadata().uid) && blocks(view, dependent.metadata(), object);

@@ -5,6 +5,8 @@
 #include <iterator>
 #include <optional>
 
+#include "schema/base/invariant.hpp"
+
 namespace shoal::controllers {
 namespace {
 
@@ -44,6 +46,7 @@ std::string IndexSet::text() const {
 }
 
 void IndexSet::add(int32_t first, int32_t last) {
+  SHOAL_INVARIANT(0 <= first && first <= last, "a range of indexes is not empty");
   auto next = ranges_.upper_bound(first);
   if (next != ranges_.begin()) {
     const auto before = std::prev(next);

@@ -6,6 +6,7 @@
 #include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/job/job_progress.hpp"
 #include "actors/controllers/replicaset/deletion_order.hpp"
+#include "schema/base/invariant.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -106,6 +107,11 @@ core::Pod new_pod(const batch::Job& job) {
 }
 
 core::Pod new_indexed_pod(const batch::Job& job, const JobProgress& progress, int32_t index) {
+  SHOAL_INVARIANT(index >= 0 && index < job.spec.completions.value_or(0),
+                  "a pod has a valid index");
+  SHOAL_INVARIANT(
+      !progress.succeeded_indexes.contains(index) && !progress.failed_indexes.contains(index),
+      "a finished index does not run again");
   core::Pod pod = new_pod(job);
   const std::string number = std::to_string(index);
   pod.metadata.annotations[std::string(index_annotation)] = number;
@@ -161,6 +167,8 @@ JobPodChanges pod_changes(const batch::Job& job, const JobPods& pods, const JobP
   }
   const size_t count = std::min(
       {size_t(missing), job_pods_at_once_max, new_pods_max(job.spec.template_, progress.active)});
+  SHOAL_INVARIANT(progress.active.size() + count <= size_t(job.spec.parallelism.value_or(1)),
+                  "new pods do not exceed the parallelism");
   if (is_indexed(job)) {
     create_indexed(job, progress, count, inputs, changes);
     return changes;

@@ -4,6 +4,7 @@
 
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
+#include "schema/base/invariant.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -96,6 +97,8 @@ JobProgress progress_of(const batch::Job& job, const JobPods& pods) {
     if (is_tracked(*pod)) add_result(job, *pod, progress);
   }
   if (is_indexed(job)) progress.succeeded = progress.succeeded_indexes.size();
+  SHOAL_INVARIANT(!is_indexed(job) || progress.succeeded <= completions,
+                  "each index succeeds at most once");
   if (job.spec.backoffLimitPerIndex) find_pods_to_replace(job, pods, progress);
   return progress;
 }

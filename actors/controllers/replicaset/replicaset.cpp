@@ -13,6 +13,7 @@
 #include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/replicaset/deletion_order.hpp"
 #include "actors/controllers/replicaset/moves.hpp"
+#include "schema/base/invariant.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/outline.hpp"
 #include "storage/objects/pod_move.hpp"
@@ -44,6 +45,8 @@ Pods active(const Pods& pods) {
 void create_pods(const ObservedReplicaSet& observed, size_t missing, const Inputs& inputs,
                  ChurnBackoff& churn, Plan& plan) {
   const auto& set = *observed.set;
+  SHOAL_INVARIANT(!is_terminating(set.metadata) && missing <= size_t(wanted(set)),
+                  "a ReplicaSet creates only pods that it wants");
   const size_t count = std::min(
       {missing, pods_at_once_max(inputs.last), new_pods_max(set.spec.template_, observed.owned)});
   if (!may_create_pods(inputs, count)) return;
@@ -66,9 +69,14 @@ void create_pods(const ObservedReplicaSet& observed, size_t missing, const Input
 
 void remove_pods(const ObservedReplicaSet& observed, Pods pods, size_t surplus,
                  const Inputs& inputs, Plan& plan) {
+  SHOAL_INVARIANT(surplus <= pods.size(), "the surplus is among the pods that were read");
   sort_for_deletion(pods, observed.related_on_node, inputs.now);
   for (size_t i = 0; i < std::min(surplus, pods_at_once_max(inputs.last)); ++i) {
     const auto& metadata = pods[i]->metadata;
+    SHOAL_INVARIANT(metadata.namespace_ == observed.set->metadata.namespace_,
+                    "a ReplicaSet deletes pods only in its namespace");
+    SHOAL_INVARIANT(controlled_by(metadata, observed.set->metadata.uid) || !controller_of(metadata),
+                    "a ReplicaSet deletes only pods that it controls or adopts");
     auto unit = objects::unit_of(objects::remove_of(objects::View::kind_of<core::Pod>(), metadata),
                                  "remove pod " + metadata.name);
     unit.reports.push_back({false, "SuccessfulDelete", "Deleted pod: " + metadata.name});

@@ -3,6 +3,7 @@
 #include "actors/controllers/runner/external_shard.hpp"
 #include "actors/controllers/runner/queue_metrics.hpp"
 #include "actors/controllers/runner/read_watches.hpp"
+#include "schema/base/invariant.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -74,6 +75,7 @@ void ControllerActor::pump() {
     for (auto waited : queue_.waited()) metrics_->took(waited);
   measure();
   for (const auto& name : names) reconcile_object(name);
+  SHOAL_INVARIANT(jobs_.size() == queue_.in_progress(), "each object in progress has a job");
   auto due = queue_.next_due();
   if (!due || (pump_at_ && *pump_at_ <= *due)) return;
   pump_at_ = *due;
@@ -193,6 +195,7 @@ bool ControllerActor::may_propose(const Unit& unit, const log::Transaction& tran
 }
 
 void ControllerActor::propose(Unit unit, Proposal proposal, journal::Wake cause) {
+  SHOAL_INVARIANT(phase_ == Phase::hosting, "only the host of a shard proposes");
   const journal::Cause explained{cause, unit.why};
   bytes_in_flight_ += unit.bytes;
   in_flight_.emplace(++units_proposed_, std::move(unit));
@@ -209,6 +212,7 @@ void ControllerActor::on(const UnitEnded& m) {
   const Result<store::Outcome> result = answer_in(m);
   if (!result.ok() && is_unknown(result.status())) return lose();
   if (result.ok() && result->refusal == store::Refusal::shard_epoch) return lose();
+  SHOAL_INVARIANT(bytes_in_flight_ >= unit.bytes, "the bytes of a unit are counted");
   bytes_in_flight_ -= unit.bytes;
   if (result.ok() && result->committed()) committed_ = std::max(committed_, result->last);
   for (const auto& name : under_way_.end(unit.keys)) queue_.add(name, context().now());

@@ -3,6 +3,7 @@
 #include "actors/controllers/runner/controller_actor.hpp"
 #include "actors/controllers/runner/external_shard.hpp"
 #include "actors/controllers/runner/read_watches.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
@@ -103,6 +104,7 @@ void ControllerActor::check_host() {
 }
 
 void ControllerActor::raise_epoch() {
+  SHOAL_INVARIANT(jobs_.empty() && in_flight_.empty(), "no work outlives its epoch");
   const store::Snapshot snapshot = setup_.view().snapshot();
   if (external_ && !external_->may_host(snapshot)) return;  // another node has just taken it
   phase_ = Phase::raising;

@@ -7,6 +7,7 @@
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/statefulset/identity.hpp"
+#include "schema/base/invariant.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -68,6 +69,9 @@ void add_members(const StatefulSetController::Pods& pods, Round& round) {
     round.wanted.push_back({.ordinal = ordinal});
   std::ranges::sort(round.wanted, std::less(), &Member::ordinal);
   std::ranges::sort(round.surplus, std::greater(), &Member::ordinal);
+  SHOAL_INVARIANT(
+      std::ranges::adjacent_find(round.wanted, {}, &Member::ordinal) == round.wanted.end(),
+      "each ordinal has one member");
 }
 
 }  // namespace shoal::controllers

@@ -13,6 +13,7 @@
 #include "actors/controllers/framework/stable_pods.hpp"
 #include "actors/controllers/statefulset/identity.hpp"
 #include "actors/controllers/statefulset/round.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/kinds/common/shoal_annotations.hpp"
 #include "storage/objects/operation.hpp"
 
@@ -66,6 +67,9 @@ void ask_for_pod(Round& round, int64_t ordinal) {
 }
 
 void create(Round& round, int64_t ordinal) {
+  SHOAL_INVARIANT(wanted_ordinals(round.set).contain(ordinal), "only a wanted pod is created");
+  SHOAL_INVARIANT(!round.ordered() || round.to_create.size() == 1,
+                  "an ordered StatefulSet creates one pod at a time");
   objects::Unit unit;
   unit.why = std::string(create_pod_why) + member_name(round.set, ordinal);
   write_claims(round.set, round.claims, ordinal, nullptr, true, unit);
@@ -79,6 +83,9 @@ void create(Round& round, int64_t ordinal) {
 
 void remove(Round& round, Member& member, objects::Unit unit = {}) {
   if (member.written || round.pods_left == 0) return;
+  SHOAL_INVARIANT(member.pod && !member.terminating, "a pod is deleted only once");
+  SHOAL_INVARIANT(controlled_by(member.pod->metadata, round.set.metadata.uid),
+                  "a StatefulSet deletes only pods that it controls");
   --round.pods_left;
   member.written = true;
   unit.why = "remove pod " + member.pod->metadata.name;

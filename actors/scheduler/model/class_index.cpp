@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/base/invariant.hpp"
+
 namespace shoal::scheduler {
 namespace {
 
@@ -74,6 +76,8 @@ void ClassIndex::count(const ClassPtr& cls, const NodeState& node, PodCount pods
   }
   auto& here = placed.nodes[node.name];
   here = {&node, {here.pods.all + pods.all, here.pods.staying + pods.staying}};
+  SHOAL_INVARIANT(0 <= here.pods.staying && here.pods.staying <= here.pods.all,
+                  "the pods that stay are among the pods of a class");
   if (here.pods.all == 0) placed.nodes.erase(node.name);
   if (!placed.nodes.empty()) return;
   for (const auto& key : keys_of(*cls)) {

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "schema/base/invariant.hpp"
 #include "schema/kinds/core/node.hpp"
 
 namespace shoal::scheduler {
@@ -109,12 +110,19 @@ const Labels* Cluster::namespace_labels(std::string_view name) const {
 void Cluster::count(std::string_view key, const PlacedPod& pod, PodCount pods) {
   auto& node = node_of(pod.node);
   const auto& cls = *pod.cls;
+  SHOAL_INVARIANT(node.pods.contains(key) == (pods.all < 0),
+                  "a pod is counted once, on its own node");
   node.state.count(cls, pods.all);
   node.state.generation = ++generation_;
   if (pods.all > 0)
     node.pods[key] = &pod;
   else
     node.pods.erase(key);
+  SHOAL_INVARIANT(node.state.pods == std::ssize(node.pods), "the sums of a node cover its pods");
+  SHOAL_INVARIANT(
+      !node.pods.empty() || (node.state.used.cpu_milli == 0 && node.state.used.memory_bytes == 0 &&
+                             node.state.ports.empty()),
+      "nothing is in use on an empty node");
   placed_.count(pod.cls, node.state, pods);
   add_to_counter(priorities_, cls.priority, pods.all);
   for (const auto& claim : cls.claims) add_to_counter(claim_users_, claim.key, pods.all);
@@ -136,6 +144,7 @@ bool Cluster::nominate(const std::string& key, const ClassPtr& cls, const NodeNa
   const auto before = nominations_.extract(key);
   if (before) {
     auto& old = node_of(before.mapped());
+    SHOAL_INVARIANT(old.state.nominees.contains(key), "a node knows its nominees");
     old.state.nominees.erase(key);
     drop_if_unused(old);
   }

@@ -1,5 +1,6 @@
 #include "actors/scheduler/model/node_state.hpp"
 
+#include "schema/base/invariant.hpp"
 #include "schema/kinds/core/node.hpp"
 
 namespace shoal::scheduler {
@@ -33,6 +34,7 @@ void NodeState::count(const PodClass& pod, int32_t sign) {
   assumed.cpu_milli += sign * pod.assumed.cpu_milli;
   assumed.memory_bytes += sign * pod.assumed.memory_bytes;
   pods += sign;
+  SHOAL_INVARIANT(pods >= 0, "only a pod that was counted leaves a node");
   for (const auto& port : pod.ports) add_to_counter(ports, port, sign);
   for (const auto& disk : pod.disks) add_to_counter(disks, disk, sign);
   for (const auto& claim : pod.claims) add_to_counter(claims, claim.key, sign);

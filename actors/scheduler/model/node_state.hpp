@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/scheduler/model/pod_class.hpp"
+#include "schema/base/invariant.hpp"
 
 namespace shoal::core {
 struct Node;
@@ -25,7 +26,9 @@ inline constexpr PodCount one_pod{1, 1};
 // Adds `amount` to the counter of `key`, and removes the counter when it reaches zero.
 template <class Counters, class Key>
 void add_to_counter(Counters& counters, const Key& key, int32_t amount) {
-  if ((counters[key] += amount) == 0) counters.erase(key);
+  const auto count = counters[key] += amount;
+  SHOAL_INVARIANT(count >= 0, "only what was counted is subtracted");
+  if (count == 0) counters.erase(key);
 }
 
 struct NodeState {

@@ -7,6 +7,7 @@
 #include "actors/scheduler/proposals.hpp"
 #include "actors/scheduler/runner/scheduler_metrics.hpp"
 #include "actors/scheduler/scheduler_state.hpp"
+#include "schema/base/invariant.hpp"
 #include "storage/objects/quarantine.hpp"
 #include "storage/store/object_body.hpp"
 
@@ -282,6 +283,8 @@ void SchedulerActor::on(const EpochRaised& m) {
 void SchedulerActor::run_round(const objects::View& view) {
   auto& s = *state_;
   auto& round = s.round;
+  SHOAL_INVARIANT(s.epoch && !round.in_flight,
+                  "a round needs an epoch and the end of the last round");
   const size_t normal = s.setup->bounds.round_pods_max;
   const bool went_well = round.bound > 0 && round.bound == round.batch.size();
   round = {};

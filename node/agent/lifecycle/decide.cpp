@@ -6,6 +6,7 @@
 #include "node/agent/lifecycle/removed_pod.hpp"
 #include "node/agent/lifecycle/resize.hpp"
 #include "node/agent/lifecycle/status.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/kinds/core/lease_bound.hpp"
 
 namespace shoal::agent {
@@ -30,6 +31,14 @@ class Decision {
       end(deleting, is_terminal(pod.status.phase));
     else
       run();
+    SHOAL_INVARIANT(out_.start.empty() || !(deleting || is_terminal(pod.status.phase)),
+                    "no container starts in a pod that is deleted or has ended");
+    SHOAL_INVARIANT(out_.start.empty() || (in_.runtime_status && !out_.remove_sandbox),
+                    "a container starts only in a sandbox that stays");
+    SHOAL_INVARIANT(!out_.run_sandbox || !(in_.runtime_status || in_.tracked->sandbox_starting),
+                    "a pod has one sandbox at a time");
+    SHOAL_INVARIANT(!out_.delete_object || (deleting && !in_.runtime_status),
+                    "the object of a pod outlives its sandbox");
     return std::move(out_);
   }
 
@@ -66,6 +75,7 @@ class Decision {
   }
 
   void stop(const ContainerFacts& c, Duration grace, std::string why = {}) {
+    SHOAL_INVARIANT(c.runs(), "only a running container is stopped");
     const auto& sent = c.tracked->stop_sent;
     if (c.current->attempt == c.tracked->attempt && sent && *sent <= grace) return;
     out_.stop.push_back({c.spec->name, c.current->attempt, grace, std::move(why)});
@@ -156,6 +166,9 @@ class Decision {
       if (image.requested) return;
       if (auto left = image_wait(image, in_.mono); left > Duration::zero()) return requeue_in(left);
     }
+    SHOAL_INVARIANT(!c.runs() && !c.tracked->starting, "a container has one instance at a time");
+    SHOAL_INVARIANT(c.init || c.ephemeral || initialized(in_, all_),
+                    "a container starts after the init containers");
     out_.start.push_back({c.spec->name, o.next_attempt});
     if (c.previous) out_.remove.push_back({c.spec->name, c.previous->attempt});
   }

@@ -7,6 +7,7 @@
 #include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/resize.hpp"
+#include "schema/base/invariant.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -291,6 +292,7 @@ core::ContainerStatus container_status(const PodInput& input, const ContainerFac
   set_from_run(input, c, pod_initialized, status);
   status.started = c.started();
   status.ready = c.ready() && (c.init ? true : !is_terminal(phase));
+  SHOAL_INVARIANT(!status.ready || c.init || status.state.running, "a ready container is running");
   return status;
 }
 
@@ -299,6 +301,8 @@ core::PodStatus status_of(const PodInput& input) {
   core::PodStatus status = pod.status;
   auto all = facts_of(input);
   PodPhase phase = phase_of(input, all);
+  SHOAL_INVARIANT(!is_terminal(pod.status.phase) || phase.phase == pod.status.phase,
+                  "a terminal phase never changes");
   status.phase = phase.phase;
   status.reason = phase.reason;
   status.message = phase.message;

@@ -1,5 +1,6 @@
 #include "node/agent/parts/address_pool.hpp"
 
+#include "schema/base/invariant.hpp"
 #include "schema/base/ipv4.hpp"
 
 namespace shoal::agent {
@@ -21,6 +22,7 @@ std::string AddressPool::claim(const Uid& uid) {
     next_ = next_ == last_ ? first_ : next_ + 1;
     if (!by_address_.emplace(address, uid).second) continue;
     by_uid_[uid] = address;
+    SHOAL_INVARIANT(by_uid_.size() == by_address_.size(), "each address belongs to one pod");
     return print_ipv4(address);
   }
   return "";

@@ -8,6 +8,7 @@
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::agent {
@@ -155,6 +156,8 @@ void ContainerActor::on(const StopAttempt& m) {
 }
 
 void ContainerActor::send_stop(Duration grace) {
+  SHOAL_INVARIANT(state_->stop && !state_->pre_stop,
+                  "a container is stopped after its preStop hook");
   state_->stop->retry_at.reset();
   const Reply<Done> reply([self = self(), serial = state_->stop->serial](const Result<Done>& r) {
     if (!r.ok()) self.send_unbounded(StopRefused{serial, r.status()});
@@ -233,6 +236,7 @@ void ContainerActor::hook_ended(const HookRun& run, const CheckOutcome& outcome)
   }
   if (&run == state_->pre_stop.get()) {
     state_->pre_stop.reset();
+    SHOAL_INVARIANT(state_->stop, "a preStop hook belongs to a stop");
     if (!outcome.success)
       events_.record(true, "FailedPreStopHook", "PreStopHook failed", container_->field);
     return send_stop(std::max(state_->stop->end - context().now(), grace_after_hook));

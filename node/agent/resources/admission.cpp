@@ -7,6 +7,7 @@
 #include "actors/scheduler/model/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
 #include "node/agent/lifecycle/resize.hpp"
+#include "schema/base/invariant.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -114,6 +115,7 @@ std::optional<Rejection> Admission::see(const core::Pod& pod, bool runs) {
     if (auto no = check(pod, cls)) return no;
   reservations_[id] = {pod.metadata.uid, std::move(cls.requests), std::move(cls.ports)};
   count(reservations_[id], 1);
+  SHOAL_INVARIANT(node_.pods == std::ssize(reservations_), "each admitted pod is counted once");
   return {};
 }
 
@@ -165,6 +167,9 @@ Allocation Admission::allocate(const core::Pod& pod) {
 
 void Admission::forget(const std::string& id) {
   if (const auto reservation = reservations_.extract(id)) count(reservation.mapped(), -1);
+  SHOAL_INVARIANT(!reservations_.empty() || (node_.used.cpu_milli == 0 &&
+                                             node_.used.memory_bytes == 0 && node_.ports.empty()),
+                  "pods give back all that they have reserved");
 }
 
 void Admission::count(const Reservation& reservation, int32_t sign) {
