@@ -67,6 +67,8 @@ add_test(NAME secrets_at_rest
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(secrets_at_rest PROPERTIES TIMEOUT 600)
 add_library(false_clock MODULE false_clock.cpp)
+target_compile_options(false_clock PRIVATE -fno-sanitize=all)  # it must not load a second runtime into shoald
+target_link_options(false_clock PRIVATE -fno-sanitize=all)
 foreach(story adapter_metrics faults logs looking_inside promotion proxy quarantine metrics_api raft_status recover snapshot harsh_places replicas removed_node rotation stale_replica moved_nodes clocks first_year disk_space)
   add_test(NAME ${story}
            COMMAND ${Python3_EXECUTABLE} -B ${story}_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>

@@ -11,7 +11,8 @@
 //   version));
 //
 // The program gets:
-// - its own user, no capabilities, no way to gain any, and none of shoald's environment;
+// - its own user, no capabilities, no way to gain any, and none of shoald's environment, except
+//   for the mark of a local node and the options of sanitizers;
 // - a working directory on a tmpfs with the files of write_file(). It can only read them;
 // - as descriptors 1 and 2, a pipe of 1 MiB that never blocks and never raises SIGPIPE;
 // - as descriptor 3, a listening Unix stream socket for ask();

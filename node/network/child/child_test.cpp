@@ -64,6 +64,12 @@ class Children : public testing::Test {
   std::unique_ptr<Child> child_;
 };
 
+TEST_F(Children, inherit_the_options_of_sanitizers) {
+  setenv("UBSAN_OPTIONS", "print_stacktrace=1", 0);
+  ASSERT_EQ(start("a").message(), "");
+  EXPECT_EQ(value_of("os.environ['UBSAN_OPTIONS']"), getenv("UBSAN_OPTIONS"));
+}
+
 TEST_F(Children, have_no_privileges_and_only_read_their_files) {
   setenv("SHOAL_TEST_SECRET", "x", 1);
   ASSERT_TRUE(child_->write_file("note", "hello").ok());

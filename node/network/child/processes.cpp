@@ -17,8 +17,10 @@ namespace shoal::network {
 namespace {
 
 constexpr const char* record_file = "processes";
-// `shoal down` finds the processes of a local node by this variable.
-constexpr const char* marker_variable = "SHOAL_LOCAL_NODE";
+// `shoal down` finds the processes of a local node by the first variable. The others tell a build
+// with sanitizers where to write its reports.
+constexpr const char* inherited_variables[] = {"SHOAL_LOCAL_NODE", "ASAN_OPTIONS", "UBSAN_OPTIONS",
+                                               "TSAN_OPTIONS"};
 // If memory runs out, the kernel kills pods first, then the child, and shoald last.
 constexpr const char* child_oom_score = "-900";
 
@@ -36,8 +38,10 @@ std::vector<std::string> without_privileges(const std::vector<std::string>& comm
 }
 
 std::vector<std::string> child_environment() {
-  const char* marker = getenv(marker_variable);
-  return marker ? std::vector{std::string(marker_variable) + "=" + marker} : node::no_variables;
+  std::vector<std::string> variables;
+  for (const char* name : inherited_variables)
+    if (const char* value = getenv(name)) variables.push_back(std::string(name) + "=" + value);
+  return variables;
 }
 
 }  // namespace

@@ -18,6 +18,8 @@ set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
 set(CMAKE_CXX_FLAGS_ASAN "-Og -g1 -D_GLIBCXX_ASSERTIONS -fno-omit-frame-pointer -fsanitize=address,undefined \
 -fno-sanitize=null,nonnull-attribute,returns-nonnull-attribute,object-size,pointer-overflow,vptr")
 set(CMAKE_CXX_FLAGS_TSAN "-Og -g1 -fsanitize=thread")
+# As a shared library beside ASan, UBSan ignores log_path, on which tools/dev/release/sanitized relies.
+set(CMAKE_EXE_LINKER_FLAGS_ASAN "-static-libasan -static-libubsan")
 
 find_program(SHOAL_MOLD mold)
 if(SHOAL_MOLD)
