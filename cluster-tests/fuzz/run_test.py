@@ -58,6 +58,12 @@ class Fuzzers(unittest.TestCase):
         self.assertEqual(self.run_with_timeout("while :; do :; done"), (1, 0, 512, True))
         self.assertEqual(self.run_with_timeout("exit 1"), (1, 0, 512, True))
 
+    def test_cpu_time_does_not_count_an_engine_that_waits(self):
+        mark = self.folder / "started"
+        engine = f"{PROGRESS}[ -e {mark} ] || exec touch {mark}\n(ulimit -t 2; while :; do :; done); exit 0"
+        code, (result,) = self.run_script(FINDS_CANARY + engine, "dns", "--minutes", "0.025", "--cpu-time")
+        self.assertEqual((code, result["inputs"]), (0, 1024))
+
     def test_a_broken_engine_is_not_a_success(self):
         self.assertEqual(self.run_script(PROGRESS, "dns"), (3, None))
         self.assertEqual(self.run_script(FINDS_CANARY + "exit 1", "dns"), (3, None))
