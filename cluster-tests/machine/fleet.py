@@ -36,8 +36,9 @@ def all_machines():
     return [Machine(chr(ord("a") + i), f"10.88.0.{11 + i}") for i in range(NODES_MAX + 1)]
 
 
-def start_workstation(image, package, nodes):
-    """Creates what is missing. The machines of another image are discarded."""
+def start_workstation(image, package, own_package, nodes):
+    """Creates what is missing. The machines of another image are discarded. `package` is for the machines. The
+    workstation runs the programs of `own_package`, which is for the Debian release of this host."""
     if (STATE / "image").is_symlink() and (STATE / "image").readlink().name != image.name:
         stop_all()
     (STATE / "ssh").mkdir(parents=True, exist_ok=True)
@@ -49,7 +50,7 @@ def start_workstation(image, package, nodes):
     (STATE / "hosts").write_text(f"127.0.0.1 localhost\n{GATEWAY} workstation\n{Fleet.API_ADDRESS} app.example.com\n"
                                  + "".join(f"{each.address} {each.name}\n" for each in all_machines()))
     shutil.rmtree(STATE / "usr", ignore_errors=True)
-    output("sh", "-ec", 'dpkg-deb --fsys-tarfile "$0" | tar -x ./usr/bin', package, cwd=STATE)
+    output("sh", "-ec", 'dpkg-deb --fsys-tarfile "$0" | tar -x ./usr/bin', own_package, cwd=STATE)
     shutil.copy(package, Fleet.package)
     (STATE / "usr/bin/kubectl").write_text(f'#!/bin/sh\nexec {ROOT}/tools/kubectl "$@"\n')
     (STATE / "usr/bin/kubectl").chmod(0o755)

@@ -1,4 +1,4 @@
-"""A virtual machine with the Debian release of this host, in QEMU without hardware acceleration.
+"""A virtual machine with Debian, in QEMU without hardware acceleration.
 
 The guest cannot open connections to anything outside. The host reaches its SSH server and its
 Kubernetes API through ports on the loopback address.
@@ -23,6 +23,7 @@ from harness.waiting import CommandFailed, until
 CACHE = ROOT / ".cache/machine"
 ADDRESS = "10.0.2.15"
 COMMAND_TIMEOUT_S = 600
+CODENAMES = {"12": "bookworm", "13": "trixie"}
 GUEST_PACKAGES = ["linux-image-cloud-amd64", "systemd-sysv", "systemd-resolved", "udev", "openssh-server",
                   "iproute2", "procps", "busybox-static", "zstd"]
 
@@ -66,12 +67,51 @@ def prepare_host(virtual):
     CACHE.mkdir(mode=0o700, parents=True, exist_ok=True)
 
 
-def apt_sources():
+def own_release():
+    return platform.freedesktop_os_release().get("VERSION_ID")
+
+
+def release_of(package):
+    """Returns the number of the Debian release for which the package was built."""
+    release = output("dpkg-deb", "--field", package, "Debian-Release")
+    if release not in CODENAMES:
+        raise OSError(f"{package} was not built on Debian {' or '.join(CODENAMES)}")
+    return release
+
+
+def apt_sources(codename):
+    """Returns the sources of this host, changed to another release."""
     lines = output("apt-get", "indextargets", "--format", "deb $(REPO_URI) $(RELEASE) main",
                    "Origin: Debian", "Component: main").splitlines()
     if not lines:
         raise OSError("apt knows no source of Debian packages; run: apt-get update")
-    return sorted(set(lines))
+    own = platform.freedesktop_os_release()["VERSION_CODENAME"]
+    return sorted({line.replace(f" {own}", f" {codename}") for line in lines})
+
+
+def build_package_on(release, package):
+    """Builds the package in a chroot with that release of Debian. The objects stay in build-debianRELEASE/."""
+    system = CACHE / f"builder-{release}"
+    if not system.exists():
+        print(f"machine: installing Debian into {system}", file=sys.stderr)
+        with tempfile.TemporaryDirectory(dir=CACHE) as work:
+            output("unshare", "--mount", "mmdebstrap", "--variant=apt", "--include=ca-certificates", CODENAMES[release],
+                   f"{work}/root", *apt_sources(CODENAMES[release]), timeout=3600)
+            Path(work, "root").rename(system)
+    script = f"""mkdir -p source
+        mount --bind "$0" source
+        mount --rbind /dev dev
+        mount -t proc proc proc
+        cp --remove-destination /etc/resolv.conf /etc/hosts etc
+        printf '#!/bin/sh\\nexit 101\\n' > usr/sbin/policy-rc.d  # packages must not start their services
+        chmod +x usr/sbin/policy-rc.d
+        export SHOAL_BUILD_DIR=build-debian{release} HOME=/root TMPDIR=/tmp LC_ALL=C.UTF-8
+        chroot . /source/tools/setup
+        chroot . /source/tools/package --no-sdk "/source/$1" """
+    if subprocess.call(["unshare", "--mount", "sh", "-ec", script, ROOT, package.relative_to(ROOT)], cwd=system,
+                       stdin=subprocess.DEVNULL, stdout=sys.stderr) != 0:
+        raise OSError(f"cannot build the package on Debian {release}; see the messages above")
+    return package
 
 
 def dependencies_of(package):
@@ -82,7 +122,7 @@ def dependencies_of(package):
 def system_image(package):
     """Returns the folder of a system image that has the dependencies of shoal's package, but not shoal."""
     packages = ",".join(sorted({*GUEST_PACKAGES, *dependencies_of(package)}))
-    release = platform.freedesktop_os_release()["VERSION_CODENAME"]
+    release = CODENAMES[release_of(package)]
     image = CACHE / f"{release}-{hashlib.sha256((packages + CONFIGURE).encode()).hexdigest()[:12]}"
     if image.exists():
         return image
@@ -92,7 +132,7 @@ def system_image(package):
         root.parent.mkdir()
         # In a namespace of its own, an interrupted installation leaves no mounts behind.
         output("unshare", "--mount", "mmdebstrap", "--variant=apt", "--include", packages, release, root,
-               *apt_sources(), timeout=3600)
+               *apt_sources(release), timeout=3600)
         output("sh", "-ec", CONFIGURE, cwd=root)
         shutil.rmtree(root)
         root.parent.rename(image)

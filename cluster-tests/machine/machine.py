@@ -1,7 +1,6 @@
 """A server for tests: a container with its own disk, network card, cgroups, systemd and sshd."""
 import hashlib
 import os
-import platform
 import shutil
 import signal
 import subprocess
@@ -10,7 +9,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from guest import CACHE, apt_sources, dependencies_of, output
+from guest import CACHE, CODENAMES, apt_sources, dependencies_of, output, release_of
 from harness.processes import pids_of, process_runs
 from harness.waiting import until
 
@@ -37,22 +36,29 @@ ssh-keygen -q -t ed25519 -N '' -f ../key
 install -D -m 600 ../key.pub root/.ssh/authorized_keys
 echo "* $(cat etc/ssh/ssh_host_ed25519_key.pub)" > ../known_hosts
 mke2fs -q -t ext4 -m 0 -E lazy_itable_init=0 -d . ../disk 8G
+cd ../mirror
+dpkg-scanpackages . > Packages
 """
 
 
 def system_image(package):
-    """Returns the folder of a disk image that has the dependencies of shoal's package, but not shoal."""
+    """Returns the folder of a disk image that has the dependencies of shoal's package, but not shoal.
+
+    Its subfolder mirror/ is a repository for apt with all packages of the image."""
     packages = sorted(PACKAGES | dependencies_of(package))
-    release = platform.freedesktop_os_release()["VERSION_CODENAME"]
+    release = CODENAMES[release_of(package)]
     image = CACHE / f"container-{release}-{hashlib.sha256(f'{packages}{CONFIGURE}'.encode()).hexdigest()[:12]}"
     if image.exists():
         return image
     print(f"machine: installing Debian into {image}", file=sys.stderr)
     with tempfile.TemporaryDirectory(dir=CACHE) as work:
         root = Path(work) / "image/root"
-        root.parent.mkdir()
+        mirror = root.with_name("mirror")
+        mirror.mkdir(parents=True)
         output("unshare", "--mount", "mmdebstrap", "--variant=apt", "--include", ",".join(packages),
-               "--dpkgopt=path-exclude=/usr/share/locale/*", release, root, *apt_sources(), timeout=3600)
+               "--dpkgopt=path-exclude=/usr/share/locale/*", "--skip=essential/unlink",
+               f'--customize-hook=cp "$1"/var/cache/apt/archives/*.deb "{mirror}"',
+               release, root, *apt_sources(release), timeout=3600)
         output("sh", "-ec", CONFIGURE, cwd=root)
         shutil.rmtree(root)
         root.parent.rename(image)
