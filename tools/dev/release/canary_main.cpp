@@ -1,0 +1,31 @@
+// sanitizer-canary commits the error that its argument names, in the words of the sanitizer's
+// report. The script `sanitized` uses it to show that such reports get noticed.
+
+#include <climits>
+#include <string_view>
+#include <thread>
+
+namespace {
+
+// These are volatile, so that the compiler keeps the errors.
+volatile int number = INT_MAX;
+int* volatile pointer = nullptr;
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  const std::string_view error = argc > 1 ? argv[1] : "";
+  if (error == "heap-use-after-free") {
+    pointer = new int(0);
+    delete pointer;
+    number = *pointer;
+  } else if (error == "signed integer overflow") {
+    number = number + 1;
+  } else if (error == "memory leaks") {
+    for (int i = 0; i < 100; ++i) pointer = new int(i);
+  } else if (error == "data race") {
+    std::thread other([] { number = 1; });
+    for (int i = 0; i < 1'000'000; ++i) number = 2;
+    other.join();
+  }
+}

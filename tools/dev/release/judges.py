@@ -1,0 +1,130 @@
+"""The judges of tools/release-check, in the order in which they run.
+
+After a change to this table, run `tools/release-check --page`."""
+import pathlib
+import re
+import runpy
+from dataclasses import dataclass
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+BUILD_MINUTES_MAX = 180  # a judge first builds what it needs
+
+# The judge `instructions` compares with this commit. Move it at each release, and when you accept a loss.
+BASELINE = "291cf6bbb86b0319f1221e6675167a2ee219afa6"
+
+
+@dataclass(frozen=True)
+class Judge:
+    """A judge passes if its command exits with 0 and prints a line that matches `proof`."""
+    name: str  # the part before the first dash is its group
+    minutes: float  # roughly, on two cores, without builds
+    about: str
+    command: str  # for bash, in the root of the repository; $OUT is an empty folder for reports
+    proof: str  # a regular expression that shows that something was tested; the result keeps the match
+
+    @property
+    def group(self):
+        return self.name.partition("-")[0]
+
+    @property
+    def timeout_s(self):
+        return 60 * (3 * self.minutes + BUILD_MINUTES_MAX)
+
+
+def names_in(path, pattern):
+    names = re.findall(pattern, (ROOT / path).read_text(), re.MULTILINE)
+    if not names:
+        raise LookupError(f"nothing in {path} matches {pattern}; correct tools/dev/release/judges.py")
+    return names
+
+
+FUZZERS = runpy.run_path(str(ROOT / "cluster-tests/fuzz/catalog.py"))["FUZZERS"]
+BUGS = names_in("storage/planted/planted.hpp", r'\{Bug::\w+,\s+"(\w+)"\}')
+CHAOS_BUGS = names_in("cluster-tests/process/chaos_finds_bugs", r'^    "(\w+)": \{')
+ADDONS = sorted(path.stem for path in (ROOT / "cluster-tests/addons/cases").glob("*.py"))
+
+CTEST = r"0 tests failed out of [1-9]\d*"
+UNITTEST = r"^Ran [1-9]\d* tests?"
+SUITE = r"^[1-9]\d* passed, 0 failed"
+CHAOS = r"^[1-9]\d* properties held"
+
+
+def seeds(count):
+    return rf"^{count} seeds, [1-9]\d* operations answered"
+
+
+def sanitizer(name, title):
+    run = f"tools/dev/release/sanitized {name}"
+    return [
+        Judge(f"{name}-unit", 20, f"the default unit tests, under {title}",
+              f"{run} tools/test --label-regex '_tests$' --label-exclude long", CTEST),
+        Judge(f"{name}-seeds", 30, f"50 seeds of the simulator, under {title}",
+              f"{run} cluster-tests/sim/sim --seeds 50 --no-shrink", seeds(50)),
+        Judge(f"{name}-chaos", 8, f"five minutes of chaos on three nodes with containerd, under {title}",
+              f'{run} cluster-tests/process/long_chaos --minutes 5 --out "$OUT"', CHAOS),
+    ]
+
+
+def debian(release):
+    run = f"cluster-tests/machine/run --debian {release}"
+    return [
+        Judge(f"debian{release}-machines", 45,
+              f"the package on containers with Debian {release}; on one of them, apt has to fetch the dependencies",
+              f"{run} --nodes 3", UNITTEST),
+        Judge(f"debian{release}-vm", 45, f"the package in a virtual machine with Debian {release} and cgroup v2",
+              run, UNITTEST),
+    ]
+
+
+JUDGES = [
+    *sanitizer("asan", "AddressSanitizer and UBSan"),
+    *sanitizer("tsan", "ThreadSanitizer"),
+
+    Judge("tests-default", 6, "the default tests", "tools/test", CTEST),
+    Judge("tests-encoded", 8, "the default tests, while every message between actors is encoded and decoded",
+          "SHOAL_ENCODE_MESSAGES=1 tools/test", CTEST),
+    Judge("tests-long", 40, "the long tests", "tools/test --label-regex '^long$'", CTEST),
+    Judge("clients", 40, "the default tests, and Helm, client libraries, drivers and a browser",
+          "tools/test --clients", CTEST),
+
+    *(Judge(f"fuzz-{name}", 6, f"the fuzzer {name} for 5 CPU-minutes, after the engine has found its canary",
+            f"cluster-tests/fuzz/run {name} --minutes 5 --cpu-time", r"no finding in \d+ s, [1-9]\d* inputs")
+      for name in FUZZERS),
+
+    *(Judge(f"seeds-{first}-{first + 249}", 17, f"the seeds {first} to {first + 249} of the simulator",
+            f"cluster-tests/sim/sim --from {first} --seeds 250", seeds(250))
+      for first in range(1, 1000, 250)),
+    *(Judge(f"planted-sim-{bug}", 1, "the simulator finds this planted bug",
+            f"cluster-tests/sim/sim --plant {bug}", r"found after \d+ seeds by \w+")
+      for bug in BUGS),
+    *(Judge(f"planted-chaos-{bug}", 3, "a chaos run finds this planted bug",
+            f'cluster-tests/process/chaos_finds_bugs --bug {bug} --out "$OUT"', r"found after \d+ s")
+      for bug in CHAOS_BUGS),
+
+    Judge("conformance-kubernetes", 30,
+          "the conformance tests of Kubernetes, except for that of image volumes, which needs containerd 2.2",
+          "cd cluster-tests/conformance; ./run simulated.txt containers.txt --containers --processes 20 "
+          "--only '^(?!.* ImageVolume )' --output \"$OUT\"", SUITE),
+    Judge("conformance-gateway", 6, "the conformance tests of the Gateway API",
+          'cluster-tests/gateway-api/run --output "$OUT"', SUITE),
+    Judge("differential", 12, "ten minutes of the same requests to kube-apiserver and to shoal",
+          'cluster-tests/clients/differential --minutes 10 --save-to "$OUT"',
+          r"[1-9]\d* of \d+ steps are equal; 0 new and \d+ known differences"),
+    *(Judge(f"addons-{name}", 3, f"{name} works, also after the leader's node is killed",
+            f"cluster-tests/addons/run {name}", rf"^{name}: passed")
+      for name in ADDONS),
+
+    Judge("soak", 62, "an hour of steady load, in which the use of resources must stop growing",
+          "cluster-tests/process/soak --hours 1", r"^\d+ minutes, \d+ nodes"),
+    Judge("chaos-hour", 63, "an hour of chaos on three nodes with containerd",
+          'cluster-tests/process/long_chaos --minutes 60 --out "$OUT"', CHAOS),
+    Judge("chaos-faults-end", 10, "faults end on time, whichever processes are killed",
+          "cluster-tests/process/faults_end", r"^200 of 200 trials passed"),
+
+    *debian(12),
+    *debian(13),
+
+    Judge("instructions", 15, f"no request or pod needs 5% more instructions than at commit {BASELINE[:8]}",
+          f"tools/setup --for instructions; cluster-tests/bench/compare {BASELINE} --functions 5 --loss-max 5",
+          r"the largest change of instructions is [-+][\d.]+%"),
+]
