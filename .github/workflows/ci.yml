@@ -1,5 +1,6 @@
 # Tests each change and builds the packages. For a tag such as v1.2.3, it also drafts a release.
 # The long tests run every night, for tags, and when somebody starts the workflow by hand.
+# The judges of tools/release-check run once a week, and by hand if the box is ticked.
 name: CI
 
 on:
@@ -9,17 +10,23 @@ on:
   pull_request:
   schedule:
     - cron: "17 2 * * *"
+    - cron: "43 8 * * 6"
   workflow_dispatch:
+    inputs:
+      judges:
+        description: Also run the judges of tools/release-check
+        type: boolean
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event.schedule || github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   build:
+    if: github.event.schedule != '43 8 * * 6'
     name: Debian ${{ matrix.debian }}, ${{ matrix.arch }}
     strategy:
       fail-fast: false
@@ -71,6 +78,97 @@ jobs:
         with:
           name: site
           path: build/site
+
+  groups:
+    name: List the judges
+    if: github.event.schedule == '43 8 * * 6' || inputs.judges
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: list
+        run: |
+          tools/release-check --json >"$RUNNER_TEMP/judges.json" || [ $? = 1 ]
+          names=$(jq -ce '[.judges[].group] | unique' "$RUNNER_TEMP/judges.json")
+          echo "names=$names" >>"$GITHUB_OUTPUT"
+
+  # A job may take six hours, so each group of judges has its own. The judges of a group share their builds.
+  judges:
+    name: Judges, ${{ matrix.group }}
+    needs: groups
+    strategy:
+      fail-fast: false
+      matrix:
+        group: ${{ fromJSON(needs.groups.outputs.names) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    container:
+      image: debian:12
+      options: --privileged --init --cgroupns=host --volume /tmp --volume /lib/modules:/lib/modules:ro
+    steps:
+      - name: Install git
+        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git zstd
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+          fetch-depth: 0  # the judge `instructions` builds an earlier commit
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: cluster-tests/conformance/go.mod
+          cache: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Run the judges
+        timeout-minutes: 340
+        env:
+          GROUP: ${{ matrix.group }}
+        run: |
+          git config --global --add safe.directory "$PWD"
+          rm -rf tools/dev/release/results
+          tools/setup
+          sysctl -w vm.mmap_rnd_bits=28  # the sanitizers of g++ 12 do not start with more
+          tools/release-check --page
+          tools/release-check "$GROUP"
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: results-${{ matrix.group }}
+          path: tools/dev/release/results
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: logs-${{ matrix.group }}
+          path: build/release-check
+
+  assurance:
+    name: Results of the judges
+    needs: [groups, judges]
+    if: ${{ !cancelled() && needs.groups.result == 'success' }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: rm -rf tools/dev/release/results
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: results-*
+          path: tools/dev/release/results
+          merge-multiple: true
+      - name: Show the page, and fail unless all judges have passed
+        run: |
+          tools/release-check --page
+          cat docs/reference/assurance.md >>"$GITHUB_STEP_SUMMARY"
+          tools/release-check --list
 
   release:
     if: startsWith(github.ref, 'refs/tags/v')
