@@ -85,20 +85,26 @@ inline Status rename_durably(const std::string& from, const std::string& to) {
   return sync_directory(to.substr(0, to.rfind('/') + 1));
 }
 
-// Creates or replaces a file atomically, with mode 0600. If `synced`, the file also survives a
-// crash of the machine. A failure also sets errno.
-inline Status write_private_file(const std::string& path, std::string_view content,
-                                 bool synced = true) {
+// Creates or replaces a file atomically. `fill(int fd)` writes to a new file with mode 0600; if it
+// fails, it returns false and sets errno. If `synced`, the file also survives a crash of the
+// machine. A failure also sets errno.
+Status replace_file(const std::string& path, bool synced, const auto& fill) {
   std::string temporary = path + ".tmp-XXXXXX";
   Fd file(::mkostemp(temporary.data(), O_CLOEXEC));
   if (!file) return file_status(path);
-  const bool written = write_all(file.get(), content) && (!synced || ::fsync(file.get()) == 0);
+  const bool written = fill(file.get()) && (!synced || ::fsync(file.get()) == 0);
   file.reset();
   if (written && std::rename(temporary.c_str(), path.c_str()) == 0)
     return synced ? sync_directory(path.substr(0, path.rfind('/') + 1)) : Status();
   const int error = errno;
   ::unlink(temporary.c_str());
   return file_status(path, error);
+}
+
+// Like replace_file(), for content that is in memory.
+inline Status write_private_file(const std::string& path, std::string_view content,
+                                 bool synced = true) {
+  return replace_file(path, synced, [&](int fd) { return write_all(fd, content); });
 }
 
 }  // namespace shoal

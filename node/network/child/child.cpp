@@ -12,6 +12,7 @@
 #include "node/guard/memory_folder.hpp"
 #include "node/network/child/output.hpp"
 #include "node/network/child/processes.hpp"
+#include "schema/base/files.hpp"
 
 namespace shoal::network {
 namespace {
@@ -73,13 +74,11 @@ class SupervisedChild final : public Child {
   }
 
   Status write_file(const std::string& name, std::string_view content) override {
-    // The file gets its group and mode before its name, so that the child can always read it.
-    const std::string next = folder_ + "/next";
-    if (shim::write_record(folder_, "next", content, false) &&
-        chown(next.c_str(), -1, account_.group) == 0 && chmod(next.c_str(), 0640) == 0 &&
-        rename(next.c_str(), (files_ + "/" + name).c_str()) == 0)
-      return {};
-    return failure_to("write " + files_ + "/" + name);
+    const std::string path = files_ + "/" + name;
+    const Status written = replace_file(path, false, [&](int fd) {
+      return write_all(fd, content) && fchown(fd, -1, account_.group) == 0 && fchmod(fd, 0640) == 0;
+    });
+    return written.ok() ? Status() : failure_to("write " + path);
   }
 
   void remove_files(const std::function<bool(const std::string&)>& is_unwanted) override {

@@ -3,7 +3,7 @@
 #include "tools/cli/chaos/chaos_commands.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
+#include <sys/stat.h>
 
 #include <cerrno>
 #include <cstdio>
@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "schema/base/files.hpp"
 #include "tools/chaos/run/run_file.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/operations/ui/assets.hpp"
@@ -25,21 +26,27 @@ Status chaos_file_error(const char* verb, const std::string& path, int error) {
 
 Status save_pieces(const std::string& path,
                    const std::function<void(const chaos::TextSink&)>& produce) {
+  const auto write_pieces = [&](int fd) {
+    int error = 0;
+    produce([&](std::string_view piece) {
+      if (!error && !write_all(fd, piece)) error = errno;
+    });
+    errno = error;
+    return error == 0;
+  };
   std::error_code ignored;
   const auto existing = std::filesystem::symlink_status(path, ignored);
   // A link or a device, such as /dev/stdout, must not be replaced.
-  const bool in_place = exists(existing) && !is_regular_file(existing);
-  const std::string written = in_place ? path : fmt::format("{}.{}.part", path, getpid());
-  std::FILE* file = std::fopen(written.c_str(), in_place ? "we" : "wxe");
-  if (!file) return chaos_file_error("write", path, errno);
-  int error = 0;
-  produce([&](std::string_view piece) {
-    if (!error && std::fwrite(piece.data(), 1, piece.size(), file) != piece.size()) error = errno;
-  });
-  if (std::fclose(file) != 0 && !error) error = errno;
-  if (!error && !in_place && std::rename(written.c_str(), path.c_str()) != 0) error = errno;
-  if (error && !in_place) std::remove(written.c_str());
-  return error ? chaos_file_error("write", path, error) : Status();
+  if (exists(existing) && !is_regular_file(existing)) {
+    const Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666));
+    return file && write_pieces(file.get()) ? Status() : chaos_file_error("write", path, errno);
+  }
+  // Reports are meant to be shared, so they get the user's default mode.
+  const mode_t mask = ::umask(077);
+  ::umask(mask);
+  const Status saved = replace_file(
+      path, false, [&](int fd) { return ::fchmod(fd, 0666 & ~mask) == 0 && write_pieces(fd); });
+  return saved.ok() ? saved : chaos_file_error("write", path, errno);
 }
 
 void run_on_two_threads(const chaos::Task& first, const chaos::Task& second) {
