@@ -10,7 +10,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 BUILD_MINUTES_MAX = 180  # a judge first builds what it needs
 
 # The judge `instructions` compares with this commit. Move it at each release, and when you accept a loss.
-BASELINE = "291cf6bbb86b0319f1221e6675167a2ee219afa6"
+BASELINE = "7b4485e437aed5baa369d638f67545d4819787c7"
 
 
 @dataclass(frozen=True)
