@@ -5,6 +5,7 @@
 
 #include "actors/controllers/daemonset/daemon_round.hpp"
 #include "actors/controllers/framework/churn_backoff.hpp"
+#include "actors/controllers/framework/counts.hpp"
 #include "actors/controllers/framework/kept_outlines.hpp"
 #include "actors/controllers/framework/new_pod.hpp"
 #include "actors/controllers/framework/ownership.hpp"
@@ -44,7 +45,7 @@ bool prepare_daemon_history(const ObservedDaemonSet& observed, Plan& plan) {
   const auto& set = *observed.set;
   if (!observed.history.name_taken) return update_history(observed.history, versioned(set), plan);
   auto status = set.status;
-  status.collisionCount = status.collisionCount.value_or(0) + 1;
+  status.collisionCount = bounded_count(int64_t{status.collisionCount.value_or(0)} + 1);
   write_status(set, std::move(status), plan);
   return true;
 }

@@ -4,6 +4,7 @@
 
 #include "actors/controllers/deployment/rollback.hpp"
 #include "actors/controllers/deployment/rollout.hpp"
+#include "actors/controllers/framework/counts.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/stable_pods.hpp"
@@ -132,7 +133,7 @@ bool selects_nothing(const apps::Deployment& deployment) {
 
 void count_collision(const ObservedDeployment& observed, Plan& plan) {
   auto status = observed.deployment->status;
-  status.collisionCount = status.collisionCount.value_or(0) + 1;
+  status.collisionCount = bounded_count(int64_t{status.collisionCount.value_or(0)} + 1);
   write_deployment(observed, std::nullopt, false, std::move(status), plan);
 }
 

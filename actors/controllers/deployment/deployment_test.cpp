@@ -30,5 +30,44 @@ TEST(TemplateHash, is_stable_for_equal_templates_and_changes_after_a_collision) 
             std::string::npos);
 }
 
+// A rollout of 3 replicas, with an old ReplicaSet of each size.
+class LargeNumbers : public ::testing::Test {
+ protected:
+  void begin(std::initializer_list<int32_t> sizes) {
+    deployment_.spec.replicas = 3;
+    rollout_.deployment = &deployment_;
+    for (const int32_t size : sizes) rollout_.sets.emplace_back().next.spec.replicas = size;
+  }
+
+  apps::Deployment deployment_;
+  Rollout rollout_;
+};
+
+TEST_F(LargeNumbers, the_largest_surge_starts_all_pods) {
+  begin({});
+  deployment_.spec.strategy.rollingUpdate.emplace().maxSurge = api::IntOrString(INT32_MAX);
+  EXPECT_EQ(current_size(rollout_, 0), 3);
+}
+
+TEST_F(LargeNumbers, huge_old_sets_leave_no_room_for_new_pods) {
+  begin({INT32_MAX, INT32_MAX});
+  EXPECT_EQ(current_size(rollout_, 0), 0);
+}
+
+TEST_F(LargeNumbers, a_share_beyond_32_bits_stays_positive) {
+  begin({1'000'000'000, 1});
+  rollout_.sets[0].next.metadata.annotations[max_annotation] = "1";
+  scale_proportionally(rollout_);
+  EXPECT_EQ(rollout_.sets[0].replicas(), 3);
+  EXPECT_EQ(rollout_.sets[1].replicas(), 1);
+}
+
+TEST_F(LargeNumbers, the_largest_revision_is_repeated) {
+  begin({3});
+  rollout_.sets[0].next.metadata.annotations[revision_annotation] = std::to_string(INT64_MAX);
+  sync_revision(rollout_, true);
+  EXPECT_EQ(revision_of(rollout_.sets.back().next), INT64_MAX);
+}
+
 }  // namespace
 }  // namespace shoal::controllers

@@ -52,7 +52,7 @@ int64_t next_revision(const Rollout& rollout) {
   for (size_t i = 0; i < rollout.sets.size(); ++i) {
     if (i != rollout.current) highest = std::max(highest, revision_of(rollout.sets[i].next));
   }
-  return highest + 1;
+  return std::min<int64_t>(highest, INT64_MAX - 1) + 1;
 }
 
 void refresh(Rollout& rollout, RolloutSet& set) {

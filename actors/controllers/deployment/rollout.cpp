@@ -1,4 +1,5 @@
 #include "actors/controllers/deployment/rollout.hpp"
+#include "actors/controllers/framework/counts.hpp"
 #include "actors/controllers/framework/name_hash.hpp"
 #include "schema/codec/capnp/message.hpp"
 
@@ -20,6 +21,7 @@ Steps steps_of(const Rollout& rollout) {
   int64_t wanted = rollout.wanted();
   auto up = surge.scaled(wanted, api::Rounding::up).value_or(0);
   auto down = unavailable.scaled(wanted, api::Rounding::down).value_or(0);
+  up = std::min<int64_t>(up, INT32_MAX - wanted);  // wanted() + surge_max() must not overflow
   if (up == 0 && down == 0) down = 1;
   return {static_cast<int32_t>(up), static_cast<int32_t>(std::min(down, wanted))};
 }
@@ -51,9 +53,9 @@ std::vector<RolloutSet*> Rollout::active_sets() {
 }
 
 int32_t Rollout::replicas() const {
-  int32_t sum = 0;
+  int64_t sum = 0;
   for (const auto& set : sets) sum += set.replicas();
-  return sum;
+  return bounded_count(sum);
 }
 
 bool scale(Rollout& rollout, RolloutSet& set, int32_t replicas) {

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "actors/controllers/deployment/rollout.hpp"
+#include "actors/controllers/framework/counts.hpp"
 #include "schema/base/invariant.hpp"
 
 namespace shoal::controllers {
@@ -82,7 +83,7 @@ int32_t share_of(const Rollout& rollout, const RolloutSet& set) {
   if (before == 0) before = rollout.deployment->status.replicas;
   if (before == 0) return 0;
   double share = double(has) * (rollout.wanted() + rollout.surge_max()) / before;
-  return static_cast<int32_t>(std::lround(share)) - has;
+  return bounded_count(std::llround(share)) - has;
 }
 
 int64_t created_s(const RolloutSet* set) {
@@ -106,16 +107,16 @@ void spread(Rollout& rollout) {
   int32_t to_add = allowed - rollout.replicas();
   sort_by_size(sets, to_add > 0);
   std::vector<int32_t> sizes;
-  int32_t added = 0;
+  int64_t added = 0;
   for (const auto* set : sets) {
-    int32_t left = to_add - added;
-    int32_t share = left == 0 ? 0 : share_of(rollout, *set);
-    int32_t gain = to_add > 0 ? std::min(share, left) : std::max(share, left);
+    int64_t left = to_add - added;
+    int64_t share = left == 0 ? 0 : share_of(rollout, *set);
+    int64_t gain = to_add > 0 ? std::min(share, left) : std::max(share, left);
     if (to_add == 0) gain = 0;
-    sizes.push_back(set->replicas() + gain);
+    sizes.push_back(bounded_count(set->replicas() + gain));
     added += gain;
   }
-  sizes.front() = std::max(0, sizes.front() + to_add - added);
+  sizes.front() = bounded_count(sizes.front() + (to_add - added));
   for (size_t i = 0; i < sets.size(); ++i) scale(rollout, *sets[i], sizes[i]);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/controllers/framework/counts.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/pod_index.hpp"
@@ -126,8 +127,8 @@ void count_pods(const DisruptionController::Observed& observed, const Needs& nee
   });
   const int64_t allowed = needs.pods > 0 ? std::max<int64_t>(healthy - needs.healthy, 0) : 0;
   status.currentHealthy = static_cast<int32_t>(healthy);
-  status.desiredHealthy = static_cast<int32_t>(needs.healthy);
-  status.expectedPods = static_cast<int32_t>(needs.pods);
+  status.desiredHealthy = bounded_count(needs.healthy);
+  status.expectedPods = bounded_count(needs.pods);
   status.disruptionsAllowed = static_cast<int32_t>(allowed);
   status.observedGeneration = observed.budget->metadata.generation;
   set_condition(status, inputs, allowed > 0, allowed > 0 ? "SufficientPods" : "InsufficientPods",

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/controllers/framework/counts.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "schema/base/rate_limiter.hpp"
 
@@ -41,8 +42,8 @@ Duration replacement_delay(const JobPods& pods, const Inputs& inputs) {
 
 Duration replacement_delay(const core::Pod& failed, const Inputs& inputs) {
   if (!has_failed(failed)) return Duration::zero();
-  const int32_t before =
-      number_in(failed, failures_annotation) + number_in(failed, ignored_failures_annotation);
+  const int32_t before = bounded_count(int64_t{number_in(failed, failures_annotation)} +
+                                       number_in(failed, ignored_failures_annotation));
   return remaining(failed, std::min(before, 1000) + 1, inputs);
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/controllers/framework/counts.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/job/job_progress.hpp"
@@ -86,7 +87,7 @@ void add_index_variable(std::vector<core::Container>& containers) {
 
 void count_failures(const batch::Job& job, const JobProgress& progress, int32_t index,
                     core::Pod& pod) {
-  int32_t failures = 0, ignored = 0;
+  int64_t failures = 0, ignored = 0;
   if (const auto found = progress.to_replace.find(index); found != progress.to_replace.end()) {
     const core::Pod& failed = *found->second;
     failures = number_in(failed, failures_annotation);
@@ -94,8 +95,9 @@ void count_failures(const batch::Job& job, const JobProgress& progress, int32_t 
     ++(failure_action_of(failed, job).counts ? failures : ignored);
   }
   auto& annotations = pod.metadata.annotations;
-  annotations[std::string(failures_annotation)] = std::to_string(failures);
-  if (ignored > 0) annotations[std::string(ignored_failures_annotation)] = std::to_string(ignored);
+  annotations[std::string(failures_annotation)] = std::to_string(bounded_count(failures));
+  if (ignored > 0)
+    annotations[std::string(ignored_failures_annotation)] = std::to_string(bounded_count(ignored));
 }
 
 core::Pod new_pod(const batch::Job& job) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/controllers/framework/counts.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "schema/base/invariant.hpp"
@@ -14,11 +15,11 @@ void add_result(const batch::Job& job, const core::Pod& pod, JobProgress& progre
   const auto index = index_of(pod, job);
   if (is_indexed(job) && !index) return;
   if (pod.status.phase == "Succeeded") {
-    ++progress.succeeded;
+    progress.succeeded = bounded_count(int64_t{progress.succeeded} + 1);
     if (index) progress.succeeded_indexes.add(*index);
   } else if (counts_as_failed(pod, job)) {
     const FailureAction action = failure_action_of(pod, job);
-    progress.failed += action.counts;
+    progress.failed = bounded_count(int64_t{progress.failed} + action.counts);
     const auto& limit = job.spec.backoffLimitPerIndex;
     const bool past_limit = action.counts && limit && number_in(pod, failures_annotation) >= *limit;
     if (limit && index && (action.fails_index || past_limit)) progress.failed_indexes.add(*index);
@@ -46,8 +47,8 @@ void find_pods_to_replace(const batch::Job& job, const JobPods& pods, JobProgres
   }
 }
 
-int32_t total_restarts(const core::Pod& pod) {
-  int32_t restarts = 0;
+int64_t total_restarts(const core::Pod& pod) {
+  int64_t restarts = 0;
   for (const auto& container : pod.status.initContainerStatuses) restarts += container.restartCount;
   for (const auto& container : pod.status.containerStatuses) restarts += container.restartCount;
   return restarts;
@@ -68,7 +69,7 @@ Verdict failure(std::string reason, std::string message) {
 }
 
 std::optional<Verdict> verdict_on_indexes(const batch::Job& job, const JobProgress& progress) {
-  const int32_t failed = progress.failed_indexes.size();
+  const int64_t failed = progress.failed_indexes.size();
   const int32_t succeeded = progress.succeeded_indexes.size();
   if (job.spec.maxFailedIndexes && failed > *job.spec.maxFailedIndexes)
     return failure("MaxFailedIndexesExceeded",

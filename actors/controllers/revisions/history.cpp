@@ -78,7 +78,7 @@ History history_of(const objects::View& view, const Versioned& object) {
 
 bool update_history(const History& history, const Versioned& object, objects::Plan& plan) {
   const auto& all = history.owned;
-  const int64_t next = all.empty() ? 1 : all.back()->revision + 1;
+  const int64_t next = all.empty() ? 1 : std::min<int64_t>(all.back()->revision, INT64_MAX - 1) + 1;
   if (!history.current) {
     auto revision = new_revision(object, next);
     std::string why = "create revision " + revision.metadata.name;

@@ -1,5 +1,6 @@
 #include "actors/controllers/statefulset/statefulset.hpp"
 
+#include "actors/controllers/framework/counts.hpp"
 #include "actors/controllers/framework/kept_outlines.hpp"
 #include "actors/controllers/framework/new_pod.hpp"
 #include "actors/controllers/framework/ownership.hpp"
@@ -54,7 +55,7 @@ bool prepare_history(const ObservedStatefulSet& observed, Plan& plan) {
   const auto& set = *observed.set;
   if (!observed.history.name_taken) return update_history(observed.history, versioned(set), plan);
   auto status = set.status;
-  status.collisionCount = status.collisionCount.value_or(0) + 1;
+  status.collisionCount = bounded_count(int64_t{status.collisionCount.value_or(0)} + 1);
   write_status(set, std::move(status), plan);
   return true;
 }
