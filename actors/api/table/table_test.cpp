@@ -85,5 +85,11 @@ TEST(HumanDuration, has_fewer_digits_the_longer_it_is) {
   EXPECT_EQ(shown(3000 * 86400ll), "8y");
 }
 
+TEST(AgeFormatter, handles_times_of_distant_years) {
+  const AgeFormatter ages{table_time};
+  EXPECT_EQ(ages(api::Time::parse("2500-01-01T00:00:00Z").value()), "<invalid>");
+  EXPECT_EQ(ages(api::MicroTime::parse("1500-01-01T00:00:00.000000Z").value()), "192y");
+}
+
 }  // namespace
 }  // namespace shoal::api

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/controllers/framework/seconds.hpp"
 #include "schema/base/time.hpp"
 #include "schema/codec/mail/described.hpp"
 
@@ -21,7 +22,7 @@ namespace shoal::controllers {
 // Duration.
 template <class Time>
 WallTime wall_of(const Time& stamp) {
-  return WallTime(std::chrono::seconds(stamp.unix_s()));
+  return bounded_wall(stamp.unix_s());
 }
 
 class FactTimes {

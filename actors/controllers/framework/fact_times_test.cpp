@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "schema/model/api/time.hpp"
+
 namespace shoal::controllers {
 namespace {
 
@@ -66,6 +68,12 @@ TEST(FactTimes, querying_a_fact_does_not_record_it) {
   times.forget("failing");
   times.begin_reconcile(wall + 30s, mono + 30s, false);
   EXPECT_EQ(times.known("failing"), std::nullopt);
+}
+
+TEST(FactTimes, times_of_distant_years_keep_their_order) {
+  EXPECT_EQ(wall_of(api::Time::from_unix_s(1'800'000'000)), wall);
+  EXPECT_GT(wall_of(api::Time::from_unix_s(10'000'000'000)), wall);
+  EXPECT_LT(wall_of(api::Time::from_unix_s(-10'000'000'000)), wall);
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/controllers/framework/seconds.hpp"
 #include "node/agent/lifecycle/containers.hpp"
 
 namespace shoal::agent {
@@ -122,8 +123,7 @@ TrackedPod track_pod(const core::Pod& pod, const runtime::SandboxStatus* runtime
   TrackedPod tracked;
   const auto& began = pod.status.startTime;
   tracked.active_since =
-      began.is_zero() ? mono
-                      : mono - time_since(WallTime(std::chrono::seconds(began.unix_s())), now);
+      began.is_zero() ? mono : mono - time_since(controllers::bounded_wall(began.unix_s()), now);
   tracked.containers.reserve(pod.spec.initContainers.size() + pod.spec.containers.size());
   for (const auto* list : {&pod.spec.initContainers, &pod.spec.containers})
     for (const auto& container : *list) {

@@ -1,5 +1,7 @@
 #include <limits>
 
+#include <algorithm>
+
 #include "schema/kinds/apps/validation.hpp"
 #include "schema/kinds/batch/batch.hpp"
 #include "schema/kinds/batch/job_status.hpp"
@@ -85,8 +87,8 @@ void write_job_duration(const schema::Box& object, const AgeFormatter& ages, jso
   const auto& status = object.as<batch::Job>().status;
   if (status.startTime.is_zero()) return out.text("");
   if (status.completionTime.is_zero()) return out.text(ages(status.startTime));
-  out.text(human_duration(
-      std::chrono::seconds(status.completionTime.unix_s() - status.startTime.unix_s())));
+  const int64_t took_s = status.completionTime.unix_s() - status.startTime.unix_s();
+  out.text(human_duration(std::chrono::seconds(std::clamp<int64_t>(took_s, INT32_MIN, INT32_MAX))));
 }
 
 // The selector and the labels must be the generated ones, unless the user manages them.

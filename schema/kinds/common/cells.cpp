@@ -172,16 +172,22 @@ void write_cell(const schema::Kind& kind, const schema::Column& column, const sc
   out.text(column.name == "Name" ? std::string_view(metadata_of(kind, object).name) : cell_none);
 }
 
+// Limits a Unix time to the years 1833 to 2106, so that its age fits into a Duration.
+Duration bounded(std::chrono::microseconds unix_time) {
+  constexpr std::chrono::microseconds limit = std::chrono::seconds(UINT32_MAX);
+  return std::clamp(unix_time, -limit, limit);
+}
+
 }  // namespace
 
 std::string AgeFormatter::operator()(const api::Time& since) const {
   if (since.is_zero()) return std::string(cell_unknown);
-  return human_duration(now - wall_from_unix_ns(since.unix_s() * 1'000'000'000));
+  return human_duration(now - WallTime(bounded(std::chrono::seconds(since.unix_s()))));
 }
 
 std::string AgeFormatter::operator()(const api::MicroTime& since) const {
   if (since.is_zero()) return std::string(cell_unknown);
-  return human_duration(now - wall_from_unix_ns(since.unix_us() * 1'000));
+  return human_duration(now - WallTime(bounded(std::chrono::microseconds(since.unix_us()))));
 }
 
 std::string text_at(const schema::Box& object, std::string_view path) {
