@@ -1,5 +1,7 @@
 #include "schema/kinds/core/pod.hpp"
 
+#include <algorithm>
+
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/apparmor_annotation.hpp"
 #include "schema/kinds/core/container.hpp"
@@ -103,7 +105,8 @@ int64_t pod_grace(const schema::Box& object, int64_t asked) {
   if (pod.status.phase == "Failed" || pod.status.phase == "Succeeded") return 0;
   int64_t grace =
       asked >= 0 ? asked : pod.spec.terminationGracePeriodSeconds.value_or(default_grace_s);
-  return grace < 0 ? 1 : grace;
+  // With a longer period, deletionTimestamp could get a year that clients cannot parse.
+  return grace < 0 ? 1 : std::min<int64_t>(grace, INT32_MAX);
 }
 
 void warn_of_object(const schema::Box& object, std::vector<std::string>& warnings) {

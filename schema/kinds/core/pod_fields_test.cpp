@@ -117,5 +117,15 @@ containers:
                 "spec.containers[1].tty: has no effect: there is no terminal"}));
 }
 
+TEST(PodGrace, has_an_upper_limit) {
+  core::Pod pod;
+  pod.spec.nodeName = "n1";
+  pod.spec.terminationGracePeriodSeconds = INT64_MAX;
+  const auto object = schema::Box::of(std::move(pod));
+  EXPECT_EQ(core::Pod::behaviour.grace(object, -1), INT32_MAX);
+  EXPECT_EQ(core::Pod::behaviour.grace(object, 300'000'000'000), INT32_MAX);
+  EXPECT_EQ(core::Pod::behaviour.grace(object, 60), 60);
+}
+
 }  // namespace
 }  // namespace shoal

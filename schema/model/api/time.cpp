@@ -1,5 +1,6 @@
 #include "schema/model/api/time.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <optional>
@@ -98,7 +99,9 @@ std::optional<Instant> scan_rfc3339(std::string_view text) {
   }
   auto offset = scan_offset(scan);
   if (!offset || !scan.done()) return std::nullopt;
-  return Instant{*date + *clock - *offset, fraction};
+  // The offset can move the time out of the years 0 to 9999. Clients could not parse it in UTC.
+  constexpr int64_t first_s = -unix_epoch_s - 366 * day_s, last_s = 253'402'300'799;
+  return Instant{std::clamp(*date + *clock - *offset, first_s, last_s), fraction};
 }
 
 // Returns the number of characters that a part of the layout matches, or nothing if it does not

@@ -17,9 +17,9 @@ TEST(Time, turns_offsets_into_utc_and_cuts_fractions) {
   EXPECT_EQ(Time::parse("2026-01-01T00:00:00.999Z").value().to_string(), "2026-01-01T00:00:00Z");
 }
 
-TEST(Time, prints_years_that_an_offset_has_moved_out_of_range) {
-  EXPECT_EQ(Time::parse("9999-12-31T23:30:00-01:00").value().to_string(), "10000-01-01T00:30:00Z");
-  EXPECT_EQ(Time::parse("0000-01-01T00:30:00+01:00").value().to_string(), "-001-12-31T23:30:00Z");
+TEST(Time, an_offset_moves_no_year_out_of_range) {
+  EXPECT_EQ(Time::parse("9999-12-31T23:30:00-01:00").value().to_string(), "9999-12-31T23:59:59Z");
+  EXPECT_EQ(Time::parse("0000-01-01T00:30:00+01:00").value().to_string(), "0000-01-01T00:00:00Z");
 }
 
 TEST(Time, refuses_what_is_no_time) {
