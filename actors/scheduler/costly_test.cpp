@@ -182,6 +182,13 @@ TEST_F(CostlyPods, a_node_sums_only_the_resources_that_it_offers) {
   EXPECT_TRUE(round().at(0).diagnosis) << "the placed pod has the new device";
 }
 
+TEST_F(CostlyPods, many_huge_pods_fill_their_node) {
+  nodes(1);
+  pods(1024, "placed memory=8Pi", 1);
+  EXPECT_GT(state_.cluster.find("n0")->used.memory_bytes, 0);
+  EXPECT_GT(state_.cluster.find("n0")->assumed.memory_bytes, 0);
+}
+
 TEST_F(CostlyPods, ordinary_pods_are_far_from_the_limit) {
   nodes(5000, "cpu=1");
   pods(20'000, "low cpu=250m app=web", 5000);

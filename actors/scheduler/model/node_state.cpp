@@ -1,9 +1,20 @@
 #include "actors/scheduler/model/node_state.hpp"
 
+#include <algorithm>
+
 #include "schema/base/invariant.hpp"
 #include "schema/kinds/core/node.hpp"
 
 namespace shoal::scheduler {
+namespace {
+
+// A pod that names its node is counted even if it does not fit. It counts with at most 64 TiB, so
+// that the sum of 130,000 such pods does not overflow.
+int64_t counted(int64_t amount) {
+  return std::min(amount, int64_t{1} << 46);
+}
+
+}  // namespace
 
 bool NodeState::describe(const core::Node& node) {
   Resources offered = resources_of(node.status.allocatable);
@@ -27,12 +38,13 @@ void NodeState::count(const PodClass& pod, int32_t sign) {
   // A pod can name thousands of resources. Those that the node does not offer are left out, so the
   // owner must count its pods again when `allocatable` changes.
   const Resources& all = pod.requests;
-  Resources offered{all.cpu_milli, all.memory_bytes, all.ephemeral_bytes};
+  Resources offered{counted(all.cpu_milli), counted(all.memory_bytes),
+                    counted(all.ephemeral_bytes)};
   for (const auto& [name, amount] : all.others)
-    if (allocatable.others.contains(name)) offered.others[name] = amount;
+    if (allocatable.others.contains(name)) offered.others[name] = counted(amount);
   sign > 0 ? used += offered : used -= offered;
-  assumed.cpu_milli += sign * pod.assumed.cpu_milli;
-  assumed.memory_bytes += sign * pod.assumed.memory_bytes;
+  assumed.cpu_milli += sign * counted(pod.assumed.cpu_milli);
+  assumed.memory_bytes += sign * counted(pod.assumed.memory_bytes);
   pods += sign;
   SHOAL_INVARIANT(pods >= 0, "only a pod that was counted leaves a node");
   for (const auto& port : pod.ports) add_to_counter(ports, port, sign);
