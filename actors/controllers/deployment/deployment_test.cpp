@@ -57,9 +57,10 @@ TEST_F(LargeNumbers, huge_old_sets_leave_no_room_for_new_pods) {
 TEST_F(LargeNumbers, a_share_beyond_32_bits_stays_positive) {
   begin({1'000'000'000, 1});
   rollout_.sets[0].next.metadata.annotations[max_annotation] = "1";
+  rollout_.sets[1].next.metadata.annotations[max_annotation] = "100";
   scale_proportionally(rollout_);
-  EXPECT_EQ(rollout_.sets[0].replicas(), 3);
-  EXPECT_EQ(rollout_.sets[1].replicas(), 1);
+  EXPECT_EQ(rollout_.sets[0].replicas(), 4);
+  EXPECT_EQ(rollout_.sets[1].replicas(), 0);
 }
 
 TEST_F(LargeNumbers, the_largest_revision_is_repeated) {

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/controllers/job/index_set.hpp"
+#include "actors/controllers/job/job_progress.hpp"
 #include "actors/controllers/job/orphan_pods.hpp"
 #include "actors/controllers/testing/story.hpp"
 
@@ -12,6 +13,21 @@ namespace {
 TEST(Job, does_what_the_stories_say) {
   std::vector<ControllerRow> rows{row<JobController>(), row<OrphanPodController>()};
   EXPECT_EQ(testing::failed_stories("testdata", rows), "");
+}
+
+TEST(Job, counts_stop_at_the_largest_number) {
+  batch::Job job;
+  job.status.succeeded = job.status.failed = INT32_MAX;
+  JobPods pods;
+  for (const char* phase : {"Succeeded", "Failed"}) {
+    core::Pod pod;
+    pod.metadata.finalizers.emplace_back(tracking_finalizer);
+    pod.status.phase = phase;
+    pods.emplace_back().value = std::make_shared<const core::Pod>(std::move(pod));
+  }
+  const JobProgress progress = progress_of(job, pods);
+  EXPECT_EQ(progress.succeeded, INT32_MAX);
+  EXPECT_EQ(progress.failed, INT32_MAX);
 }
 
 std::string normalized(std::string_view text, int32_t completions) {
