@@ -189,6 +189,12 @@ TEST_F(CostlyPods, many_huge_pods_fill_their_node) {
   EXPECT_GT(state_.cluster.find("n0")->assumed.memory_bytes, 0);
 }
 
+TEST_F(CostlyPods, many_huge_containers_do_not_add_up_to_nothing) {
+  core::PodSpec spec = testing::pod_of("p memory=8Pi").value().spec;
+  spec.containers.resize(2048, core::Container(spec.containers.at(0)));
+  EXPECT_EQ(requests_of(spec).memory_bytes, int64_t{1} << 53);
+}
+
 TEST_F(CostlyPods, ordinary_pods_are_far_from_the_limit) {
   nodes(5000, "cpu=1");
   pods(20'000, "low cpu=250m app=web", 5000);

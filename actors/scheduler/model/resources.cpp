@@ -9,8 +9,7 @@ namespace {
 
 using Amounts = api::StringMap<api::Quantity>;
 
-// Larger amounts count as this one (8 PiB), which no node offers. The sum of all containers
-// of a pod then does not overflow.
+// Larger amounts count as this one (8 PiB), which no node offers.
 constexpr int64_t amount_max = int64_t{1} << 53;
 
 Resources bounded(Resources amounts) {
@@ -18,6 +17,15 @@ Resources bounded(Resources amounts) {
     *amount = std::min(*amount, amount_max);
   for (auto& [name, amount] : amounts.others) amount = std::min(amount, amount_max);
   return amounts;
+}
+
+// A pod can have thousands of containers, so their sum is bounded after each of them.
+void add_bounded(Resources& total, const Resources& more) {
+  total += more;
+  for (int64_t* amount : {&total.cpu_milli, &total.memory_bytes, &total.ephemeral_bytes})
+    *amount = std::min(*amount, amount_max);
+  for (const auto& [name, amount] : more.others)
+    total.others[name] = std::min(total.others[name], amount_max);
 }
 
 // If a container has only a limit for a resource, the limit is also the request.
@@ -36,12 +44,12 @@ bool stays(const core::Container& init) {
 template <class Measure>
 Resources sum(const core::PodSpec& spec, Measure measure) {
   Resources total, sidecars, starting;
-  for (const auto& container : spec.containers) total += measure(container);
+  for (const auto& container : spec.containers) add_bounded(total, measure(container));
   for (const auto& init : spec.initContainers) {
     Resources needed = measure(init);
     if (stays(init)) {
-      total += needed;
-      sidecars += needed;
+      add_bounded(total, needed);
+      add_bounded(sidecars, needed);
       continue;
     }
     // The total already covers the extended resources that only sidecars need.
