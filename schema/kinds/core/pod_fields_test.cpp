@@ -7,6 +7,7 @@
 #include <set>
 
 #include "schema/codec/yaml/yaml.hpp"
+#include "schema/kinds/common/behaviour.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/model/descriptor/descriptor.hpp"
 #include "schema/model/walk/json_decode.hpp"

@@ -60,6 +60,11 @@ TEST(ListOptions, a_watch_list_needs_its_match) {
   EXPECT_TRUE(list_options(query, true).ok());
 }
 
+TEST(ListOptions, the_timeout_has_an_upper_limit) {
+  const Query query = {{"timeoutSeconds", "9999999999"}};
+  EXPECT_EQ(list_options(query, true).value().timeout_s.value_or(0), INT32_MAX);
+}
+
 TEST(ListOptions, exact_needs_a_version) {
   EXPECT_FALSE(list_options({{"resourceVersionMatch", "Exact"}}, false).ok());
   EXPECT_TRUE(

@@ -1,5 +1,6 @@
 #include "actors/api/access/request/options.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 #include "actors/api/access/request/errors.hpp"
@@ -87,6 +88,7 @@ Result<ListOptions> list_options(const Query& query, bool watch) {
   SHOAL_ASSIGN(const auto limit, query_integer(query, "limit"));
   o.limit = limit.value_or(0);
   SHOAL_ASSIGN(o.timeout_s, query_integer(query, "timeoutSeconds"));
+  if (o.timeout_s) o.timeout_s = std::min<int64_t>(*o.timeout_s, INT32_MAX);  // must fit a Duration
   const std::string_view match = query_value(query, match_field);
   if (match == "Exact") o.match = VersionMatch::exact;
   if (match == "NotOlderThan") o.match = VersionMatch::not_older_than;
