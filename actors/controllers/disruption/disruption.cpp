@@ -62,7 +62,7 @@ Result<int64_t> sum_replicas(const objects::View& view,
     const auto replicas = replicas_of(view, pod->metadata, *owner, counted);
     if (!replicas)
       return Status(Code::not_found, "found no controllers for pod \"" + pod->metadata.name + "\"");
-    sum += *replicas;
+    sum += bounded_count(*replicas);
   }
   return sum;
 }
