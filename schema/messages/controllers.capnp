@@ -28,10 +28,18 @@ struct ControllerMail $Mail.mailbox {
     workloadNotStarted @7 :WorkloadNotStarted;  # The supervisor has refused a workload actor.
     unitEnded @8 :UnitEnded;  # The answer to the proposal of a unit.
     writeEvents @9 :Void;  # Write a batch of Events.
-    startProxy @10 :StartProxy;  # Try again to start the proxy of a program's actor.
+    startProxy @10 :Proxy;  # Try again to start the proxy of a program's actor.
     proxyStarted @11 :ProxyStarted;  # The supervisor's answer to that.
     publishReport @12 :Void;  # Update the ControllerReport of an external controller.
     webhookAnswered @13 :WebhookAnswered;  # A webhook has reviewed one of its Events.
+    checkDeadlines @14 :Void;  # Abandon the reconciles on which the program is silent for too long.
+
+    # Only for an external controller. The senders bound their number.
+    programSent @15 :ProgramSent;  # The session has read messages.
+    askProgram @16 :AskProgram;  # A workload actor begins a reconcile, or answers a read.
+    syncProxy @17 :SyncProxy;  # Start or configure an actor, and accept its report or its end.
+    proxyEnded @18 :ProxyEnded;  # Stop the actor of this proxy.
+    passMessage @19 :PassMessage;  # Send a message to an actor of the program.
   }
 }
 
@@ -75,33 +83,65 @@ struct UnitEnded {
   value @2 :Replica.Outcome;  # The outcome.
 }
 
-struct StartProxy {
+struct Proxy {
+  # Names an entry of the ActorTable. An entry that is replaced gets another `ref`.
   path @0 :Text;  # The path of the proxy, below the controller.
   ref @1 :Mail.Ref(ProxyMail);  # Its mailbox.
 }
 
 struct ProxyStarted {
-  proxy @0 :StartProxy;  # The proxy.
+  proxy @0 :Proxy;  # The proxy.
   status @1 :Mail.Status;  # Why it has not started.
+}
+
+struct ProgramSent {
+  messages @0 :List(External.FromProgram);  # In their order. Late answers are ignored.
+  reply @1 :Mail.Reply(Mail.Done);  # `bad_request`: the program has broken the protocol.
+}
+
+struct AskProgram {
+  object @0 :ObjectName;  # The primary object.
+  number @1 :UInt64;  # As in ProgramTask.
+  message @2 :External.ToProgram;  # `reconcile`, whose id the shard sets, or `objects`.
+  reply @3 :Mail.Reply(ProgramAnswer);  # The program's next message about this reconcile.
+}
+
+struct ProgramAnswer {
+  read @0 :External.Read;  # The program wants to read more, unless it has decided.
+  decision @1 :External.Decision $Mail.shared;  # Its decision.
+}
+
+struct SyncProxy {
+  proxy @0 :Proxy;  # The sender.
+  forceStart @1 :Bool;  # Do not wait until the previous actor with this path has ended.
+  reply @2 :Mail.Reply(Mail.Done);
+  # `not_found`: the proxy is no longer needed. `internal`: its actor has failed.
+}
+
+struct ProxyEnded {
+  proxy @0 :Proxy;  # The sender.
+}
+
+struct PassMessage {
+  proxy @0 :Proxy;  # The sender, which stands for the receiving actor.
+  message @1 :MessageIn;  # As the proxy has received it.
 }
 
 struct WorkloadMail $Mail.mailbox {
   union {
     reconcile @0 :Reconcile;  # Observe the object and decide what to write.
-    read @1 :ProgramRead;  # The program of an external controller wants to read more.
-    decision @2 :External.Decision $Mail.shared;  # That program has decided.
 
     # The actor's own messages. It also sends itself a Reconcile that has come too early.
-    continueReconcile @3 :ContinueReconcile;  # A pause of an external controller has ended.
-    checkDeadline @4 :CheckDeadline;  # Fail the reconcile if the program is silent for too long.
-    dropOutlines @5 :Void;  # The object has been idle for some time, so free its cache.
-    caughtUp @6 :CaughtUp;  # The replica has caught up, because admission needs a current view.
-    webhookAnswered @7 :WebhookAnswered;  # A webhook has reviewed a write of the plan.
+    continueReconcile @1 :ContinueReconcile;  # A pause of an external controller has ended.
+    programAnswered @2 :ProgramAnswered;  # The answer to AskProgram.
+    dropOutlines @3 :Void;  # The object has been idle for some time, so free its cache.
+    caughtUp @4 :CaughtUp;  # The replica has caught up, because admission needs a current view.
+    webhookAnswered @5 :WebhookAnswered;  # A webhook has reviewed a write of the plan.
   }
 }
 
 struct ContinueReconcile {
-  number @0 :UInt64;  # Counts the reconciles of the actor.
+  number @0 :UInt64;  # Identifies the reconcile. A later one has a greater number.
   step @1 :ReconcileStep;  # The next step.
   read @2 :External.Read;  # For `serve`.
 }
@@ -125,13 +165,10 @@ struct CaughtUp {
   status @1 :Mail.Status;  # Why it has not.
 }
 
-struct CheckDeadline {
+struct ProgramAnswered {
   number @0 :UInt64;  # As in ContinueReconcile.
-}
-
-struct ProgramRead {
-  number @0 :UInt32;  # Counts the reads of one reconcile, so that a repeated message is ignored.
-  read @1 :External.Read;  # The request of the program.
+  status @1 :Mail.Status;  # Why there is no answer.
+  value @2 :ProgramAnswer;  # The answer.
 }
 
 struct ProxyMail $Mail.mailbox {
@@ -144,11 +181,18 @@ struct ProxyMail $Mail.mailbox {
     messageOut @3 :MessageOut;  # The actor has sent a message to another one.
     messageIn @4 :MessageIn;  # Another actor has sent a message to this one.
     pollProxy @5 :Void;  # A timer. It makes up for lost messages.
+    proxySynced @6 :ProxySynced;  # The answer to SyncProxy.
   }
+}
+
+struct ProxySynced {
+  pollsAgain @0 :Bool;  # The answer starts the timer of the next poll.
+  status @1 :Mail.Status;  # See SyncProxy.
 }
 
 struct MessageOut {
   message @0 :External.ActorMessage $Mail.shared;  # As the program has sent it.
+  receiver @1 :Mail.Ref(ProxyMail);  # Not set: there is no such actor.
 }
 
 struct MessageIn {
@@ -165,9 +209,15 @@ struct Reconcile {
   # The decision, after admission.
   leaderSince @5 :Mail.MonoTime $Mail.initial("MonoTime::min()");
   # The start of the period in which this node has known a leader without a long interruption.
-  epoch @6 :UInt64;  # The epoch of the shard.
+  task @6 :ProgramTask $Mail.shared;  # Only for an external controller.
   podsMax @7 :UInt32;  # If the plan creates more pods, it is carried out without them.
-  memory @8 :DecisionMemory $Mail.shared;  # From the last ProgramResult. Not set: it was empty.
+}
+
+struct ProgramTask {
+  number @0 :UInt64;  # Grows with each reconcile of the shard, also across epochs.
+  memory @1 :DecisionMemory $Mail.shared;  # From the last ProgramResult. Not set: it was empty.
+  actors @2 :List(External.ActorState);  # The actors of the object with this name.
+  actorsOwner @3 :Text;  # The uid of that object, which may have been replaced since.
 }
 
 struct Reconciliation {

@@ -14,11 +14,17 @@ struct SessionMail $Mail.mailbox {
     send @1 :SendToProgram;  # Write a message to the connection.
     setLink @2 :SetLink;  # Sent at each change, and repeated every second.
     end @3 :EndSession;  # If it is lost, the connection is closed without a goodbye.
+    delivered @4 :Delivered;  # The actor's own message: the answer to ProgramSent.
   }
 }
 
 struct SendToProgram {
   message @0 :External.ToProgram;  # It is dropped if the session has ended.
+  link @1 :Link;  # If it is set, the message is also dropped once this link is closed.
+}
+
+struct Delivered {
+  status @0 :Mail.Status;  # See ProgramSent.
 }
 
 struct SetLink {
@@ -30,4 +36,4 @@ struct EndSession {
 }
 
 struct Link $Mail.handle("std::shared_ptr<controllers::ProgramLink>") { id @0 :UInt64; }
-# The tables that lead to the actors of a controller.
+# It leads to the shard of a controller.

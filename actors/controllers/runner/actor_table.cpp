@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "actors/controllers/runner/object_health.hpp"
 #include "schema/model/walk/names.hpp"
@@ -54,7 +55,6 @@ ActorTable::Entries::iterator ActorTable::find_running(uint64_t id) {
 ActorTable::Changes ActorTable::set(const ObjectName& owner, const Uid& uid,
                                     const std::vector<external::DesiredActor>& actors,
                                     bool may_add) {
-  const std::lock_guard lock(mutex_);
   Changes changes;
   const std::string prefix = owner.path() + "/";
   for (auto at = entries_.lower_bound(prefix);
@@ -87,7 +87,7 @@ ActorTable::Changes ActorTable::set(const ObjectName& owner, const Uid& uid,
                                      actor.name, bounds_.actors_max, bounds_.actor_bytes_max)};
     } else if (is_new) {
       const Proxy proxy{prefix + actor.name, ProxyRef(std::make_shared<Mailbox>())};
-      entries_[proxy.path] = {owner, uid, to_program_.epoch(), proxy.ref, actor};
+      entries_[proxy.path] = {owner, uid, proxy.ref, actor};
       bytes_ += actor.config.size();
       changes.added.push_back(proxy);
     } else {
@@ -109,37 +109,27 @@ void ActorTable::configure(Entry& entry, const std::string& config) {
 }
 
 std::vector<std::string> ActorTable::clear() {
-  const std::lock_guard lock(mutex_);
   std::vector<std::string> removed;
   for (const auto& [path, entry] : entries_) removed.push_back(path);
   entries_.clear();
   paths_.clear();
   stopping_.clear();
-  changed_.clear();
   bytes_ = 0;
   return removed;
 }
 
 bool ActorTable::has(const Proxy& proxy) const {
-  const std::lock_guard lock(mutex_);
   return find(proxy) != nullptr;
 }
 
-bool ActorTable::has_others(const ObjectName& owner, const Uid& uid) const {
-  const std::lock_guard lock(mutex_);
+Uid ActorTable::uid_of(const ObjectName& owner) const {
   const std::string prefix = owner.path() + "/";
   const auto first = entries_.lower_bound(prefix);
-  return first != entries_.end() && first->first.starts_with(prefix) && first->second.uid != uid;
-}
-
-std::set<ObjectName> ActorTable::take_changed() {
-  const std::lock_guard lock(mutex_);
-  return std::exchange(changed_, {});
+  return first != entries_.end() && first->first.starts_with(prefix) ? first->second.uid : Uid();
 }
 
 std::vector<external::ActorState> ActorTable::states(const ObjectName& owner,
                                                      const Uid& uid) const {
-  const std::lock_guard lock(mutex_);
   std::vector<external::ActorState> all;
   if (entries_.empty()) return all;
   const std::string prefix = owner.path() + "/";
@@ -152,18 +142,17 @@ std::vector<external::ActorState> ActorTable::states(const ObjectName& owner,
 
 void ActorTable::start_actor(const std::string& path, Entry& entry) {
   if (const auto last = stopping_.extract(path)) paths_.erase(last.mapped());
-  entry.id = last_id_ = next_id(last_id_, entry.epoch);
+  entry.id = last_id_ = next_id(last_id_, to_program_.epoch());
   paths_[entry.id] = path;
   entry.sent_number = entry.config_number;
-  to_program_.send(entry.epoch,
-                   external::StartActor{entry.id, path, entry.desired.type, entry.desired.config,
+  to_program_.send(external::StartActor{entry.id, path, entry.desired.type, entry.desired.config,
                                         entry.config_number, to_program_.fencing_token()});
 }
 
 void ActorTable::stop_actor(const std::string& path, Entry& entry) {
   const uint64_t id = std::exchange(entry.id, 0);
   if (id == 0) return;
-  to_program_.send(entry.epoch, external::StopActor{id});
+  to_program_.send(external::StopActor{id});
   // The program may never answer.
   if (stopping_.size() < bounds_.actors_max)
     stopping_[path] = id;
@@ -171,56 +160,56 @@ void ActorTable::stop_actor(const std::string& path, Entry& entry) {
     paths_.erase(id);
 }
 
-void ActorTable::accept_updates(Entry& entry, Synced& synced) {
+// Returns true if the state of the actor has changed.
+bool ActorTable::accept_updates(Entry& entry) {
+  bool changed = false;
   bytes_ -= entry.bytes();
   if (auto report = std::exchange(entry.new_report, {})) {
-    synced.changed = *report != entry.report || !entry.failure.empty();
+    changed = *report != entry.report || !entry.failure.empty();
     entry.report = std::move(*report);
     entry.failure = {};
   }
   bytes_ += entry.bytes();
   if (auto failure = std::exchange(entry.new_failure, {})) {
-    synced.changed |= *failure != entry.failure;
-    synced.failure = entry.failure = std::move(*failure);
+    changed |= *failure != entry.failure;
+    entry.failure = std::move(*failure);
+    entry.failed = true;
   }
-  if (synced.changed) changed_.insert(entry.owner);
+  return changed;
 }
 
-ActorTable::Synced ActorTable::sync(const Proxy& proxy, bool force_start) {
-  const std::lock_guard lock(mutex_);
-  Synced synced;
+std::optional<ObjectName> ActorTable::sync(const SyncProxy& request) {
+  const Proxy& proxy = request.proxy;
   Entry* entry = find(proxy);
-  synced.removed = !entry;
-  if (!entry) return synced;
-  accept_updates(*entry, synced);
-  if (!synced.failure.empty()) return synced;
-  if (entry->id == 0) {
-    if (force_start || !stopping_.contains(proxy.path)) start_actor(proxy.path, *entry);
+  if (!entry) {
+    request.reply.answer(Status(Code::not_found, "the actor was removed"));
+    return std::nullopt;
+  }
+  const bool changed = accept_updates(*entry);
+  if (entry->failed) {
+    request.reply.answer(
+        Status(Code::internal, "the program's actor has failed: " + entry->failure));
+  } else if (entry->id == 0) {
+    if (request.force_start || !stopping_.contains(proxy.path)) start_actor(proxy.path, *entry);
   } else if (entry->sent_number != entry->config_number) {
     entry->sent_number = entry->config_number;
-    to_program_.send(entry->epoch, external::ConfigureActor{entry->id, entry->desired.config,
-                                                            entry->config_number});
+    to_program_.send(
+        external::ConfigureActor{entry->id, entry->desired.config, entry->config_number});
   }
-  return synced;
+  if (!entry->failed) request.reply.answer(Done{});
+  return changed ? std::optional(entry->owner) : std::nullopt;
 }
 
 void ActorTable::stop(const Proxy& proxy) {
-  const std::lock_guard lock(mutex_);
-  if (Entry* entry = find(proxy)) stop_actor(proxy.path, *entry);
+  Entry* entry = find(proxy);
+  if (!entry) return;
+  entry->failed = false;
+  stop_actor(proxy.path, *entry);
 }
 
-void ActorTable::forward(const Proxy& sender, const MessageOut& message) const {
-  const std::lock_guard lock(mutex_);
-  const auto receiver = entries_.find(message.message->peer);
-  if (receiver != entries_.end())
-    (void)receiver->second.ref.send(MessageIn{sender.path, message.message});
-}
-
-void ActorTable::receive(const Proxy& receiver, const MessageIn& message) const {
-  const std::lock_guard lock(mutex_);
+void ActorTable::pass(const Proxy& receiver, const MessageIn& message) const {
   if (const Entry* entry = find(receiver); entry && entry->id != 0)
-    to_program_.send(entry->epoch,
-                     external::ActorMessage{entry->id, message.sender, message.message->body});
+    to_program_.send(external::ActorMessage{entry->id, message.sender, message.message->body});
 }
 
 void ActorTable::fail(const std::string& path, Entry& entry, std::string why) {
@@ -230,8 +219,7 @@ void ActorTable::fail(const std::string& path, Entry& entry, std::string why) {
   (void)entry.ref.send(external::ActorEnded{id, std::move(why)});
 }
 
-void ActorTable::deliver(external::ActorReport report) {
-  const std::lock_guard lock(mutex_);
+void ActorTable::deliver(const external::ActorReport& report) {
   const auto found = find_running(report.id);
   if (found == entries_.end() || report.config_number != found->second.config_number) return;
   Entry& entry = found->second;
@@ -243,13 +231,12 @@ void ActorTable::deliver(external::ActorReport report) {
                             bounds_.actor_text_bytes_max, bounds_.actor_bytes_max));
   const bool notified = entry.new_report.has_value();
   bytes_ -= entry.bytes();
-  entry.new_report = std::exchange(report.report, {});
+  entry.new_report = report.report;
   bytes_ += entry.bytes();
-  if (!notified) (void)entry.ref.send(std::move(report));
+  if (!notified) (void)entry.ref.send(external::ActorReport{report.id, report.config_number, {}});
 }
 
-void ActorTable::deliver(external::ActorMessage message) {
-  const std::lock_guard lock(mutex_);
+void ActorTable::deliver(const external::ActorMessage& message) {
   const auto found = find_running(message.id);
   if (found == entries_.end()) return;
   if (message.body.size() > bounds_.actor_text_bytes_max)
@@ -262,24 +249,25 @@ void ActorTable::deliver(external::ActorMessage message) {
     --*count;
     delete done;
   };
-  (void)found->second.ref.send(MessageOut{std::shared_ptr<const external::ActorMessage>(
-      new external::ActorMessage(std::move(message)), release)});
+  const auto receiver = entries_.find(message.peer);
+  (void)found->second.ref.send(
+      MessageOut{{new external::ActorMessage(message), release},
+                 receiver == entries_.end() ? ProxyRef() : receiver->second.ref});
 }
 
-void ActorTable::deliver(external::ActorEnded ended) {
-  const std::lock_guard lock(mutex_);
+void ActorTable::deliver(const external::ActorEnded& ended) {
   const auto path = paths_.extract(ended.id);
   if (!path) return;
   stopping_.erase(path.mapped());
   const auto found = entries_.find(path.mapped());
   if (found == entries_.end()) return;
   Entry& entry = found->second;
-  ended.failure = excerpt(ended.failure);
+  const std::string failure = excerpt(ended.failure);
   if (entry.id == ended.id) {
     entry.id = 0;
-    entry.new_failure = ended.failure.empty() ? "it ended without being stopped" : ended.failure;
+    entry.new_failure = failure.empty() ? "it ended without being stopped" : failure;
   }
-  (void)entry.ref.send(std::move(ended));
+  (void)entry.ref.send(external::ActorEnded{ended.id, failure});
 }
 
 }  // namespace shoal::controllers

@@ -1,6 +1,5 @@
 #include "actors/controllers/runner/controller_actor.hpp"
 
-#include "actors/controllers/runner/external_shard.hpp"
 #include "actors/controllers/runner/queue_metrics.hpp"
 #include "actors/controllers/runner/read_watches.hpp"
 #include "schema/base/invariant.hpp"
@@ -11,12 +10,6 @@ namespace {
 // Errors after which the transaction may be in the log, or may still get there.
 bool is_unknown(const Status& status) {
   return status.code() == Code::timeout || status.code() == Code::unavailable;
-}
-
-size_t written_bytes(const log::Transaction& transaction) {
-  size_t bytes = 0;
-  for (const auto& write : transaction.writes) bytes += write.body ? write.body->size() : 0;
-  return bytes;
 }
 
 // A change that has arrived meanwhile, or that arrives before the next reconcile, takes precedence.
@@ -106,7 +99,6 @@ void ControllerActor::reconcile_object(const ObjectName& name) {
     times_.erase(found);
   }
   request.first_reconcile = unseen_.contains(name);
-  request.epoch = epoch_.value;
   request.leader_since = check_leader();
   request.reply = reply_as(Reconciled{round_, name}, setup_.bounds.reconcile_deadline);
   Job& job = jobs_[name] = {};
@@ -114,7 +106,7 @@ void ControllerActor::reconcile_object(const ObjectName& name) {
   job.pods_max = request.pods_max;
   const auto cause = enqueue_causes_.extract(name);
   job.cause = cause ? cause.mapped() : journal::Wake{journal::Trigger::scan};
-  if (external_) request.memory = external_->begin(name);
+  if (external_) request.task = external_->begin(name);
   workloads_->send(context(), name, std::move(request));
 }
 
@@ -127,6 +119,7 @@ void ControllerActor::on(const Reconciled& m) {
     return finish(name, true);
   }
   Reconciliation& reconciliation = *m.value;
+  if (external_) external_->hold_proposals(name, reconciliation);
   unseen_.erase(name);
   if (!reconciliation.about.uid.empty() && !reconciliation.times.empty())
     times_[name] = std::move(reconciliation.times);
@@ -256,6 +249,7 @@ void ControllerActor::finish(const ObjectName& name, bool failed) {
   if (metrics_) metrics_->worked(context().now() - job.began, failed);
   const bool progress = job.last.committed > 0;
   WorkQueue::Done done{failed, progress, job.requeue_after, context().random().next()};
+  if (external_) external_->end(name);
   if (job.program) {
     const ExternalShard::Finished finished{job.about.uid, *job.program, job.last, bool(job.written),
                                            !failed && !job.postponed};
@@ -275,16 +269,12 @@ void ControllerActor::finish(const ObjectName& name, bool failed) {
   pump();
 }
 
-void ControllerActor::on(const StartProxy& m) {
-  external_->on(m);
-}
-
-void ControllerActor::on(const ProxyStarted& m) {
-  external_->on(m);
-}
-
-void ControllerActor::on(const PublishReport& m) {
-  external_->on(m);
+void ControllerActor::on(const SyncProxy& m) {
+  const auto reported = external_->sync(m);
+  if (!reported) return;
+  enqueue_causes_.try_emplace(*reported, journal::Wake{journal::Trigger::observation});
+  queue_.add(*reported, context().now());
+  pump();
 }
 
 }  // namespace shoal::controllers

@@ -23,6 +23,7 @@
 #include "actors/controllers/framework/pending_writes.hpp"
 #include "actors/controllers/framework/plan_order.hpp"
 #include "actors/controllers/runner/adaptive_polling.hpp"
+#include "actors/controllers/runner/external_shard.hpp"
 #include "actors/controllers/runner/workloads.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "schema/actor/actor.hpp"
@@ -32,7 +33,6 @@
 
 namespace shoal::controllers {
 
-class ExternalShard;
 class QueueMetrics;
 class ReadWatches;
 
@@ -54,9 +54,8 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
   void on(const UnitEnded& m);
   void on(const WriteEvents&);
   void on(const WebhookAnswered& m);
-  void on(const StartProxy& m);
-  void on(const ProxyStarted& m);
-  void on(const PublishReport&);
+  void on(const SyncProxy& m);
+  void on(const auto& m) { external_->on(m); }  // only an external controller gets the others
 
  private:
   // An object that is being reconciled or has units without an outcome.
@@ -161,8 +160,5 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
 
 // `supervisor` is that of the shard, and of its workload actors.
 ActorSpec shard_actor(ShardSetup shard, const SupervisorRef& supervisor, Ref<ControllerMail> ref);
-
-// Notifications carry no data, so a few waiting ones are enough; more are dropped.
-inline constexpr size_t controller_letters_max = 16;
 
 }  // namespace shoal::controllers

@@ -1,7 +1,6 @@
 // The parts of ControllerActor that take over the shard, give it up, and read changes.
 
 #include "actors/controllers/runner/controller_actor.hpp"
-#include "actors/controllers/runner/external_shard.hpp"
 #include "actors/controllers/runner/read_watches.hpp"
 #include "schema/base/invariant.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
@@ -203,11 +202,6 @@ void ControllerActor::read_changes() {
   auto changes = setup_.replica->changes_of(watched_resources_, seen_, setup_.bounds.changes_max);
   objects::View view = setup_.view();
   const objects::Quarantine quarantine(view, component_of(row_));
-  if (external_)
-    for (const auto& name : external_->take_reported()) {
-      enqueue_causes_.try_emplace(name, journal::Wake{journal::Trigger::observation});
-      queue_.add(name, context().now());
-    }
   const bool redefined = external_ && external_->follow(view, quarantine);
   // After an error, the watch window no longer contains all changes since seen_.
   if (redefined || !changes.ok()) {

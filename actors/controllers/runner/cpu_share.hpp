@@ -1,8 +1,9 @@
 #pragma once
 // CpuShare limits the time that the control scheduler spends on the work of one external
 // controller. Short steps may fill one thread. Long steps, which delay other actors, get a quarter
-// of one. The time is an argument. It has a lock because each workload actor consults it before
-// each step, and an owner would cost two messages for each of them.
+// of one. The time is an argument. It has a lock and no owner, because a step must see the cost of
+// the one just before it. An owner would learn the costs only after all open reconciles have begun
+// their steps, or would have to let them take turns, each behind the whole queue of the scheduler.
 
 #include <mutex>
 

@@ -39,7 +39,7 @@ ActorSpec external_controller(std::shared_ptr<const ControllersSetup> setup,
       .external_user = "system:serviceaccount:" + account.namespace_ + ":" + account.name};
   auto supervised = make_supervisor_ref();
   auto shard = shard_actor({std::move(setup), row, 0, external_state}, supervised,
-                           make_ref<ControllerActor>(controller_letters_max));
+                           external_state->link->shard);
   shard.kind = "ExternalControllerActor";  // for `shoal tree` and the selectors of chaos runs
   return supervisor(scope.name, {.strategy = Strategy::simple_one_for_one}, {std::move(shard)},
                     std::move(supervised));

@@ -11,8 +11,8 @@
 //
 //   auto link = std::make_shared<ProgramLink>(session, options);
 //   tree.supervisor.start_child(external_controller(tree.setup, options, link), reply);
-//   link->deliver(message);  // for each message of the program
-//   link->close();           // when the session ends, or the Controller's spec changes
+//   link->deliver(messages, reply);  // for the messages of the program
+//   link->close();                   // when the session ends, or the Controller's spec changes
 //   tree.supervisor.send(StopChild{name, reply});
 //
 // The kinds need not exist. The controller follows their definitions, and reports a missing one.

@@ -15,10 +15,6 @@ namespace {
 using Call = FakeProgram::Call;
 using Answer = std::optional<external::Decision>;
 
-std::string value_in(FakeProgram& program, const std::string& name) {
-  return json::text_at(json::at(program.get("ConfigMap", name), "data"), "v");
-}
-
 // The child of each Widget has the number of objects that the first read has found.
 void count_objects(FakeProgram& program, external::Read read) {
   program.reads = {std::move(read)};
@@ -160,14 +156,6 @@ TEST(ExternalController, a_revocation_also_stops_the_decisions_of_open_reconcile
     program.world.run_for(1s);
     EXPECT_EQ(value_in(program, "a"), written);
   }
-}
-
-external::Decision applying(const std::string& object) {
-  external::Plan plan;
-  plan.units.emplace_back().operations.push_back({external::Verb::apply, object});
-  external::Decision decision;
-  decision.outcome = plan;
-  return decision;
 }
 
 constexpr const char* extra_binding = R"(
@@ -387,75 +375,6 @@ TEST(ExternalController, bad_answers_hurt_only_their_objects) {
   EXPECT_EQ(program.link->report().failing_count, 3u);
 }
 
-TEST(ExternalController, pipelines_a_bounded_number_and_waits_for_a_program_that_works_in_order) {
-  FakeProgram program;
-  program.behaviour = [](const Call&) { return Answer(); };
-  for (int i = 0; i < 70; ++i) program.put_widget("w" + std::to_string(i));
-  program.connect();
-  program.world.run_for(1s);
-  EXPECT_EQ(program.open.size(), QueueBounds().in_progress_max);
-  while (!program.open.empty()) {
-    program.decide(Call(program.open.begin()->second), {});
-    program.world.run_for(500ms);
-  }
-  EXPECT_EQ(program.link->report().reconciles, 70u);
-  EXPECT_EQ(program.link->report().errors, 0u);
-}
-
-TEST(ExternalController, bounds_its_proposals_and_its_unanswered_messages) {
-  const auto proposals_and_calls = [](ExternalBounds bounds) {
-    FakeProgram program;
-    program.options.bounds = bounds;
-    program.behaviour = [](const Call&) { return Answer(); };
-    for (int i = 0; i < 10; ++i) program.put_widget("w" + std::to_string(i));
-    program.connect();
-    program.world.run_for(1s);
-    const uint64_t before = program.world.proposals();
-    const auto open = program.open;
-    program.world.set_faults({.frozen = [] { return true; }});
-    for (const auto& [id, call] : open) program.decide(call, FakeProgram::wanting(call.name, "1"));
-    program.world.run_for(1s);
-    return std::pair<int, int>(program.world.proposals() - before, open.size());
-  };
-  EXPECT_EQ(proposals_and_calls({}), std::pair(10, 10));
-  EXPECT_EQ(proposals_and_calls({.units_in_flight_max = 3}), std::pair(3, 10));
-  EXPECT_EQ(proposals_and_calls({.bytes_in_flight_max = 1}), std::pair(1, 10));
-  EXPECT_EQ(proposals_and_calls({.unanswered_bytes_max = 1}), std::pair(1, 1));
-}
-
-TEST(ExternalController, bounds_the_decisions_that_wait_to_be_written) {
-  FakeProgram program;
-  program.options.bounds.decided_bytes_max = 35'000;
-  const auto large = [](const Call& call) {
-    return FakeProgram::wanting(call.name, std::string(10'000, 'x'));
-  };
-  program.behaviour = [](const Call&) { return Answer(); };
-  for (int i = 0; i < 10; ++i) program.put_widget("w" + std::to_string(i));
-  program.connect();
-  program.world.run_for(1s);
-  const auto open = program.open;
-  for (const auto& [id, call] : open) program.decide(call, large(call));
-  program.world.run_for(1s);
-  EXPECT_EQ(program.link->report().writes, 3u);
-  program.behaviour = large;
-  const auto repeated = program.open;
-  for (const auto& [id, call] : repeated) program.decide(call, large(call));
-  program.world.run_for(1min);
-  EXPECT_EQ(program.link->report().writes, 10u);
-  EXPECT_EQ(program.failing(), "");
-}
-
-TEST(ExternalController, refuses_a_second_open_read) {
-  FakeProgram program;
-  program.behaviour = [](const Call&) { return Answer(); };
-  program.put_widget("a");
-  program.connect();
-  program.world.run_for(1s);
-  const external::Read read{program.open.begin()->first, {"v1", "Secret"}};
-  EXPECT_TRUE(program.link->deliver(read).ok());
-  EXPECT_EQ(program.link->deliver(read).code(), Code::bad_request);
-}
-
 TEST(ExternalController, a_circuit_breaker_slows_endless_writes_until_the_spec_changes) {
   FakeProgram program;
   bool settles = false;
@@ -545,12 +464,15 @@ TEST(ExternalController, rests_while_its_controller_object_is_quarantined) {
 
 TEST(ProgramSender, notes_that_the_mailbox_of_the_session_has_refused_a_message) {
   const Ref<SessionMail> session(std::make_shared<Mailbox>(1));
-  ProgramSender sender(session);
+  const auto link = std::make_shared<ProgramLink>(session, ExternalOptions());
+  ProgramSender sender(*link);
+  sender.send(external::StopActor{7});
+  EXPECT_EQ(session.mailbox()->depth(), 0u);  // the program does not lead
   sender.set_epoch(1, 1);
-  EXPECT_FALSE(sender.send(2, external::StopActor{7}));
-  EXPECT_FALSE(sender.overflowed());
-  EXPECT_TRUE(sender.send(1, external::StopActor{7}));
-  EXPECT_TRUE(sender.overflowed());
+  EXPECT_FALSE(link->overflowed());
+  sender.send(external::StopActor{7});
+  EXPECT_TRUE(link->overflowed());
+  session.mailbox()->close();  // its letter refers to the link
 }
 
 TEST(CpuShare, long_steps_get_a_quarter_of_a_thread_and_short_ones_all_of_it) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "actors/controllers/decision/fights.hpp"
+#include "actors/controllers/runner/actor_table.hpp"
 #include "actors/controllers/runner/external_state.hpp"
 #include "actors/controllers/runner/object_health.hpp"
 #include "actors/runtime/services/cpu.hpp"
@@ -16,7 +17,6 @@
 namespace shoal::controllers {
 namespace {
 
-constexpr int deadline_checks = 10;            // within answer_deadline
 constexpr Duration unanswered_recheck = 20ms;  // while the program has too much to receive
 constexpr Duration quarantined_recheck = 5s, catch_up_deadline = 10s;
 constexpr uint64_t requeue_after_ms_max = 365ull * 24 * 3600 * 1000;
@@ -32,6 +32,12 @@ std::shared_ptr<const external::Decision> events_only(const external::Decision& 
   return made;
 }
 
+size_t total_size(const std::vector<std::string>& texts) {
+  size_t bytes = 0;
+  for (const auto& text : texts) bytes += text.size();
+  return bytes;
+}
+
 bool may_change_specs(const external::Plan& plan) {
   for (const auto& unit : plan.units)
     for (const auto& operation : unit.operations)
@@ -42,19 +48,18 @@ bool may_change_specs(const external::Plan& plan) {
 }  // namespace
 
 ExternalReconcile::ExternalReconcile(Context& context, const ShardSetup& shard, ObjectName name,
-                                     Reconcile request, uint64_t number)
+                                     Reconcile request)
     : context_(context),
       shard_(shard),
       external_state_(*shard.external_state),
       name_(std::move(name)),
       request_(std::move(request)),
-      number_(number) {
+      number_(request_.task->number) {
   result_->program.emplace();
 }
 
 ExternalReconcile::~ExternalReconcile() {
-  if (id_ != 0) external_state_.link->reconciles.abandon(id_);
-  if (result_) external_state_.link->reconciles.release(name_);  // otherwise, the shard does that
+  set_unanswered(0);
 }
 
 void ExternalReconcile::run(const ContinueReconcile& next) {
@@ -88,9 +93,7 @@ bool ExternalReconcile::is_quarantined(const objects::View& view) const {
 }
 
 void ExternalReconcile::ask() {
-  if (request_.epoch != external_state_.link->to_program.epoch()) return answer();
-  if (external_state_.link->reconciles.unanswered_bytes() >
-      external_state_.options.bounds.unanswered_bytes_max)
+  if (external_state_.unanswered_bytes > external_state_.options.bounds.unanswered_bytes_max)
     return (void)self_.send_later(unanswered_recheck,
                                   ContinueReconcile{number_, ReconcileStep::ask});
   const objects::View view = shard_.setup->view();
@@ -119,67 +122,55 @@ void ExternalReconcile::ask() {
   message.children = std::move(subject->children);
   message.now_unix_ms = to_unix_ns(context_.wall()) / 1'000'000;
   message.seed = XXH3_64bits(subject->uid.data(), subject->uid.size());
-  message.actors = external_state_.link->actors.states(name_, subject->uid);
+  if (request_.task->actors_owner == subject->uid) message.actors = request_.task->actors;
   for (const auto& [why, status] : request_.last.reasons)
     message.refusals.push_back(excerpt((why.empty() ? "" : why + ": ") + status.message()));
-  id_ = external_state_.link->reconciles.open(
-      request_.epoch, name_, Ref<WorkloadMail>(context_.mailbox()), std::move(message));
-  if (id_ == 0) return answer();
-  asked_at_ = progressed_at_ = context_.now();
-  check_deadline();
+  size_t bytes = message.object.size() + total_size(message.children);
+  for (const auto& actor : message.actors) bytes += actor.report.size();
+  ask_program(std::move(message), bytes);
 }
 
-void ExternalReconcile::check_deadline() {
-  if (id_ == 0) return;
+// The shard enforces the deadlines. This one releases the view if the shard itself is stuck.
+void ExternalReconcile::ask_program(external::ToProgram message, size_t bytes) {
+  set_unanswered(bytes);
   const auto& bounds = external_state_.options.bounds;
-  const MonoTime now = context_.now();
-  const uint64_t progress = external_state_.link->reconciles.progress(id_);
-  if (std::exchange(progress_, progress) != progress || serving_) progressed_at_ = now;
-  if (now - progressed_at_ >= bounds.answer_deadline ||
-      now - asked_at_ >= bounds.answer_deadline_max)
-    return fail(no_answer_reason,
-                fmt::format("the program has not answered within {} s; work that takes long "
-                            "belongs in an actor",
-                            std::chrono::round<std::chrono::seconds>(now - asked_at_).count()));
-  deadline_timer_ =
-      self_.send_later(bounds.answer_deadline / deadline_checks, CheckDeadline{number_});
+  external_state_.link->shard.send_unbounded(
+      AskProgram{name_, number_, std::move(message),
+                 self_.reply_as(ProgramAnswered{number_},
+                                bounds.answer_deadline_max + bounds.answer_deadline)});
 }
 
-void ExternalReconcile::on(const ProgramRead& message) {
-  if (id_ == 0 || message.read.reconcile != id_ || message.number <= last_read_) return;
-  last_read_ = message.number;
-  serving_ = true;
-  run({number_, ReconcileStep::serve, message.read});
+void ExternalReconcile::set_unanswered(size_t bytes) {
+  external_state_.unanswered_bytes += bytes - std::exchange(unanswered_bytes_, bytes);
+}
+
+void ExternalReconcile::on(const ProgramAnswered& message) {
+  set_unanswered(0);
+  if (!message.status.ok()) return fail(no_answer_reason, message.status.message());
+  decision_ = message.value.decision;
+  run({number_, decision_ ? ReconcileStep::accept : ReconcileStep::serve, message.value.read});
 }
 
 void ExternalReconcile::serve(const external::Read& read) {
-  if (id_ == 0) return;
   // The oldest reconcile never waits, because a program may work on one at a time.
-  if (external_state_.link->reconciles.unanswered_bytes() >
-          external_state_.options.bounds.unanswered_bytes_max &&
-      !external_state_.link->reconciles.is_oldest(id_))
+  const auto open = external_state_.link->oldest_open.get();
+  if (external_state_.unanswered_bytes > external_state_.options.bounds.unanswered_bytes_max &&
+      !open->empty() && open->begin()->first < read.reconcile)
     return (void)self_.send_later(unanswered_recheck,
                                   ContinueReconcile{number_, ReconcileStep::serve, read});
-  serving_ = false;
   const WorkMark mark(component_of(shard_.row), external_state_.controller_key);
   const objects::ReadCheck readable;
   auto items = reader_->read(read);
   external::Objects message;
-  message.reconcile = id_;
+  message.reconcile = read.reconcile;
   if (!readable.ok())
     message.error = readable.status().message();
   else if (!items.ok())
     message.error = items.status().message();
   else
     message.items = std::move(*items);
-  external_state_.link->reconciles.answer_read(std::move(message));
-}
-
-void ExternalReconcile::on(const std::shared_ptr<const external::Decision>& decided) {
-  if (id_ == 0 || decided->reconcile != id_) return;
-  id_ = 0;
-  decision_ = decided;
-  run({number_, ReconcileStep::accept});
+  const size_t bytes = total_size(message.items);
+  ask_program(std::move(message), bytes);
 }
 
 void ExternalReconcile::accept() {
@@ -220,7 +211,7 @@ void ExternalReconcile::admit_decision() {
     return fail("Quarantined", "shoald has failed on an answer of the program");
   const WorkMark mark(component_of(shard_.row), external_state_.controller_key);
   const objects::ReadCheck readable;
-  decision::Memory memory = request_.memory ? *request_.memory : decision::Memory();
+  decision::Memory memory = request_.task->memory ? *request_.task->memory : decision::Memory();
   decision::confirm_repairs(memory, request_.last.committed > 0 && request_.last.refused == 0);
   auto decided = decision::decide(external_state_.scope, reader_->view(), {newest, caught_up_},
                                   name_.namespace_, name_.name, *decision_, write_, memory);
@@ -231,12 +222,6 @@ void ExternalReconcile::admit_decision() {
         reviews_.emplace(*shard_.setup->webhooks.webhook_dispatcher, write_.webhook_calls), self_,
         number_);
   if (!readable.ok()) return fail("ReadFailed", readable.status().message());
-  size_t bytes = 0;
-  for (const Proposal& proposal : decided.admitted.proposals)
-    for (const log::Write& write : proposal.transaction.writes)
-      bytes += write.body ? write.body->size() : 0;
-  if (const Status held = external_state_.link->reconciles.hold(name_, bytes); !held.ok())
-    return fail("WriteRefused", held.message());
   note_decided(std::move(decided));
   answer();
 }
@@ -283,8 +268,6 @@ void ExternalReconcile::fail(std::string_view reason, std::string_view message) 
 }
 
 void ExternalReconcile::answer() {
-  if (id_ != 0) external_state_.link->reconciles.abandon(std::exchange(id_, 0));
-  if (deadline_timer_) context_.cancel(*deadline_timer_);
   if (reader_)
     for (const auto& read : reader_->recorded().all()) reads_.add(read);
   result_->reads = reads_.all();

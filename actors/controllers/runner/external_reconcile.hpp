@@ -3,7 +3,7 @@
 // program, serves its reads from one view, and passes its decision through authorization and
 // admission. It answers the request in every case, at the latest after the deadlines of
 // ExternalBounds, and then releases the view. Each step waits for the controller's share of the
-// CPU. It belongs to a WorkloadActor; destroying it abandons the reconcile.
+// CPU. It belongs to a WorkloadActor, and reaches the program through the shard.
 
 #include <memory>
 
@@ -16,22 +16,20 @@ namespace shoal::controllers {
 
 class ExternalReconcile {
  public:
-  // `shard` must outlive it. Its messages to the actor carry `number`.
-  ExternalReconcile(Context& context, const ShardSetup& shard, ObjectName name, Reconcile request,
-                    uint64_t number);
+  // `shard` must outlive it. Its messages to the actor carry the number of the request's task.
+  ExternalReconcile(Context& context, const ShardSetup& shard, ObjectName name, Reconcile request);
   ~ExternalReconcile();
 
   // Runs the step now, or sends it to the actor when the controller has its share of the CPU again.
   void run(const ContinueReconcile& next);
-  void check_deadline();
   void on(const CaughtUp& message);
   void on(const WebhookAnswered& message);
-  // These ignore messages that are for another reconcile, or that are repeated.
-  void on(const ProgramRead& message);
-  void on(const std::shared_ptr<const external::Decision>& decided);
+  void on(const ProgramAnswered& message);
 
  private:
   void ask();
+  void ask_program(external::ToProgram message, size_t bytes);
+  void set_unanswered(size_t bytes);
   void serve(const external::Read& read);
   void accept();
   void admit_decision();
@@ -51,12 +49,7 @@ class ExternalReconcile {
   std::unique_ptr<decision::Reader> reader_;                       // it holds the view
   RecordedReads reads_;
   bool has_finalizer_ = false;
-  uint64_t id_ = 0;  // while the program has not decided
-  uint32_t last_read_ = 0;
-  bool serving_ = false;
-  uint64_t progress_ = 0;
-  MonoTime asked_at_{}, progressed_at_{};
-  std::optional<TimerId> deadline_timer_;
+  size_t unanswered_bytes_ = 0;  // its part of ExternalState::unanswered_bytes
   std::shared_ptr<const external::Decision> decision_;
   bool caught_up_ = false;  // after the decision has arrived
   api::WriteContext write_;

@@ -39,6 +39,9 @@ ExternalShard::ExternalShard(Context& context, WorkQueue& queue,
       queue_(queue),
       external_state_(std::move(external_state)),
       supervisor_(std::move(supervisor)),
+      to_program_(*external_state_->link),
+      reconciles_(*external_state_->link, to_program_, external_state_->options.bounds),
+      actors_(to_program_, external_state_->options.bounds),
       health_(external_state_->options.bounds.write_burst_max),
       report_(external_state_->link->report()),
       suspects_(report_.failing) {
@@ -52,18 +55,18 @@ ExternalShard::~ExternalShard() {
 
 bool ExternalShard::may_host(const store::Snapshot& snapshot) const {
   const auto& allowed = external_state_->options.may_host;
-  return !external_state_->link->to_program.closed() && (!allowed || allowed(snapshot));
+  return !external_state_->link->closed() && (!allowed || allowed(snapshot));
 }
 
 void ExternalShard::lead(ClusterEpoch cluster, ShardEpoch epoch) {
-  external_state_->link->to_program.set_epoch(epoch.value, fencing_token_of(cluster, epoch));
+  to_program_.set_epoch(epoch.value, fencing_token_of(cluster, epoch));
   publish();
 }
 
 void ExternalShard::stand_by() {
-  external_state_->link->to_program.set_epoch(0, 0);
-  external_state_->link->reconciles.clear();
-  stop_proxies(external_state_->link->actors.clear());
+  to_program_.set_epoch(0, 0);
+  reconciles_.clear();
+  stop_proxies(actors_.clear());
   publish();
 }
 
@@ -77,10 +80,6 @@ bool ExternalShard::follow(const objects::View& view, const objects::Quarantine&
   }
   if (primary_ && !suspects_.empty()) delay_suspects();
   return kinds || permissions;
-}
-
-std::set<ObjectName> ExternalShard::take_reported() {
-  return external_state_->link->actors.take_changed();
 }
 
 // The suspects are reconciled one by one, so that the next crash identifies the cause. The first
@@ -180,11 +179,59 @@ std::vector<ObjectName> ExternalShard::primaries(const objects::View& view) cons
   return names;
 }
 
-std::shared_ptr<const decision::Memory> ExternalShard::begin(const ObjectName& name) {
+std::shared_ptr<const ProgramTask> ExternalShard::begin(const ObjectName& name) {
   known_.insert(name);
-  const auto found = external_state_->memories.find(name);
-  if (found == external_state_->memories.end()) return nullptr;
-  return found->second;
+  const auto& memories = external_state_->memories;
+  const auto memory = memories.find(name);
+  const Uid owner = actors_.uid_of(name);
+  return std::make_shared<const ProgramTask>(
+      ProgramTask{reconciles_.begin(name), memory == memories.end() ? nullptr : memory->second,
+                  actors_.states(name, owner), owner});
+}
+
+void ExternalShard::on(const AskProgram& m) {
+  reconciles_.ask(m, context_.now());
+  check_deadlines_later();
+}
+
+void ExternalShard::check_deadlines_later() {
+  if (std::exchange(checking_deadlines_, true)) return;
+  const Duration deadline = external_state_->options.bounds.answer_deadline;
+  self_.send_later(deadline / OpenReconciles::deadline_checks, CheckDeadlines{});
+}
+
+void ExternalShard::on(const CheckDeadlines&) {
+  checking_deadlines_ = false;
+  if (reconciles_.check_deadlines(context_.now())) check_deadlines_later();
+}
+
+void ExternalShard::on(const ProgramSent& m) {
+  for (const auto& message : m.messages) {
+    if (const auto* read = std::get_if<external::Read>(&message)) {
+      if (const Status status = reconciles_.deliver(*read); !status.ok())
+        return m.reply.answer(status);
+    } else if (const auto* decided = std::get_if<external::Decision>(&message)) {
+      reconciles_.deliver(*decided);
+    } else if (const auto* report = std::get_if<external::ActorReport>(&message)) {
+      actors_.deliver(*report);
+    } else if (const auto* sent = std::get_if<external::ActorMessage>(&message)) {
+      actors_.deliver(*sent);
+    } else if (const auto* ended = std::get_if<external::ActorEnded>(&message)) {
+      actors_.deliver(*ended);
+    }
+  }
+  m.reply.answer(Done{});
+}
+
+void ExternalShard::hold_proposals(const ObjectName& name, Reconciliation& reconciliation) {
+  size_t bytes = 0;
+  for (const Proposal& each : reconciliation.proposals) bytes += written_bytes(each.transaction);
+  const Status held = reconciles_.hold(name, bytes);
+  if (held.ok()) return;
+  reconciliation.proposals.clear();
+  reconciliation.reports.clear();
+  reconciliation.settled = {};
+  reconciliation.program = ProgramResult{false, false, "WriteRefused", held.message()};
 }
 
 bool ExternalShard::may_propose(size_t units_in_flight, size_t bytes_in_flight) const {
@@ -196,12 +243,11 @@ bool ExternalShard::may_propose(size_t units_in_flight, size_t bytes_in_flight) 
 ActorTable::Changes ExternalShard::set_actors(const ObjectName& name, const Finished& finished) {
   const ProgramResult& result = finished.result;
   // Without a decision, only the actors of a predecessor with the same name are stopped.
-  if (!result.gone && !result.decided &&
-      !external_state_->link->actors.has_others(name, finished.uid))
-    return {};
+  const Uid owner = actors_.uid_of(name);
+  if (!result.gone && !result.decided && (owner.empty() || owner == finished.uid)) return {};
   const bool may_add = result.actors_start == ActorsStart::now ||
                        (result.actors_start == ActorsStart::if_committed && finished.complete);
-  auto changes = external_state_->link->actors.set(name, finished.uid, result.actors, may_add);
+  auto changes = actors_.set(name, finished.uid, result.actors, may_add);
   stop_proxies(changes.removed);
   for (const auto& proxy : changes.added) start_proxy(proxy);
   return changes;
@@ -209,16 +255,16 @@ ActorTable::Changes ExternalShard::set_actors(const ObjectName& name, const Fini
 
 // A start fails while the proxy of the last actor with this path is still ending.
 void ExternalShard::start_proxy(const Proxy& proxy) {
-  if (!external_state_->link->actors.has(proxy)) return;
-  auto spec = worker<ProxyActor>(proxy.path, proxy.ref, external_state_, proxy.path,
-                                 Ref<ControllerMail>(context_.mailbox()));
+  if (!actors_.has(proxy)) return;
+  auto spec = worker<ProxyActor>(proxy.path, proxy.ref, proxy.path, external_state_->link->shard,
+                                 external_state_->options.bounds.actor_stop_grace);
   spec.restart(Restart::transient);
-  auto started = self_.reply_as(ProxyStarted{{proxy.path, proxy.ref}}, proxy_start_deadline);
+  auto started = self_.reply_as(ProxyStarted{proxy}, proxy_start_deadline);
   (void)supervisor_.start_child(std::move(spec), std::move(started));
 }
 
 void ExternalShard::on(const ProxyStarted& m) {
-  if (m.status.ok() || !external_state_->link->actors.has({m.proxy.path, m.proxy.ref})) return;
+  if (m.status.ok() || !actors_.has(m.proxy)) return;
   stop_proxies({m.proxy.path});
   self_.send_later(proxy_start_retry, m.proxy);
 }
@@ -243,7 +289,7 @@ void ExternalShard::find_failure(const ObjectName& name, const Finished& finishe
     return;
   }
   if (!of_actors.ok()) out.message = of_actors.message();
-  for (const auto& actor : external_state_->link->actors.states(name, finished.uid))
+  for (const auto& actor : actors_.states(name, finished.uid))
     if (!actor.failure.empty()) out.message = "the actor " + actor.name + ": " + actor.failure;
   if (!out.message.empty()) out.reason = "ActorFailed";
 }
@@ -253,7 +299,6 @@ std::optional<objects::Report> ExternalShard::finish(const ObjectName& name,
                                                      WorkQueue::Done& done) {
   const ObjectHealth::Key key{name.namespace_, name.name};
   const ProgramResult& result = finished.result;
-  external_state_->link->reconciles.release(name);
   const auto actors = set_actors(name, finished);
   publish_later();
   if (result.gone || (result.memory && result.memory->empty()))
@@ -301,7 +346,7 @@ std::optional<objects::Report> ExternalShard::finish(const ObjectName& name,
 }
 
 void ExternalShard::publish() {
-  report_.epoch = external_state_->link->to_program.fencing_token();
+  report_.epoch = to_program_.fencing_token();
   report_.problem_reason = quarantined_            ? "Quarantined"
                            : missing_kind_.empty() ? ""
                                                    : "KindNotFound";

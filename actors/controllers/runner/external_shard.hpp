@@ -1,14 +1,16 @@
 #pragma once
 // ExternalShard is the part of a ControllerActor that only an external controller needs. It follows
-// the definitions of the controller's kinds and its permissions, starts and stops its long-lived
-// actors, delays objects that keep failing, and writes the ControllerReport. The program leads
-// from lead() until stand_by() or the destructor. Only that actor uses it.
+// the definitions of the controller's kinds and its permissions, relays all messages to and from
+// the program, starts and stops its long-lived actors, delays objects that keep failing, and writes
+// the ControllerReport. The program leads from lead() until stand_by() or the destructor. Only that
+// actor uses it.
 
 #include <set>
 
 #include "actors/controllers/runner/actor_table.hpp"
 #include "actors/controllers/runner/messages.hpp"
 #include "actors/controllers/runner/object_health.hpp"
+#include "actors/controllers/runner/open_reconciles.hpp"
 #include "actors/controllers/runner/reviews.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "schema/actor/incarnation_ref.hpp"
@@ -30,7 +32,6 @@ class ExternalShard {
 
   // Returns true if all objects must be reconciled, because kinds or permissions have changed.
   bool follow(const objects::View& view, const objects::Quarantine& quarantine);
-  std::set<ObjectName> take_reported();              // objects whose actors have reported or failed
   bool quarantined() const { return quarantined_; }  // no object may be reconciled
   const store::ResourceFilter& resources() const { return resources_; }
   // Returns the stored form of the primary kind or of a kind of children, or null.
@@ -39,8 +40,11 @@ class ExternalShard {
   // Also returns objects that were deleted since their last reconcile.
   std::vector<ObjectName> primaries(const objects::View& view) const;
 
-  // Returns the memory for the object's reconcile, or null if it has none.
-  std::shared_ptr<const decision::Memory> begin(const ObjectName& name);
+  // Each begin() needs an end(), unless the epoch ends first.
+  std::shared_ptr<const ProgramTask> begin(const ObjectName& name);
+  void end(const ObjectName& name) { reconciles_.end(name); }
+  // Turns the reconciliation into a failure if too many proposals wait already.
+  void hold_proposals(const ObjectName& name, Reconciliation& reconciliation);
   bool may_propose(size_t units_in_flight, size_t bytes_in_flight) const;
   struct Finished {
     const Uid& uid;
@@ -53,7 +57,14 @@ class ExternalShard {
   std::optional<objects::Report> finish(const ObjectName& name, const Finished& finished,
                                         WorkQueue::Done& done);
 
-  void on(const StartProxy& m) { start_proxy({m.path, m.ref}); }
+  void on(const ProgramSent& m);
+  void on(const AskProgram& m);
+  void on(const CheckDeadlines&);
+  // Returns the object to reconcile, if its actor has reported or failed.
+  std::optional<ObjectName> sync(const SyncProxy& m) { return actors_.sync(m); }
+  void on(const ProxyEnded& m) { actors_.stop(m.proxy); }
+  void on(const PassMessage& m) { actors_.pass(m.proxy, m.message); }
+  void on(const Proxy& m) { start_proxy(m); }
   void on(const ProxyStarted& m);
   void on(const PublishReport&);
 
@@ -76,6 +87,7 @@ class ExternalShard {
   };
 
   bool admit_events(const ShardSetup& shard);
+  void check_deadlines_later();
   void delay_suspects();
   bool follow_kinds(const objects::View& view);
   bool follow_permissions(const objects::View& view);
@@ -93,6 +105,10 @@ class ExternalShard {
   WorkQueue& queue_;
   std::shared_ptr<ExternalState> external_state_;
   SupervisorRef supervisor_;
+  ProgramSender to_program_;
+  OpenReconciles reconciles_;
+  ActorTable actors_;
+  bool checking_deadlines_ = false;
   std::shared_ptr<const KindTable> table_;  // that the kinds were found in
   schema::KindPtr primary_;
   std::vector<schema::KindPtr> served_;                           // of the spec; null: missing

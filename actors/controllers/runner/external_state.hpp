@@ -2,6 +2,7 @@
 // ExternalState is what the actors of one external controller have in common. It outlives their
 // incarnations.
 
+#include <atomic>
 #include <map>
 #include <memory>
 
@@ -23,6 +24,9 @@ class ExternalState {
   const ExternalOptions options;
   const std::shared_ptr<ProgramLink> link;
   CpuShare cpu;
+  // The size of the objects that the program may not have received yet. Each ExternalReconcile adds
+  // its own part.
+  std::atomic<size_t> unanswered_bytes = 0;
   // Only the shard uses this. It has no empty memories.
   std::map<ObjectName, std::shared_ptr<const decision::Memory>> memories;
 };

@@ -16,6 +16,12 @@ About about_object(const ObjectName& name, const objects::View& view) {
           object->uid};
 }
 
+size_t written_bytes(const log::Transaction& transaction) {
+  size_t bytes = 0;
+  for (const auto& write : transaction.writes) bytes += write.body ? write.body->size() : 0;
+  return bytes;
+}
+
 api::WriteContext write_context(const ControllersSetup& setup, WallTime now, Seed seed) {
   api::WriteContext write;
   write.now = now;

@@ -25,6 +25,9 @@ class Registry;
 
 namespace shoal::controllers {
 
+// Notifications carry no data, so a few waiting ones are enough; more are dropped.
+inline constexpr size_t controller_letters_max = 16;
+
 struct ControllerBounds {
   QueueBounds queue;
   size_t units_in_flight_max = 512;  // proposals of one shard that have no outcome yet
@@ -94,6 +97,7 @@ inline std::string component_of(const ControllerRow& row) {
 std::string stored_key(const ObjectName& name);
 // Empty if the object does not exist.
 About about_object(const ObjectName& name, const objects::View& view);
+size_t written_bytes(const log::Transaction& transaction);
 // The settings of admission, without a caller and a manager.
 api::WriteContext write_context(const ControllersSetup& setup, WallTime now, Seed seed);
 

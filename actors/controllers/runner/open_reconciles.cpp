@@ -7,122 +7,105 @@
 namespace shoal::controllers {
 namespace {
 
-size_t total_size(const std::vector<std::string>& texts) {
-  size_t bytes = 0;
-  for (const auto& text : texts) bytes += text.size();
-  return bytes;
-}
+constexpr const char* abandoned = "the reconcile was abandoned";
 
 }  // namespace
 
-void OpenReconciles::set_bytes(Open& open, size_t bytes) {
-  bytes_ = bytes_ - std::exchange(open.bytes, bytes) + bytes;
+uint64_t OpenReconciles::begin(const ObjectName& name) {
+  return tasks_[name].number = last_number_ = next_id(last_number_, to_program_.epoch());
 }
 
-uint64_t OpenReconciles::open(uint64_t epoch, const ObjectName& name, Ref<WorkloadMail> workload,
-                              external::Reconcile message) {
-  size_t bytes = message.object.size() + total_size(message.children);
-  for (const auto& actor : message.actors) bytes += actor.report.size();
-  const std::lock_guard lock(mutex_);
-  const uint64_t id = message.id = last_id_ = next_id(last_id_, epoch);
-  if (!to_program_.send(epoch, std::move(message))) return 0;
-  set_bytes(open_[id] = {epoch, name, std::move(workload)}, bytes);
-  return id;
+void OpenReconciles::end(const ObjectName& name) {
+  if (auto ended = tasks_.extract(name)) close(ended.mapped(), Status(Code::gone, abandoned));
 }
 
-void OpenReconciles::answer_read(external::Objects message) {
-  const std::lock_guard lock(mutex_);
-  const auto found = open_.find(message.reconcile);
-  if (found == open_.end()) return;
-  Open& open = found->second;
-  open.reading = false;
-  ++open.progress;
-  set_bytes(open, total_size(message.items));
-  to_program_.send(open.epoch, std::move(message));
+void OpenReconciles::clear() {
+  tasks_.clear();
+  open_.clear();
+  publish();
 }
 
-void OpenReconciles::abandon(uint64_t id) {
-  const std::lock_guard lock(mutex_);
-  auto gone = open_.extract(id);
-  if (!gone) return;
-  set_bytes(gone.mapped(), 0);
-  if (gone.mapped().reading)
-    to_program_.send(gone.mapped().epoch, external::Objects{id, {}, "the reconcile was abandoned"});
+void OpenReconciles::publish() {
+  const size_t count = std::min(open_.size(), reported_objects_max / 2);
+  link_.oldest_open.publish({open_.begin(), std::next(open_.begin(), count)});
 }
 
-uint64_t OpenReconciles::progress(uint64_t id) const {
-  const std::lock_guard lock(mutex_);
-  const auto found = open_.find(id);
-  return found == open_.end() ? UINT64_MAX : found->second.progress;
+void OpenReconciles::close(Task& task, Result<ProgramAnswer> answer) {
+  if (open_.erase(task.id) == 0) return;
+  publish();
+  if (task.reply) return std::exchange(task.reply, {}).answer(std::move(answer));
+  if (!answer.ok()) to_program_.send(external::Objects{task.id, {}, abandoned});
+  task.last_answer = std::move(answer);
 }
 
-size_t OpenReconciles::unanswered_bytes() const {
-  const std::lock_guard lock(mutex_);
-  return bytes_;
+void OpenReconciles::ask(const AskProgram& request, MonoTime now) {
+  const auto found = tasks_.find(request.object);
+  if (found == tasks_.end() || found->second.number != request.number) return;
+  Task& task = found->second;
+  if (task.last_answer) return request.reply.answer(std::move(*task.last_answer));
+  external::ToProgram message = request.message;
+  if (auto* reconcile = std::get_if<external::Reconcile>(&message)) {
+    open_.erase(task.id);  // a restarted workload actor may ask again
+    task.id = reconcile->id = last_id_ = next_id(last_id_, to_program_.epoch());
+    task.asked_at = now;
+    open_[task.id] = request.object;
+    publish();
+  }
+  task.idle_checks = 0;
+  task.reply = request.reply;
+  to_program_.send(std::move(message));
 }
 
-bool OpenReconciles::is_oldest(uint64_t id) const {
-  const std::lock_guard lock(mutex_);
-  return open_.empty() || open_.begin()->first >= id;
+bool OpenReconciles::check_deadlines(MonoTime now) {
+  for (auto& [name, task] : tasks_) {
+    if (!open_.contains(task.id)) continue;
+    const bool is_silent = task.reply && ++task.idle_checks > deadline_checks;
+    if (!is_silent && now - task.asked_at < bounds_.answer_deadline_max) continue;
+    close(task, Status(Code::timeout,
+                       fmt::format("the program has not answered within {} s; work that takes long "
+                                   "belongs in an actor",
+                                   (now - task.asked_at) / 1s)));
+  }
+  return !open_.empty();
 }
 
 Status OpenReconciles::hold(const ObjectName& name, size_t bytes) {
-  const std::lock_guard lock(mutex_);
-  return hold_locked(name, bytes);
-}
-
-Status OpenReconciles::hold_locked(const ObjectName& name, size_t bytes) {
-  decided_bytes_.erase(name);
-  if (bytes == 0) return {};
+  Task& task = tasks_.at(name);
+  task.held_bytes = 0;
   size_t others = 0;
-  for (const auto& [other, held] : decided_bytes_) others += held;
-  if (others > 0 && others + bytes > decided_bytes_max_)
+  for (const auto& [object, other] : tasks_) others += other.held_bytes;
+  if (bytes > 0 && others > 0 && others + bytes > bounds_.decided_bytes_max)
     return {Code::too_many_requests,
             fmt::format("the decisions that wait to be written have more than {} MiB; this "
                         "reconcile will be repeated",
-                        decided_bytes_max_ >> 20)};
-  decided_bytes_[name] = bytes;
+                        bounds_.decided_bytes_max >> 20)};
+  task.held_bytes = bytes;
   return {};
 }
 
-Status OpenReconciles::deliver(external::Read read) {
-  const std::lock_guard lock(mutex_);
+Status OpenReconciles::deliver(const external::Read& read) {
   const uint64_t id = read.reconcile;
   const auto found = open_.find(id);
   if (found == open_.end()) {
-    to_program_.send(id >> id_epoch_shift,
-                     external::Objects{id, {}, "the reconcile was abandoned"});
+    if (id >> id_epoch_shift == to_program_.epoch())
+      to_program_.send(external::Objects{id, {}, abandoned});
     return {};
   }
-  Open& open = found->second;
-  if (std::exchange(open.reading, true))
-    return {Code::bad_request, fmt::format("reconcile {} has two open reads", id)};
-  set_bytes(open, 0);
-  (void)open.workload.send(ProgramRead{++open.reads, std::move(read)});
+  Task& task = tasks_.at(found->second);
+  if (!task.reply) return {Code::bad_request, fmt::format("reconcile {} has two open reads", id)};
+  std::exchange(task.reply, {}).answer(ProgramAnswer{read, nullptr});
   return {};
 }
 
-void OpenReconciles::deliver(external::Decision decision) {
-  const size_t bytes = mail::encode(decision).bytes.size();
-  const std::lock_guard lock(mutex_);
+void OpenReconciles::deliver(const external::Decision& decision) {
   const auto found = open_.find(decision.reconcile);
   if (found == open_.end()) return;
-  set_bytes(found->second, 0);
-  if (const Status held = hold_locked(found->second.name, bytes); !held.ok())
-    decision = external::Decision{found->first, std::string(held.message()), 0, {}, {}};
-  (void)found->second.workload.send(
-      std::make_shared<const external::Decision>(std::move(decision)));
-  for (auto later = open_.erase(found); later != open_.end(); ++later) ++later->second.progress;
-}
-
-std::vector<ObjectName> OpenReconciles::clear() {
-  const std::lock_guard lock(mutex_);
-  std::vector<ObjectName> names;
-  for (const auto& [id, open] : open_) names.push_back(open.name);
-  open_.clear();
-  decided_bytes_.clear();
-  bytes_ = 0;
-  return names;
+  for (auto later = found; later != open_.end(); ++later) tasks_.at(later->second).idle_checks = 0;
+  const Status held = hold(found->second, mail::encode(decision).bytes.size());
+  const external::Decision refusal{found->first, std::string(held.message()), 0, {}, {}};
+  close(tasks_.at(found->second),
+        ProgramAnswer{{},
+                      std::make_shared<const external::Decision>(held.ok() ? decision : refusal)});
 }
 
 }  // namespace shoal::controllers

@@ -1,66 +1,59 @@
 #pragma once
-// OpenReconciles lists the reconciles that wait for the program, and passes its reads and decisions
-// to their workload actors. For each reconcile, it accepts one read at a time and one decision, so
-// a program cannot fill their mailboxes. The session, the shard and the workload actors write it
-// under a lock, because an owner would need several more messages for each reconcile.
+// OpenReconciles relays the messages between the workload actors and the program. A read or a
+// decision reaches a workload actor only as the answer to its AskProgram, so a program cannot fill
+// their mailboxes. It also enforces the deadlines and `decided_bytes_max`. The shard owns it.
 
 #include <map>
-#include <mutex>
 
-#include "actors/controllers/runner/controllers.capnp.hpp"
 #include "actors/controllers/runner/program_sender.hpp"
-#include "schema/actor/ref.hpp"
 
 namespace shoal::controllers {
 
 class OpenReconciles {
  public:
-  OpenReconciles(const ProgramSender& to_program, size_t decided_bytes_max)
-      : to_program_(to_program), decided_bytes_max_(decided_bytes_max) {}
+  static constexpr int deadline_checks = 10;  // within answer_deadline
 
-  // For workload actors. open() sends the message and returns its id, or 0 if the epoch has ended.
-  uint64_t open(uint64_t epoch, const ObjectName& name, Ref<WorkloadMail> workload,
-                external::Reconcile message);
-  void answer_read(external::Objects message);
-  void abandon(uint64_t id);
-  // Changes whenever the program works on this reconcile or ends an older one.
-  uint64_t progress(uint64_t id) const;
-  // The size of the objects that the program may not have received yet.
-  size_t unanswered_bytes() const;
-  bool is_oldest(uint64_t id) const;
+  OpenReconciles(ProgramLink& link, const ProgramSender& to_program, const ExternalBounds& bounds)
+      : link_(link), to_program_(to_program), bounds_(bounds) {}
 
-  // Counts the memory of an object's decision, and later of its proposals, until release(). Fails,
-  // and counts nothing, if other objects hold some and the total would exceed the bound.
+  // A task lasts until the writes of its decision have their outcomes. begin() returns its number.
+  uint64_t begin(const ObjectName& name);
+  void end(const ObjectName& name);
+  void clear();  // after the epoch has ended
+
+  // Ignores the request if its task has ended.
+  void ask(const AskProgram& request, MonoTime now);
+  // Abandons the reconciles that are overdue. Returns true if others are still open.
+  bool check_deadlines(MonoTime now);
+
+  // Counts the memory of an object's decision, and later of its proposals, until end(). Fails, and
+  // counts nothing, if other objects hold some and the total would exceed the bound.
   Status hold(const ObjectName& name, size_t bytes);
-  void release(const ObjectName& name) { (void)hold(name, 0); }
 
-  // For the session. A decision that cannot be held is passed on as an error.
-  Status deliver(external::Read read);
-  void deliver(external::Decision decision);
-
-  // Abandons all reconciles, and returns their objects; the oldest first.
-  std::vector<ObjectName> clear();
+  // An error means that the program has broken the protocol.
+  Status deliver(const external::Read& read);
+  // A decision that cannot be held is passed on as an error.
+  void deliver(const external::Decision& decision);
 
  private:
-  struct Open {
-    uint64_t epoch = 0;
-    ObjectName name;
-    Ref<WorkloadMail> workload;
-    size_t bytes = 0;  // of the last message to the program
-    uint32_t reads = 0;
-    bool reading = false;
-    uint64_t progress = 0;
+  struct Task {
+    uint64_t number = 0;
+    uint64_t id = 0;  // of its reconcile in the program
+    MonoTime asked_at{};
+    int idle_checks = 0;  // since the program has worked on it, or has ended an older one
+    size_t held_bytes = 0;
+    Reply<ProgramAnswer> reply = {};  // not set while the workload actor serves a read
+    std::optional<Result<ProgramAnswer>> last_answer = {};  // waits for the next `reply`
   };
-  void set_bytes(Open& open, size_t bytes);
-  Status hold_locked(const ObjectName& name, size_t bytes);
+  void close(Task& task, Result<ProgramAnswer> answer);
+  void publish();
 
+  ProgramLink& link_;
   const ProgramSender& to_program_;
-  const size_t decided_bytes_max_;
-  mutable std::mutex mutex_;
-  std::map<uint64_t, Open> open_;
-  uint64_t last_id_ = 0;
-  size_t bytes_ = 0;
-  std::map<ObjectName, size_t> decided_bytes_;
+  const ExternalBounds bounds_;
+  std::map<ObjectName, Task> tasks_;
+  std::map<uint64_t, ObjectName> open_;  // the tasks that wait for a decision, by id
+  uint64_t last_number_ = 0, last_id_ = 0;
 };
 
 }  // namespace shoal::controllers

@@ -2,19 +2,13 @@
 
 #include <algorithm>
 
+#include "actors/controllers/runner/messages.hpp"
 #include "actors/controllers/runner/program.capnp.hpp"
 
 namespace shoal::controllers {
 
-void ProgramSender::post(external::ToProgram message) const {
-  if (session_.send(SendToProgram{std::move(message)}) == Delivery::refused_full)
-    overflowed_ = true;
-}
-
 ProgramLink::ProgramLink(Ref<SessionMail> session, const ExternalOptions& options)
-    : to_program(std::move(session)),
-      reconciles(to_program, options.bounds.decided_bytes_max),
-      actors(to_program, options.bounds) {
+    : shard(std::make_shared<Mailbox>(controller_letters_max)), session_(std::move(session)) {
   ControllerReport first;
   first.failing = options.suspects;
   std::erase_if(first.failing, [](const FailingObject& each) { return each.crashes == 0; });
@@ -22,28 +16,20 @@ ProgramLink::ProgramLink(Ref<SessionMail> session, const ExternalOptions& option
   publish(std::move(first));
 }
 
-Status ProgramLink::deliver(external::FromProgram message) {
-  if (auto* read = std::get_if<external::Read>(&message))
-    return reconciles.deliver(std::move(*read));
-  if (auto* decided = std::get_if<external::Decision>(&message))
-    reconciles.deliver(std::move(*decided));
-  else if (auto* report = std::get_if<external::ActorReport>(&message))
-    actors.deliver(std::move(*report));
-  else if (auto* sent = std::get_if<external::ActorMessage>(&message))
-    actors.deliver(std::move(*sent));
-  else if (auto* ended = std::get_if<external::ActorEnded>(&message))
-    actors.deliver(std::move(*ended));
-  return {};
+// The session checks closed() again, because the link may be closed while the message is under way.
+void ProgramLink::post(external::ToProgram message) {
+  if (closed_) return;
+  if (session_.send(SendToProgram{std::move(message), shared_from_this()}) ==
+      Delivery::refused_full)
+    overflowed_ = true;
 }
 
 ControllerReport ProgramLink::close() {
-  const auto open = reconciles.clear();
-  to_program.close();
+  const auto open = oldest_open.get();
   ControllerReport report = *report_.get();
-  // Most programs work in order, so the oldest reconciles are the likeliest causes of a crash.
+  closed_ = true;
   std::vector<FailingObject> suspects;
-  for (const auto& name : open) {
-    if (suspects.size() == reported_objects_max / 2) break;
+  for (const auto& [id, name] : *open) {
     FailingObject suspect{name.namespace_, name.name, "ProgramEnded",
                           "the session ended while the program was reconciling this object", 1};
     const auto known = std::ranges::find_if(report.failing, [&](const FailingObject& each) {

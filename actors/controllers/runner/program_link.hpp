@@ -1,35 +1,50 @@
 #pragma once
-// ProgramLink connects the actors of one external controller with one session. It consists of data
-// and Refs, and outlives the incarnations of these actors. Thread safe; nothing blocks.
+// ProgramLink connects the shard of one external controller with one session: it has their Refs,
+// and the values that the shard publishes. It outlives the incarnations of the shard. Thread safe.
 
-#include "actors/controllers/runner/actor_table.hpp"
+#include <atomic>
+
+#include "actors/controllers/runner/controllers.capnp.hpp"
 #include "actors/controllers/runner/external_controller.hpp"
-#include "actors/controllers/runner/open_reconciles.hpp"
+#include "schema/actor/ref.hpp"
 #include "schema/base/published.hpp"
 
 namespace shoal::controllers {
 
-class ProgramLink {
+struct SessionMail;
+
+class ProgramLink : public std::enable_shared_from_this<ProgramLink> {
  public:
-  // `session` gets SendToProgram. Of the options, the link uses the bounds and the suspects.
+  // `session` gets SendToProgram. Of the options, the link uses the suspects.
   ProgramLink(Ref<SessionMail> session, const ExternalOptions& options);
 
-  // Passes a message to the actor that it is for, and ignores `hello`, `pong` and late answers. An
-  // error means that the program has broken the protocol, and the session should end.
-  Status deliver(external::FromProgram message);
-  ControllerReport report() const { return *report_.get(); }
-  // Only the shard calls this.
-  void publish(ControllerReport report) { report_.publish(std::move(report)); }
-  // Afterwards nothing is sent, and the shard is idle. The oldest open reconciles are added to
-  // the failing objects of the result, with the reason ProgramEnded.
-  ControllerReport close();
+  // For the session, which must wait for the reply before it delivers more; see ProgramSent.
+  void deliver(std::vector<external::FromProgram> messages, Reply<Done> reply) const {
+    shard.send_unbounded(ProgramSent{std::move(messages), std::move(reply)});
+  }
 
-  ProgramSender to_program;
-  OpenReconciles reconciles;
-  ActorTable actors;
+  // For the creator of the link.
+  ControllerReport report() const { return *report_.get(); }
+  // Whether the mailbox of the session has refused a message. The session must then end.
+  bool overflowed() const { return overflowed_; }
+  // Afterwards the program gets nothing, and the shard becomes idle. The oldest open reconciles are
+  // added to the failing objects of the result, with the reason ProgramEnded.
+  ControllerReport close();
+  bool closed() const { return closed_; }
+
+  // For the shard.
+  void post(external::ToProgram message);
+  void publish(ControllerReport report) { report_.publish(std::move(report)); }
+
+  const Ref<ControllerMail> shard;
+  // The objects of the oldest open reconciles, by id. Most programs work in order, so these are the
+  // likeliest causes of a crash.
+  Published<std::map<uint64_t, ObjectName>> oldest_open;
 
  private:
+  const Ref<SessionMail> session_;
   Published<ControllerReport> report_;
+  std::atomic<bool> overflowed_ = false, closed_ = false;
 };
 
 }  // namespace shoal::controllers

@@ -4,31 +4,32 @@
 // fails, so that its supervisor restarts both with backoff. Reports and messages of the actor pass
 // through the proxy's mailbox, where traces and faults see them.
 
-#include "actors/controllers/runner/actor_table.hpp"
+#include "actors/controllers/runner/controllers.capnp.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::controllers {
 
 class ProxyActor final : public Actor<ProxyActor, ProxyMail> {
  public:
-  ProxyActor(Context& context, std::shared_ptr<ExternalState> external_state, std::string path,
-             Ref<ControllerMail> shard);
+  ProxyActor(Context& context, std::string path, Ref<ControllerMail> shard, Duration poll_period);
   ~ProxyActor() override;
   Status start() override;
 
   void on(const Configured&) { sync(); }
   void on(const external::ActorReport&) { sync(); }
   void on(const external::ActorEnded&) { sync(); }
-  void on(const MessageOut& m);
-  void on(const MessageIn& m);
-  void on(const PollProxy&);
+  void on(const MessageOut& m) { (void)m.receiver.send(MessageIn{proxy_.path, m.message}); }
+  void on(const MessageIn& m) { shard_.send_unbounded(PassMessage{proxy_, m}); }
+  // Makes up for lost messages, and ends the wait for an actor that does not stop.
+  void on(const PollProxy&) { sync(true, true); }
+  void on(const ProxySynced& m);
 
  private:
-  void sync(bool force_start = false);
+  void sync(bool force_start = false, bool polls_again = false);
 
-  std::shared_ptr<ExternalState> external_state_;
-  Proxy proxy_;
-  Ref<ControllerMail> shard_;
+  const Proxy proxy_;
+  const Ref<ControllerMail> shard_;
+  const Duration poll_period_;
 };
 
 }  // namespace shoal::controllers

@@ -4,7 +4,6 @@
 #include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/runner/external_reconcile.hpp"
-#include "actors/controllers/runner/external_state.hpp"
 #include "actors/controllers/runner/reviews.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "schema/base/log/logging.hpp"
@@ -66,24 +65,15 @@ void WorkloadActor::on(const Reconcile& m) {
     return;
   }
   if (!shard_->external_state) return reconcile(view, m);
-  // A request of an earlier epoch must not replace a current one.
-  if (m.epoch != shard_->external_state->link->to_program.epoch()) return;
-  external_reconcile_ = nullptr;
-  external_reconcile_ =
-      std::make_unique<ExternalReconcile>(context(), *shard_, name_, m, ++reconciles_);
+  // A late or repeated request must not replace the current one.
+  if (m.task->number <= reconciles_) return;
+  reconciles_ = m.task->number;
+  external_reconcile_ = std::make_unique<ExternalReconcile>(context(), *shard_, name_, m);
   external_reconcile_->run({reconciles_, ReconcileStep::ask});
 }
 
-void WorkloadActor::on(const ProgramRead& m) {
-  if (external_reconcile_) external_reconcile_->on(m);
-}
-
-void WorkloadActor::on(const std::shared_ptr<const external::Decision>& m) {
-  if (external_reconcile_) external_reconcile_->on(m);
-}
-
-void WorkloadActor::on(const CheckDeadline& m) {
-  if (m.number == reconciles_) external_reconcile_->check_deadline();
+void WorkloadActor::on(const ProgramAnswered& m) {
+  if (m.number == reconciles_) external_reconcile_->on(m);
 }
 
 void WorkloadActor::on(const CaughtUp& m) {

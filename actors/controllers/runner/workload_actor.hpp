@@ -24,10 +24,8 @@ class WorkloadActor final : public Actor<WorkloadActor, WorkloadMail> {
                 std::shared_ptr<ShardMemory> memory);
   ~WorkloadActor() override;
   void on(const Reconcile& m);
-  void on(const ProgramRead& m);
-  void on(const std::shared_ptr<const external::Decision>& m);
+  void on(const ProgramAnswered& m);
   void on(const ContinueReconcile& m);
-  void on(const CheckDeadline& m);
   void on(const CaughtUp& m);
   void on(const WebhookAnswered& m);
   void on(const DropOutlines&) { drop_outlines(); }

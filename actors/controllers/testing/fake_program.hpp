@@ -108,7 +108,11 @@ class FakeProgram {
     external::Reconcile request;
     std::vector<external::Objects> answers;
   };
-  void send(external::FromProgram message) { EXPECT_TRUE(link->deliver(std::move(message)).ok()); }
+  void send(external::FromProgram message) {
+    link->deliver({std::move(message)}, Reply<Done>([](const Result<Done>& result) {
+                    EXPECT_NE(result.status().code(), Code::bad_request);
+                  }));
+  }
   void decide(const Call& call, external::Decision decision) {
     decision.reconcile = call.request.id;
     open.erase(decision.reconcile);
@@ -206,5 +210,18 @@ class FakeProgram {
     ADD_FAILURE() << "only a session sends this message";
   }
 };
+
+// The value that FakeProgram::wanting() has asked for.
+inline std::string value_in(FakeProgram& program, const std::string& name) {
+  return json::text_at(json::at(program.get("ConfigMap", name), "data"), "v");
+}
+
+inline external::Decision applying(const std::string& object) {
+  external::Plan plan;
+  plan.units.emplace_back().operations.push_back({external::Verb::apply, object});
+  external::Decision decision;
+  decision.outcome = plan;
+  return decision;
+}
 
 }  // namespace shoal::controllers::testing

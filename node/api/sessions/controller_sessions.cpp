@@ -136,7 +136,7 @@ void ControllerSessions::check_active(const objects::View& view, const Controlle
     active.end({"Silent", "the program has not answered; a standby takes over", true});
     update_program(active, view, false);
   }
-  if (active_->link->to_program.overflowed()) {
+  if (active_->link->overflowed()) {
     active.end({"NodeBusy", "too many messages wait for the session", true});
     update_program(active, view, false);
   }

@@ -82,10 +82,11 @@ Status SessionActor::start() {
 }
 
 void SessionActor::on(const ConnectionChanged&) {
-  // The input is read after this check, so the last bytes of the program are not lost.
+  // The input is read after this check, so the last bytes of the program are not lost. The shard
+  // must also have them, or it would blame reconciles that the program has answered.
   const bool closed = exchange_.closed();
   read();
-  if (closed) {
+  if (closed && !delivering_) {
     end({"Disconnected", "the program has exited or closed the connection", true});
     return context().stop();
   }
@@ -94,7 +95,29 @@ void SessionActor::on(const ConnectionChanged&) {
 }
 
 void SessionActor::on(const SendToProgram& m) {
-  if (!state_.end) send(m.message);
+  if (!state_.end && !(m.link && m.link->closed())) send(m.message);
+}
+
+void SessionActor::on(const Delivered& m) {
+  delivering_ = false;
+  if (m.status.code() == Code::bad_request)
+    end({"BadMessage", external::printable(m.status.message()), false});
+  deliver();
+  on(ConnectionChanged{});
+}
+
+// One batch at a time, so that a program cannot fill the mailbox of the shard.
+void SessionActor::deliver() {
+  if (delivering_) return;
+  undelivered_bytes_ = 0;
+  auto messages = std::exchange(undelivered_, {});
+  if (!link_ || messages.empty()) return;
+  delivering_ = true;
+  link_->deliver(std::move(messages), reply_as(Delivered{}));
+}
+
+bool SessionActor::waits_for_shard() const {
+  return undelivered_bytes_ >= waiting_input_max;
 }
 
 void SessionActor::report() {
@@ -116,6 +139,7 @@ void SessionActor::ping() {
   context().later(bounds.ping_every, [this] { ping(); }, "ping");
   on(ConnectionChanged{});
   if (state_.end) return report();
+  if (waits_for_shard()) unanswered_ = 0;  // its pongs are not read
   if (unanswered_ >= bounds.ends_after_pings) {
     const auto seconds = std::to_string(unanswered_ * bounds.ping_every / std::chrono::seconds(1));
     return end({"Silent", "the program has sent nothing for " + seconds + " s", true});
@@ -144,9 +168,10 @@ bool SessionActor::may_read() {
 }
 
 void SessionActor::read() {
-  if (state_.end || !may_read()) return;
+  if (state_.end || waits_for_shard() || !may_read()) return;
   const std::string bytes = input_->take();
   period_bytes_ += bytes.size();
+  undelivered_bytes_ += bytes.size();
   reader_.feed(bytes);
   while (!state_.end) {
     auto next = reader_.next();
@@ -159,6 +184,7 @@ void SessionActor::read() {
       break;
     }
   }
+  deliver();
   count_buffers();
 }
 
@@ -175,9 +201,9 @@ void SessionActor::handle(external::FromProgram message) {
     state_.hello = std::make_shared<const external::Hello>(std::move(*hello));
     return report();
   }
-  if (!link_) return;  // a pong, or an answer from the time when the program was active
-  if (const Status status = link_->deliver(std::move(message)); !status.ok())
-    end({"BadMessage", external::printable(status.message()), false});
+  // A standby may still send answers from the time when it was active.
+  if (link_ && !std::holds_alternative<uint64_t>(message))
+    undelivered_.push_back(std::move(message));
 }
 
 void SessionActor::send(const external::ToProgram& message) {

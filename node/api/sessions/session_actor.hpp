@@ -1,6 +1,6 @@
 #pragma once
 // SessionActor serves the connection of one program. It decodes the input and passes it to the
-// controller's actors, writes their messages, and pings the program. It owns the SessionState, and
+// controller's shard, writes its messages, and pings the program. It owns the SessionState, and
 // reports it to the LeadsActor. It runs on the scheduler of API requests, so a program that sends a
 // lot cannot delay controllers. It is not restarted: its end closes the connection, and the program
 // opens a new session.
@@ -21,6 +21,7 @@ class SessionActor final : public Actor<SessionActor, SessionMail> {
   void on(const ConnectionChanged&);
   void on(const SendToProgram& m);
   void on(const SetLink& m) { link_ = m.link; }
+  void on(const Delivered& m);
   void on(const EndSession& m) { end(m.why); }
 
  private:
@@ -31,6 +32,8 @@ class SessionActor final : public Actor<SessionActor, SessionMail> {
   void ping();
   void read();
   bool may_read();
+  bool waits_for_shard() const;
+  void deliver();
   void handle(external::FromProgram message);
   void send(const external::ToProgram& message);
   void flush();
@@ -44,6 +47,9 @@ class SessionActor final : public Actor<SessionActor, SessionMail> {
   SessionState state_;
   std::shared_ptr<controllers::ProgramLink> link_;  // null while the program is a standby
   external::SessionReader reader_;
+  std::vector<external::FromProgram> undelivered_;
+  size_t undelivered_bytes_ = 0;
+  bool delivering_ = false;   // the shard has not answered the last batch yet
   std::deque<Bytes> output_;  // messages for which the connection has no room yet
   size_t output_bytes_ = 0;
   size_t counted_bytes_ = 0;  // this session's part of SessionTotals::buffered_bytes

@@ -1,4 +1,5 @@
 #include "actors/controllers/table/controllers.hpp"
+#include "node/api/sessions/session_actor.hpp"
 #include "node/api/sessions/testing.hpp"
 #include "schema/kinds/external/reserved_names.hpp"
 #include "storage/replica/applied_gate.hpp"
@@ -153,6 +154,49 @@ TEST_F(Sessions, a_flood_is_not_read) {
   pass(200ms);
   EXPECT_FALSE(program.is_held);
   EXPECT_TRUE(program.leads());
+}
+
+TEST_F(Sessions, input_waits_in_the_connection_while_the_shard_is_suspended) {
+  const std::string shard = "n1/controllers/maps/shard-0";
+  Program& program = connect("a");
+  ASSERT_TRUE(world_.system().suspend(shard).ok());
+  for (int i = 0; i < 3; ++i) {
+    program.send(external::ActorMessage{1, "a", std::string(1 << 20, '1')});
+    pass(200ms);
+  }
+  pass(15s);
+  EXPECT_TRUE(program.is_held);
+  ASSERT_TRUE(world_.system().resume(shard).ok());
+  pass(200ms);
+  EXPECT_FALSE(program.is_held);
+  EXPECT_TRUE(program.leads());
+}
+
+TEST_F(Sessions, a_second_open_read_ends_the_session) {
+  Program& program = connect("a");
+  program.answers = false;
+  given("kind: ConfigMap\nmetadata: {name: open}");
+  pass(500ms);
+  const external::Read read{program.last_reconcile, {"v1", "Secret"}};
+  program.send(read);
+  program.send(read);
+  pass(100ms);
+  EXPECT_EQ(program.goodbye, "BadMessage");
+}
+
+TEST_F(Sessions, a_message_is_dropped_if_its_link_is_closed_on_the_way) {
+  OpenSession opened;
+  opened.exchange = programs_.emplace_back(std::make_shared<Program>());
+  const auto session = make_ref<SessionActor>();
+  setup_->supervisor.start_child_unbounded(worker<SessionActor>("own", session, setup_, opened));
+  const auto link =
+      std::make_shared<controllers::ProgramLink>(session, controllers::ExternalOptions());
+  link->post(external::Lead{1});
+  pass(100ms);
+  link->post(external::Lead{2});
+  link->close();
+  pass(100ms);
+  EXPECT_EQ(programs_.back()->epoch, 1u);
 }
 
 TEST_F(Sessions, the_output_of_a_program_that_does_not_read_is_bounded) {

@@ -14,6 +14,7 @@
 namespace shoal::sessions {
 
 using controllers::ConnectionChanged;
+using controllers::Delivered;
 using controllers::EndSession;
 using controllers::SendToProgram;
 using controllers::SessionMail;

@@ -51,16 +51,17 @@ class Program final : public http::Exchange {
       if (const auto* end = std::get_if<external::Goodbye>(&message)) goodbye = end->reason;
       if (const auto* lead = std::get_if<external::Lead>(&message)) epoch = lead->epoch;
       if (std::holds_alternative<external::StandBy>(message)) epoch = 0;
+      const auto* asked = std::get_if<external::Reconcile>(&message);
+      if (asked) last_reconcile = asked->id;
       if (!answers) continue;
       if (const auto* ping = std::get_if<uint64_t>(&message)) send(*ping);
-      if (const auto* asked = std::get_if<external::Reconcile>(&message))
-        send(external::Decision{asked->id, external::Plan{}, 0, {}, {}});
+      if (asked) send(external::Decision{asked->id, external::Plan{}, 0, {}, {}});
     }
   }
   bool leads() const { return epoch != 0 && !is_closed && goodbye.empty(); }
 
   int status = 0;
-  uint64_t epoch = 0;
+  uint64_t epoch = 0, last_reconcile = 0;
   std::string goodbye;
   bool reads = true, answers = true, is_closed = false, is_held = false;
 

@@ -39,7 +39,7 @@ bool Relay::step() {
     sent_.pop_front();
     take(std::move(message));
   } else if (auto message = actors_.next(now)) {
-    (void)link_->deliver(std::move(*message));
+    link_->deliver({std::move(*message)}, {});
     listener_.actor_acted();
   } else if (!open_ && !waiting_.empty() && waiting_.front().first <= now) {
     open_ = Call{std::move(waiting_.front().second)};
@@ -74,25 +74,22 @@ void Relay::take(external::ToProgram message) {
 }
 
 void Relay::pass_on(Result<Session::Answer> answer) {
-  Status status = answer.status();
   if (auto* read = answer.ok() ? std::get_if<external::Read>(&*answer) : nullptr) {
     open_->reads.emplace_back(*read, external::Objects{});
     read->reconcile = open_id_;
-    status = link_->deliver(std::move(*read));
+    link_->deliver({std::move(*read)}, {});
   } else if (answer.ok()) {
     auto& decision = std::get<external::Decision>(*answer);
     open_->decision = decision;
     decision.reconcile = open_id_;
-    status = link_->deliver(std::move(decision));
-    if (status.ok()) {
-      Call call = *std::exchange(open_, {});
-      listener_.decided(call);
-      harness_.record(std::move(call));
-    }
+    link_->deliver({std::move(decision)}, {});
+    Call call = *std::exchange(open_, {});
+    listener_.decided(call);
+    harness_.record(std::move(call));
+  } else {
+    harness_.session.reset();
+    listener_.failed(std::exchange(open_, {})->request, answer.status());
   }
-  if (status.ok()) return;
-  harness_.session.reset();
-  listener_.failed(std::exchange(open_, {})->request, status);
 }
 
 void Relay::abandon() {
