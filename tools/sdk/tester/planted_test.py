@@ -35,9 +35,9 @@ class Case(unittest.TestCase):
         self.assertEqual(done.returncode, EXIT_CODES[verdict["result"]])
         return verdict
 
-    def finds(self, variant, mistake, *texts, **options):
+    def finds(self, variant, mistake, *texts, flags=(), **options):
         with self.subTest(variant):
-            finding = self.verdict(variant, **options).get("finding", {})
+            finding = self.verdict(variant, *flags, **options).get("finding", {})
             self.assertEqual(finding.get("mistake"), mistake, finding)
             for text in texts:
                 self.assertIn(text, json.dumps(finding))
@@ -106,7 +106,7 @@ class Subtle(Case):
 
     def test_a_plan_that_a_fault_tears_apart(self):
         self.edit_scenario("- expect: {kind: ConfigMap, data: {text: two}}\n", "")
-        self.finds("relies_on_two_units", "other-result", '"fault"', "ConfigMap a")
+        self.finds("relies_on_two_units", "other-result", '"fault"', "ConfigMap a", flags=("--only", "crashes"))
 
 
 class Correct(Case):
