@@ -13,6 +13,7 @@ namespace {
 constexpr MonoTime now{};
 constexpr OriginSequence opening{1};
 
+// Must outlive the outbox, which answers its open requests when it is destroyed.
 struct Asked {
   std::optional<Result<store::Outcome>> answer;
   Reply<store::Outcome> reply() {
@@ -46,8 +47,8 @@ TEST(Outbox, repeats_only_the_newest_transactions_until_an_answer_shows_a_loss) 
 }
 
 TEST(Outbox, only_the_opening_is_sent_before_the_origin_is_open) {
-  Outbox outbox({"node/n1", 7});
   Asked asked;
+  Outbox outbox({"node/n1", 7});
   ASSERT_TRUE(outbox.add(put("/a"), now + 10s, asked.reply()).ok());
   EXPECT_FALSE(outbox.open());
   EXPECT_EQ(outbox.waiting().size(), 1u);
@@ -60,8 +61,8 @@ TEST(Outbox, only_the_opening_is_sent_before_the_origin_is_open) {
 }
 
 TEST(Outbox, opening_an_outdated_instance_is_retried_with_a_higher_one) {
-  Outbox outbox({"node/n1", 7});  // the wall clock went back, and instance 100 is open
   Asked asked;
+  Outbox outbox({"node/n1", 7});  // the wall clock went back, and instance 100 is open
   ASSERT_TRUE(outbox.add(put("/a"), now + 10s, asked.reply()).ok());
   EXPECT_TRUE(outbox.outcome(opening, refused(store::Refusal::origin, 100)));
   EXPECT_EQ(outbox.origin().instance, 101u);
@@ -112,8 +113,8 @@ TEST(Outbox, transactions_that_were_sent_are_not_repeated_after_others_closed_th
 }
 
 TEST(Outbox, a_proposal_is_answered_once) {
-  Outbox outbox({"node/n1", 7});
   Asked asked;
+  Outbox outbox({"node/n1", 7});
   outbox.outcome(opening, {});
   ASSERT_TRUE(outbox.add(put("/a"), now + 10s, asked.reply()).ok());
   outbox.outcome({2}, refused(store::Refusal::absent, 5));
@@ -126,8 +127,8 @@ TEST(Outbox, a_proposal_is_answered_once) {
 }
 
 TEST(Outbox, without_an_outcome_the_answer_at_the_deadline_is_unknown) {
-  Outbox outbox({"node/n1", 7});
   Asked asked;
+  Outbox outbox({"node/n1", 7});
   ASSERT_TRUE(outbox.add(put("/a"), now + 10s, asked.reply()).ok());
   outbox.expire(now + 9s);
   EXPECT_FALSE(asked.answer);
