@@ -132,8 +132,10 @@ TEST_F(CallerRunsTest, the_sender_runs_no_other_actors_and_none_during_a_fault) 
   };
   EXPECT_FALSE(ever_runs_here(other));
   EXPECT_FALSE(ever_runs_here(unwilling));
-  const auto fault = system->inject(
-      {.name = "slow", .effect = Effect::slow, .path = "n1/first", .ends = MonoTime::max()});
+  const auto fault = system->inject({.name = "slow",
+                                     .effect = Effect::slow,
+                                     .path = "n1/first",
+                                     .ends = system_clock().mono() + 1h});
   EXPECT_FALSE(ever_runs_here(first));
 }
 
