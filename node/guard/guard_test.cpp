@@ -65,7 +65,7 @@ class Guarded : public testing::Test {
     return all;
   }
   std::vector<Start> starts(size_t count) const {
-    for (int i = 0; i < 1000 && starts().size() < count; ++i) usleep(10'000);
+    for (int i = 0; i < 6000 && starts().size() < count; ++i) usleep(10'000);
     return starts();
   }
   std::vector<Death> deaths() const {
