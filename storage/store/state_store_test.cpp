@@ -417,7 +417,7 @@ TEST(StateStore, a_record_that_does_not_parse_refuses_the_load_and_is_found_by_a
   }
 }
 
-// A leader that gets this error ends its process, so that another member leads and sends a snapshot.
+// A leader with this error ends its process, so that another member leads and sends a snapshot.
 TEST(StateStore, bug_14_damage_is_neither_sent_in_a_snapshot_nor_passed_by_a_walk) {
   const auto entries = workload(1, 60);
   for (uint64_t dice = 0; dice < 40; ++dice) {
