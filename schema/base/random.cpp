@@ -2,7 +2,7 @@
 
 #include <sys/random.h>
 
-#include <cstring>
+#include <bit>
 
 #include "schema/base/check.hpp"
 #include "schema/base/sha256.hpp"
@@ -22,12 +22,14 @@ Seed Seed::variant(uint64_t number) const {
 }
 
 uint64_t Random::next() {
+  if (unused_ > 0) return digest_[--unused_];
   uint64_t z = (state_.counter_ += 0x9e3779b97f4a7c15ull);
   if (state_.key_) {
     const uint64_t block[] = {(*state_.key_)[0], (*state_.key_)[1], z};
     const auto digest = sha256({reinterpret_cast<const char*>(block), sizeof block});
-    std::memcpy(&z, digest.data(), sizeof z);
-    return z;
+    digest_ = std::bit_cast<decltype(digest_)>(digest);
+    unused_ = digest_.size() - 1;
+    return digest_.back();
   }
   z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9ull;
   z = (z ^ (z >> 27)) * 0x94d049bb133111ebull;

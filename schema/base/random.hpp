@@ -44,6 +44,8 @@ class Random {
 
  private:
   Seed state_;
+  std::array<uint64_t, 4> digest_{};  // with a key, each digest gives four numbers
+  size_t unused_ = 0;
 };
 
 // Returns 64 random bits from the kernel.

@@ -1,5 +1,7 @@
 #include <gtest/gtest.h>
 
+#include <set>
+
 #include "schema/base/bytes.hpp"
 #include "schema/base/ids.hpp"
 #include "schema/base/random.hpp"
@@ -38,6 +40,12 @@ TEST(Random, a_seed_from_the_kernel_repeats_its_numbers_and_no_others) {
   EXPECT_EQ(Random(seed).uuid(), Random(seed).uuid());
   EXPECT_NE(Random(seed).uuid(), Random(Seed::from_kernel()).uuid());
   EXPECT_NE(Random(seed).uuid(), Random(seed.variant(1)).uuid());
+}
+
+TEST(Random, a_seed_from_the_kernel_gives_no_number_twice) {
+  Random random(Seed::from_kernel());
+  std::set<uint64_t> numbers;
+  for (int i = 0; i < 100; ++i) EXPECT_TRUE(numbers.insert(random.next()).second);
 }
 
 // The output of a generator must not reveal the sequence of a seed that it creates.
