@@ -14,10 +14,11 @@
 
 namespace shoal::api {
 
-// Thread safe. Servers with different random seeds do not give the same id twice.
+// Thread safe. Servers with different random seeds do not give the same id twice. An id grants
+// nothing, so ids come from the predictable generator, which is cheaper.
 class RequestIds {
  public:
-  explicit RequestIds(Seed seed) : seed_(seed) {}
+  explicit RequestIds(Seed seed) : seed_(Random(seed).next()) {}
   TraceId next();
 
  private:
