@@ -16,7 +16,10 @@ void invariant_failed(const char* file, int line, const char* condition, const c
 }
 
 bool is_broken_invariant(std::string_view reason) {
-  return reason.find(broken_invariant_prefix) != reason.npos;
+  // Only the beginning counts, because another exception may quote the text of a user.
+  constexpr std::string_view caught = "exception: ";
+  if (reason.starts_with(caught)) reason.remove_prefix(caught.size());
+  return reason.starts_with(broken_invariant_prefix);
 }
 
 }  // namespace shoal

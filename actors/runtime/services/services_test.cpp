@@ -173,6 +173,7 @@ TEST(Service, a_broken_invariant_restarts_only_its_actor) {
     ASSERT_TRUE(restarted.try_acquire_for(patience));
     const std::string reason = system->find("n1/s")->last_crash->reason;
     EXPECT_TRUE(is_broken_invariant(reason)) << reason;
+    EXPECT_FALSE(is_broken_invariant("exception: a user wrote " + reason));
     EXPECT_NE(reason.find("services_test.cpp:"), reason.npos) << reason;
     EXPECT_TRUE(reason.ends_with(": numbers are in order (1 > 2)")) << reason;
     // It may not have been started yet.
