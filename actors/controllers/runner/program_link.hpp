@@ -15,7 +15,7 @@ struct SessionMail;
 
 class ProgramLink : public std::enable_shared_from_this<ProgramLink> {
  public:
-  // `session` gets SendToProgram. Of the options, the link uses the suspects.
+  // The link sends SendToProgram to `session`. Its first report lists the suspects of `options`.
   ProgramLink(Ref<SessionMail> session, const ExternalOptions& options);
 
   // For the session, which must wait for the reply before it delivers more; see ProgramSent.
