@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "actors/api/rest/print.hpp"
-#include "schema/base/random.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/versions.hpp"
@@ -27,7 +26,9 @@ constexpr int samples = 4;  // texts that are considered for removal
 uint64_t place_of(const schema::Kind& kind, const store::Object& object, EncodingCache::Form form) {
   const uint64_t kind_and_form =
       reinterpret_cast<uintptr_t>(&kind) * 2 + static_cast<uint64_t>(form);
-  return Random(object.created.value).next() ^ kind_and_form * 0x9e3779b97f4a7c15u;
+  constexpr uint64_t golden_ratio = 0x9e3779b97f4a7c15u;
+  const uint64_t product = (object.created.value + kind_and_form * golden_ratio) * golden_ratio;
+  return product ^ (product >> 32);  // the low bits choose the shard
 }
 
 // The objects of such a kind depend on the answers of a webhook.
