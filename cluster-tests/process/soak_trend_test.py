@@ -2,7 +2,7 @@
 import random
 import unittest
 
-from soak_trend import growth_percent, trend_of
+from soak_trend import growth_percent, interruption_of, trend_of
 
 PERCENT_MAX = 10
 
@@ -36,6 +36,19 @@ class Trend(unittest.TestCase):
 
     def test_a_series_of_zeros_has_no_growth(self):
         self.assertEqual(growth_percent(series(lambda t: 0)), 0)
+
+
+class Interruption(unittest.TestCase):
+    steady = series(lambda t: (t, [1, 2, 3]))
+
+    def test_a_few_samples_may_be_missing(self):
+        self.assertEqual(interruption_of(self.steady[::20], 180), "")
+
+    def test_a_restart_is_reported(self):
+        self.assertIn("restarted before second 180", interruption_of([*self.steady, (180, [1, 9, 3])], 180))
+
+    def test_a_node_that_stays_down_is_reported(self):
+        self.assertIn("between the seconds 89 and 180", interruption_of(self.steady[:90], 180))
 
 
 if __name__ == "__main__":
