@@ -19,6 +19,14 @@ from harness.waiting import PATIENCE_S, CommandFailed, until
 
 API_PORT, PEER_PORT = 6443, 6444  # inside the network namespace of each node
 LIBC = ctypes.CDLL(None, use_errno=True)
+# The guard and the supervisors repair these failures, so only the logs show them. No fault may cause one.
+CRASH = re.compile(r"event=check_failed|broken invariant at |signal=SIG(SEGV|ABRT|BUS|ILL|FPE)|terminate called|"
+                   r"Assertion '.*' failed|(ERROR|WARNING|FATAL): \w+Sanitizer|:\d+: runtime error: ")
+CRASHES_SHOWN = 20
+
+
+class Crashed(Exception):
+    """A process of a node has crashed, or an actor has broken an invariant."""
 
 
 @contextlib.contextmanager
@@ -98,11 +106,27 @@ class LocalCluster:
                 taint["key"].endswith("/not-ready") for taint in found["spec"].get("taints", [])))
 
     def down(self):
+        """Removes the cluster. Then raises Crashed if its logs showed a crash."""
+        crashes = self.crashes()
         if hasattr(self, "api"):
             self.api.close()
         self.shoal("down")
         if self.private:
             shutil.rmtree(self.environment["SHOAL_LOCAL_STATE"], ignore_errors=True)
+        if crashes:
+            raise Crashed("\n".join([f"the logs of the cluster {self.name} show a crash:", *crashes[:CRASHES_SHOWN]]))
+
+    def logs(self):
+        return sorted(self.folder.glob("nodes/*/*.log")) if hasattr(self, "folder") else []
+
+    def copy_logs(self, folder):
+        for log in self.logs():
+            shutil.copy(log, f"{folder}/{log.parent.name}-{log.name}")
+
+    def crashes(self):
+        """Returns the lines of the logs that show a crash."""
+        return [f"{log.parent.name}/{log.name}: {line}" for log in self.logs()
+                for line in log.read_text(errors="replace").splitlines() if CRASH.search(line)]
 
     def command(self, verb, *words):
         """Returns the command line of `shoal VERB` for this cluster. Tests watch the recovery from a kill themselves."""

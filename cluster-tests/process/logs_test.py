@@ -11,6 +11,7 @@ import tempfile
 import unittest
 
 from harness import group
+from harness.local_cluster import Crashed, LocalCluster
 from harness.shoald_node import MAPS, Node
 from harness.waiting import until
 
@@ -85,6 +86,16 @@ class Crash(unittest.TestCase):
         self.assertEqual([("signal", "SIGSEGV"), ("signal", "SIGKILL")],
                          [(line["reason"], line["signal"]) for line in events(node, event="process_restarted")])
         self.assertEqual([], events(node, level="info"))
+
+    def test_a_crash_fails_any_test_with_a_local_cluster_but_a_kill_does_not(self):
+        def restart(number):
+            with LocalCluster(group.SHOAL, "crash", nodes=1) as cluster:
+                os.kill(cluster.nodes["n1"]["pid"], number)
+                until("the restart is logged", lambda: any("process_restarted" in log.read_text() for log in cluster.logs()))
+
+        restart(signal.SIGKILL)
+        with self.assertRaisesRegex(Crashed, "n1/shoald.log: .*signal=SIGSEGV"):
+            restart(signal.SIGSEGV)
 
 
 if __name__ == "__main__":
