@@ -91,8 +91,8 @@ JUDGES = [
             f"cluster-tests/fuzz/run {name} --minutes 5 --cpu-time", r"no finding in \d+ s, [1-9]\d* inputs")
       for name in FUZZERS),
 
-    *(Judge(f"seeds-{first}-{first + 249}", 17, f"the seeds {first} to {first + 249} of the simulator",
-            f"cluster-tests/sim/sim --from {first} --seeds 250", seeds(250))
+    *(Judge(f"seeds-{first}-{first + 249}", 17, f"the seeds {first} to {first + 249} of the simulator, in the release build",
+            f"tools/build --release sim; build-release/bin/sim --from {first} --seeds 250", seeds(250))
       for first in range(1, 1000, 250)),
     *(Judge(f"planted-sim-{bug}", 1, "the simulator finds this planted bug",
             f"cluster-tests/sim/sim --plant {bug}", r"found after \d+ seeds by \w+")
@@ -103,7 +103,8 @@ JUDGES = [
 
     Judge("conformance-kubernetes", 30,
           "the conformance tests of Kubernetes, except for that of image volumes, which needs containerd 2.2",
-          "cd cluster-tests/conformance; ./run simulated.txt containers.txt --containers --processes 20 "
+          "tools/setup --for long; cd cluster-tests/conformance; "
+          "./run simulated.txt containers.txt --containers --processes 20 "
           "--only '^(?!.* ImageVolume )' --output \"$OUT\"", SUITE),
     Judge("conformance-gateway", 6, "the conformance tests of the Gateway API",
           'cluster-tests/gateway-api/run --output "$OUT"', SUITE),
