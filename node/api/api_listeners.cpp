@@ -39,10 +39,11 @@ Status ApiListeners::install(const tls::KeyPair& certificate,
   if (!options_.tls_cert_file.empty()) {
     auto& context =
         source == identity::RenewableCertificate::Source::file ? file_tls_ : issued_tls_;
-    SHOAL_ASSIGN(context, http::TlsContext::server(certificate, client_ca_pem));
-    if (api_server_ || !file_tls_.load()) return {};
+    SHOAL_ASSIGN(auto renewed, http::TlsContext::server(certificate, client_ca_pem));
+    context.publish(std::move(renewed));
+    if (api_server_ || !*file_tls_.get()) return {};
     serve.tls = http::TlsContext::by_server_name([this](std::string_view name) {
-      return (name == identity::internal_server_name ? issued_tls_ : file_tls_).load();
+      return *(name == identity::internal_server_name ? issued_tls_ : file_tls_).get();
     });
   }
   if (api_server_) return api_server_->set_certificate(certificate, client_ca_pem);

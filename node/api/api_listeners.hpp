@@ -2,13 +2,13 @@
 // ApiListeners owns the ports of the API and of the kubelet API. Each port opens when it gets its
 // first certificate, and its actor then starts below `supervisor`.
 
-#include <atomic>
 #include <memory>
 
 #include "actors/net/http/listener.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/identity/node_certificates.hpp"
 #include "node/options/options.hpp"
+#include "schema/base/published.hpp"
 
 namespace shoal::api {
 
@@ -38,7 +38,7 @@ class ApiListeners final : public identity::TlsServers {
   const options::Options& options_;
   const std::shared_ptr<http::Responder> api_, kubelet_;
   const SupervisorRef supervisor_;
-  std::atomic<std::shared_ptr<const http::TlsContext>> issued_tls_, file_tls_;  // --tls-cert-file
+  Published<std::shared_ptr<const http::TlsContext>> issued_tls_, file_tls_;  // --tls-cert-file
   std::shared_ptr<http::Listener> api_server_;
   std::shared_ptr<http::Listener> kubelet_server_;  // may be null
 };

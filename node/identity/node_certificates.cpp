@@ -54,7 +54,7 @@ Status NodeCertificates::open(TlsServers& servers) {
         return node_certificate(signer, options_, now);
       },
       [this](const tls::KeyPair& pair) {
-        client_certificate_ = std::make_shared<const tls::KeyPair>(pair);
+        client_certificate_.publish(pair);
         return Status();
       });
   certificates.push_back(api_certificate(servers, RenewableCertificate::Source::authority));
@@ -94,7 +94,7 @@ RenewableCertificate NodeCertificates::api_certificate(TlsServers& servers,
   };
   const auto install = [this, &servers, source](const tls::KeyPair& pair) -> Status {
     SHOAL_ASSIGN(auto clients, trusted_clients(keys_.trusted_pem(), options_));
-    client_trust_ = std::make_shared<const api::ClientTrust>(std::move(clients.trust));
+    client_trust_.publish(std::move(clients.trust));
     return servers.install(pair, source, clients.pem);
   };
   return {"the API server", make, install, source};

@@ -2,7 +2,6 @@
 // NodeCertificates issues and renews the certificates that a node presents: those of its servers,
 // its client certificate, and the one in the administrator's kubeconfig. Thread safe.
 
-#include <atomic>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -12,6 +11,7 @@
 #include "actors/api/writes/api_settings/api_settings.hpp"
 #include "node/identity/cluster_keys.hpp"
 #include "node/identity/renewable_certificate.hpp"
+#include "schema/base/published.hpp"
 
 namespace shoal::identity {
 
@@ -48,12 +48,9 @@ class NodeCertificates {
   Status install_keys(const keys::KeySet& keys);
 
   // These are set before a server accepts its first request.
-  std::shared_ptr<const api::ClientTrust> client_trust() const { return client_trust_.load(); }
+  std::shared_ptr<const api::ClientTrust> client_trust() const { return client_trust_.get(); }
   // This node presents it to the API servers of other nodes. Empty before open().
-  tls::KeyPair client_certificate() const {
-    const auto pair = client_certificate_.load();
-    return pair ? *pair : tls::KeyPair();
-  }
+  tls::KeyPair client_certificate() const { return *client_certificate_.get(); }
 
  private:
   RenewableCertificate api_certificate(TlsServers& servers, RenewableCertificate::Source source);
@@ -64,8 +61,8 @@ class NodeCertificates {
   const ClusterKeys& keys_;
   const node::State& state_;
   const Clock& clock_;
-  std::atomic<std::shared_ptr<const api::ClientTrust>> client_trust_;
-  std::atomic<std::shared_ptr<const tls::KeyPair>> client_certificate_;
+  Published<api::ClientTrust> client_trust_;
+  Published<tls::KeyPair> client_certificate_;
   std::mutex mutex_;  // protects all members below
   TlsServers* servers_ = nullptr;
   std::vector<RenewableCertificate> certificates_;

@@ -84,7 +84,7 @@ void ControlPlane::changed(const store::ResourceFilter& of) const {
 std::shared_ptr<const controllers::ControllersSetup> ControlPlane::controllers_setup() const {
   auto setup = std::make_shared<controllers::ControllersSetup>();
   setup->tokens = setup_.tokens;
-  setup->usage = [this] { return usage_.load(); };
+  setup->usage = [this] { return usage_.get(); };
   setup->metrics = setup_.metrics;
   setup->node = setup_.node;
   setup->replica = setup_.replica;

@@ -81,7 +81,7 @@ class ControlPlane {
   std::shared_ptr<const EventsSetup> events_setup() const;
 
   ControlPlaneSetup setup_;
-  mutable LatestUsage usage_{std::make_shared<const usage::Table>()};
+  mutable LatestUsage usage_;
   std::shared_ptr<std::atomic<bool>> bootstrapped_ = std::make_shared<std::atomic<bool>>(false);
   scheduler::SchedulerRef scheduler_ = make_ref<scheduler::SchedulerActor>();
   EventsRef events_ = make_ref<EventsActor>();

@@ -114,7 +114,7 @@ void UsageActor::finish_round(usage::Namespaces namespaces, usage::Samples sampl
     table.readings.emplace(path, *query.readings);
   }
   measured_ = std::move(namespaces);
-  setup_->latest->store(std::make_shared<const usage::Table>(std::move(table)));
+  setup_->latest->publish(std::move(table));
   send_later(measure_every, MeasureUsage{});
 }
 

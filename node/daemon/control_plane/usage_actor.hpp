@@ -4,7 +4,6 @@
 // average of the last fifteen seconds. Without autoscalers, it is idle. It also reads the
 // autoscalers' metrics from adapters, every fifteen seconds.
 
-#include <atomic>
 #include <functional>
 #include <memory>
 #include <vector>
@@ -14,11 +13,12 @@
 #include "actors/cluster/usage/usage.hpp"
 #include "node/daemon/control_plane/control_plane.capnp.hpp"
 #include "schema/actor/actor.hpp"
+#include "schema/base/published.hpp"
 #include "storage/objects/local_replica.hpp"
 
 namespace shoal::daemon {
 
-using LatestUsage = std::atomic<std::shared_ptr<const usage::Table>>;
+using LatestUsage = Published<usage::Table>;
 
 struct UsageSetup {
   const objects::LocalReplica* replica = nullptr;

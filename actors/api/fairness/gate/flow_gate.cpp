@@ -89,7 +89,7 @@ void FlowGate::measure_limit(std::string_view name, std::string_view help,
   registry_.gauges_read(name, help, {"priority_level"},
                         [weak = weak_from_this(), of](const metrics::Registry::Emit& emit) {
                           const auto gate = weak.lock();
-                          const auto levels = gate ? gate->measured_.load() : nullptr;
+                          const auto levels = gate ? gate->measured_.get() : nullptr;
                           if (!levels) return;
                           for (const Level& level : *levels)
                             emit({level.limits.name}, static_cast<double>(of(level)));
@@ -100,10 +100,10 @@ void FlowGate::configure(std::shared_ptr<const FlowRules> rules) {
   rules_ = std::move(rules);
   dispatcher_.configure(rules_->levels());
   series_.assign(rules_->schemas().size(), nullptr);
-  auto copy = std::make_shared<std::vector<Level>>();
+  std::vector<Level> copy;
   for (const auto& one : dispatcher_.levels())
-    if (!one->deleted) copy->push_back({one->limits, one->nominal, one->lendable, one->upper});
-  measured_ = std::move(copy);
+    if (!one->deleted) copy.push_back({one->limits, one->nominal, one->lendable, one->upper});
+  measured_.publish(std::move(copy));
   notify();
 }
 

@@ -3,7 +3,6 @@
 // seats continues on its own thread. The others wait here until QueuesActor starts or rejects them.
 // Thread safe. Must be owned by a shared_ptr.
 
-#include <atomic>
 #include <functional>
 #include <map>
 #include <memory>
@@ -14,6 +13,7 @@
 #include "actors/api/fairness/gate/queues_actor.hpp"
 #include "actors/api/rest/call.hpp"
 #include "actors/net/http/exchange.hpp"
+#include "schema/base/published.hpp"
 
 namespace shoal::metrics {
 class Registry;
@@ -71,7 +71,7 @@ class FlowGate : public std::enable_shared_from_this<FlowGate> {
   const Clock& clock_;
   metrics::Registry& registry_;
   const Ref<QueuesActor::Mail> actor_ = make_ref<QueuesActor>();
-  std::atomic<std::shared_ptr<const std::vector<Level>>> measured_;  // only their limits
+  Published<std::vector<Level>> measured_;  // only their limits
 
   std::mutex mutex_;
   Dispatcher dispatcher_;
