@@ -189,6 +189,17 @@ class WithoutRoot(LocalCluster):
         self.assertEqual([""] * 3, [node["cgroup"] for node in self.up["nodes"]])
 
 
+class FailedStart(unittest.TestCase):
+    def test_up_quotes_the_log_of_a_first_node_that_never_serves(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-test-")))
+        for program in (HERE / "standin").iterdir():
+            (folder / program.name).write_text("#!/bin/sh\necho the reason\nexec sleep 60\n")
+            (folder / program.name).chmod(0o755)
+        done = shoal("up", "--name", f"f{os.getpid()}", "--programs", folder, "--runtime", "process", "--timeout", "3",
+                     state=folder / "state", check=False)
+        self.assertRegex(done.stderr, r"not within 3 s. The last lines of its log:\s+the reason")
+
+
 del LocalCluster  # only its two subclasses run its tests
 
 if __name__ == "__main__":

@@ -43,10 +43,15 @@ Status wait_until(const std::string& what, int timeout_s, const std::function<bo
                : Status(Code::timeout, fmt::format("{}: not within {} s", what, timeout_s));
 }
 
+// A cluster that fails to start is removed with its logs, so the error quotes the log.
+Status with_log(Code code, const std::string& message, const NodeRecord& node) {
+  return {code, fmt::format("{}. The last lines of its log:\n{}", message,
+                            last_lines(node_log(node.plan)))};
+}
+
 Status still_runs(const NodeRecord& node) {
   if (is_alive(node.guard)) return {};
-  return Status(Code::unavailable, fmt::format("{} has ended. The last lines of its log:\n{}",
-                                               node.plan.name, last_lines(node_log(node.plan))));
+  return with_log(Code::unavailable, node.plan.name + " has ended", node);
 }
 
 Status prepare_machine(const ClusterRecord& record, const Progress& progress) {
@@ -102,9 +107,11 @@ Status start_first(ClusterRecord& record, const UpOptions& options, const Progre
   SHOAL_TRY(start_node(record, first, node_options(options, record.plan)));
   std::string admin = admin_kubeconfig(record);
   std::string token = data_folder(first.plan) + "/join-token";
-  SHOAL_TRY(wait_until(
+  const Status status = wait_until(
       "the first node's kubeconfig and join token", options.ready_timeout_s,
-      [&] { return fs::exists(admin) && fs::exists(token); }, [&] { return still_runs(first); }));
+      [&] { return fs::exists(admin) && fs::exists(token); }, [&] { return still_runs(first); });
+  if (status.code() == Code::timeout) return with_log(Code::timeout, status.message(), first);
+  SHOAL_TRY(status);
   return refresh_kubeconfig(record);
 }
 
@@ -128,9 +135,7 @@ Status wait_ready(const ClusterRecord& record, const NodeRecord& node, const UpO
   Status status = wait_until(node.plan.name + " ready", options.ready_timeout_s, ready,
                              [&] { return still_runs(node); });
   if (status.code() != Code::timeout) return status;
-  return Status(Code::timeout,
-                fmt::format("{} ({}). The last lines of its log:\n{}", status.message(), last,
-                            last_lines(node_log(node.plan))));
+  return with_log(Code::timeout, fmt::format("{} ({})", status.message(), last), node);
 }
 
 Status start_all(ClusterRecord& record, const UpOptions& options, const Progress& progress) {
