@@ -116,16 +116,16 @@ class LocalCluster:
         if crashes:
             raise Crashed("\n".join([f"the logs of the cluster {self.name} show a crash:", *crashes[:CRASHES_SHOWN]]))
 
-    def logs(self):
+    def log_files(self):
         return sorted(self.folder.glob("nodes/*/*.log")) if hasattr(self, "folder") else []
 
     def copy_logs(self, folder):
-        for log in self.logs():
+        for log in self.log_files():
             shutil.copy(log, f"{folder}/{log.parent.name}-{log.name}")
 
     def crashes(self):
         """Returns the lines of the logs that show a crash."""
-        return [f"{log.parent.name}/{log.name}: {line}" for log in self.logs()
+        return [f"{log.parent.name}/{log.name}: {line}" for log in self.log_files()
                 for line in log.read_text(errors="replace").splitlines() if CRASH.search(line)]
 
     def command(self, verb, *words):

@@ -91,7 +91,7 @@ class Crash(unittest.TestCase):
         def restart(number):
             with LocalCluster(group.SHOAL, "crash", nodes=1) as cluster:
                 os.kill(cluster.nodes["n1"]["pid"], number)
-                until("the restart is logged", lambda: any("process_restarted" in log.read_text() for log in cluster.logs()))
+                until("the restart is logged", lambda: any("process_restarted" in log.read_text() for log in cluster.log_files()))
 
         restart(signal.SIGKILL)
         with self.assertRaisesRegex(Crashed, "n1/shoald.log: .*signal=SIGSEGV"):
