@@ -167,8 +167,8 @@ Status kill_everything_in(const NodeRecord& node) {
 void remove_memory_folder(const NodePlan& node) {
   char path[PATH_MAX];
   std::error_code ignored;
-  for (const std::string& folder : {guard_folder(node), data_folder(node) + "/guard"})
-    if (guard::make_memory_folder(folder.c_str(), path, sizeof path)) fs::remove_all(path, ignored);
+  if (guard::make_memory_folder(guard_folder(node).c_str(), path, sizeof path))
+    fs::remove_all(path, ignored);
   for (const char* child : {"dns", "ingress"})
     shoal::network::remove_child(data_folder(node), child);
 }
@@ -249,7 +249,7 @@ Result<ClusterRecord> new_record(const UpOptions& options, IndexReservation& res
   for (const auto& node : record.plan.nodes) {
     record.nodes.push_back({node, {}, false});
     std::error_code error;
-    fs::create_directories(guard_folder(node), error);
+    fs::create_directories(node.folder, error);
     if (error) return Status(Code::internal, node.folder + ": " + error.message());
   }
   chmod(record.plan.folder.c_str(), 0700);

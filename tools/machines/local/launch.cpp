@@ -1,6 +1,7 @@
 #include "tools/machines/local/launch.hpp"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -103,6 +104,9 @@ std::vector<std::string> shoald_flags(const ClusterPlan& plan, const NodePlan& n
 
 Result<ProcessId> launch_node(const ClusterPlan& plan, const NodePlan& node,
                               const NodeOptions& options) {
+  for (const std::string& folder : {data_folder(node), guard_folder(node)})
+    if (mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST)
+      return errno_status("cannot create " + folder);
   Launch start;
   start.command = {options.programs + "/shoal-guard", "--dir", guard_folder(node), "--",
                    options.programs + "/shoald"};
@@ -135,7 +139,7 @@ std::string data_folder(const NodePlan& node) {
   return node.folder + "/data";
 }
 std::string guard_folder(const NodePlan& node) {
-  return node.folder + "/guard";
+  return data_folder(node) + "/guard";  // shoald reads the records of its crashes there
 }
 std::string node_log(const NodePlan& node) {
   return node.folder + "/shoald.log";
