@@ -1,6 +1,7 @@
 #include "actors/runtime/supervision/incarnation.hpp"
 
 #include <caf/all.hpp>
+#include <typeinfo>
 #include <vector>
 
 #include "actors/runtime/services/cpu.hpp"
@@ -250,8 +251,11 @@ bool Incarnation::handle_under_faults(const Injections::List& faults, uint8_t st
 void Incarnation::run(const Letter& letter) {
   const WorkMark mark(object_);
   if (letter.generation != 0 && letter.generation != context_->generation()) return;
-  auto* job = dynamic_cast<const JobLetter*>(&letter);
-  job ? job->run() : body_->receive(letter);
+  // A dynamic_cast would search the base classes of every message.
+  if (typeid(letter) == typeid(JobLetter))
+    static_cast<const JobLetter&>(letter).run();
+  else
+    body_->receive(letter);
   has_handled_ = true;
 }
 
