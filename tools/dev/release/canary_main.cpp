@@ -1,6 +1,7 @@
 // sanitizer-canary commits the error that its argument names, in the words of the sanitizer's
 // report. The script `sanitized` uses it to show that such reports get noticed.
 
+#include <atomic>
 #include <climits>
 #include <string_view>
 #include <thread>
@@ -24,8 +25,15 @@ int main(int argc, char** argv) {
   } else if (error == "memory leaks") {
     for (int i = 0; i < 100; ++i) pointer = new int(i);
   } else if (error == "data race") {
-    std::thread other([] { number = 1; });
-    for (int i = 0; i < 1'000'000; ++i) number = 2;
+    // ThreadSanitizer can miss accesses at the same instant. A relaxed flag separates them in time,
+    // but does not synchronize them.
+    std::atomic<bool> written = false;
+    std::thread other([&] {
+      number = 1;
+      written.store(true, std::memory_order_relaxed);
+    });
+    while (!written.load(std::memory_order_relaxed)) std::this_thread::yield();
+    number = 2;
     other.join();
   }
 }
