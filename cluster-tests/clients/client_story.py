@@ -291,8 +291,13 @@ def shared_cluster():
 
 
 def stop_cluster():
-    shared_cluster().down()
+    cluster = shared_cluster()
     CLUSTER_FILE.unlink()
+    try:
+        cluster.attach()  # so that down() finds the logs
+    except (OSError, ValueError):
+        print("The cluster has not started completely, so its logs are not checked.")
+    cluster.down()
     return 0
 
 

@@ -21,6 +21,7 @@ API_PORT, PEER_PORT = 6443, 6444  # inside the network namespace of each node
 LIBC = ctypes.CDLL(None, use_errno=True)
 # The guard and the supervisors repair these failures, so only the logs show them. No fault may cause one.
 CRASH = re.compile(r"event=check_failed|broken invariant at |signal=SIG(SEGV|ABRT|BUS|ILL|FPE)|terminate called|"
+                   r'event=child_died .*reason="signal (4|6|7|8|11)"|'
                    r"Assertion '.*' failed|(ERROR|WARNING|FATAL): \w+Sanitizer|:\d+: runtime error: ")
 CRASHES_SHOWN = 20
 

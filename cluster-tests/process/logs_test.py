@@ -11,7 +11,7 @@ import tempfile
 import unittest
 
 from harness import group
-from harness.local_cluster import Crashed, LocalCluster
+from harness.local_cluster import CRASH, Crashed, LocalCluster
 from harness.shoald_node import MAPS, Node
 from harness.waiting import until
 
@@ -96,6 +96,10 @@ class Crash(unittest.TestCase):
         restart(signal.SIGKILL)
         with self.assertRaisesRegex(Crashed, "n1/shoald.log: .*signal=SIGSEGV"):
             restart(signal.SIGSEGV)
+
+    def test_the_same_holds_for_the_children_of_a_node(self):
+        self.assertRegex('event=child_died child=dns reason="signal 11"', CRASH)
+        self.assertNotRegex('event=child_died child=dns reason="signal 9"', CRASH)
 
 
 if __name__ == "__main__":
