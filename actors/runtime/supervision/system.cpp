@@ -58,7 +58,6 @@ struct Workers {
       : config(std::move(name), threads, scheduler), system(config) {
     release_caf_logger();
   }
-  [[gnu::noinline]] ~Workers() {}  // tools/dev/tsan_suppressions names this frame
   Config config;
   caf::actor_system system;
 };
