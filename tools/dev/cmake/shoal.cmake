@@ -288,7 +288,11 @@ function(shoal_add_tests MODULE FILES MESSAGES LINKS)
   endif()
   add_test(NAME ${MODULE}_test COMMAND ${program} ${MODULE} ${filter})
   # Only a test that hangs should reach the timeout, also on a machine that is slow or busy.
-  set_tests_properties(${MODULE}_test PROPERTIES TIMEOUT 600 LABELS ${program})
+  set(timeout_s 600)
+  if(CMAKE_BUILD_TYPE MATCHES "^[AT]san$")
+    set(timeout_s 3600)
+  endif()
+  set_tests_properties(${MODULE}_test PROPERTIES TIMEOUT ${timeout_s} LABELS ${program})
   set(SHOAL_TESTS ${program} PARENT_SCOPE)
 endfunction()
 
