@@ -3,10 +3,11 @@
 
 #include "actors/cluster/recovery/recovery.hpp"
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <signal.h>
-#include <sys/wait.h>
 #include <unistd.h>
+#include "schema/base/fd.hpp"
 
 #include <cstdlib>
 #include <filesystem>
@@ -245,35 +246,14 @@ TEST(Recovery, a_snapshot_of_a_stopped_node_has_committed_writes_and_starts_a_ne
   trial.check({disk.data_dir, disk.id, committed}, restored->begun);
 }
 
-// Another process that keeps the directory open until this object is destroyed.
-struct Holder {
-  explicit Holder(const std::string& directory) {
-    int reported[2];
-    EXPECT_EQ(pipe(reported), 0);
-    pid = fork();
-    if (pid == 0) {
-      auto held = engine::open_rocks(directory, engine::Durability::log);
-      (void)!::write(reported[1], held.ok() ? "y" : "n", 1);
-      pause();
-    }
-    char opened = 0;
-    EXPECT_EQ(::read(reported[0], &opened, 1), 1);
-    EXPECT_EQ(opened, 'y');
-    ::close(reported[0]);
-    ::close(reported[1]);
-  }
-  ~Holder() {
-    kill(pid, SIGKILL);
-    waitpid(pid, nullptr, 0);
-  }
-  pid_t pid;
-};
-
 TEST(Recovery, a_directory_in_use_is_left_alone) {
   Trial trial(1);
   trial.write();
   const auto& data_dir = trial.disks[0].data_dir;
-  Holder shoald(data_dir + "/log");
+  // RocksDB cannot tell this kind of lock from that of another process.
+  const Fd held(open((data_dir + "/log/LOCK").c_str(), O_RDWR | O_CLOEXEC));
+  const struct flock whole_file = {.l_type = F_WRLCK};
+  ASSERT_EQ(fcntl(held.get(), F_OFD_SETLK, &whole_file), 0);
   EXPECT_EQ(inspect(data_dir).status().code(), Code::unavailable);
   EXPECT_EQ(recover(data_dir, MemberId{7}, now).status().code(), Code::unavailable);
   EXPECT_TRUE(fs::exists(data_dir + "/state"));
