@@ -73,7 +73,11 @@ class Incarnation : public caf::event_based_actor {
       : caf::event_based_actor(config), setup_(std::move(setup)), handle_(std::move(handle)) {}
 
   caf::behavior make_behavior() override;
-  void on_exit() override { end(Exit::failure, "killed"); }
+  void on_exit() override {
+    end(Exit::failure, "killed");
+    exited_.store(true, std::memory_order_release);
+  }
+  ~Incarnation() override { (void)exited_.load(std::memory_order_acquire); }
 
  private:
   bool is_on_wrong_thread() const;
@@ -114,6 +118,9 @@ class Incarnation : public caf::event_based_actor {
   bool has_handled_ = false;  // a message; jobs of earlier incarnations do not count
   bool working_ = false;
   bool ended_ = false;
+  // Any thread may run the destructor. CAF's reference count orders that after on_exit(), but
+  // ThreadSanitizer cannot see it there.
+  std::atomic<bool> exited_ = false;
 };
 
 caf::behavior Incarnation::make_behavior() {
