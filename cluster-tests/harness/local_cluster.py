@@ -108,12 +108,14 @@ class LocalCluster:
 
     def down(self):
         """Removes the cluster. Then raises Crashed if its logs showed a crash."""
-        crashes = self.crashes()
-        if hasattr(self, "api"):
-            self.api.close()
-        self.shoal("down")
-        if self.private:
-            shutil.rmtree(self.environment["SHOAL_LOCAL_STATE"], ignore_errors=True)
+        try:
+            crashes = self.crashes()
+        finally:
+            if hasattr(self, "api"):
+                self.api.close()
+            self.shoal("down")
+            if self.private:
+                shutil.rmtree(self.environment["SHOAL_LOCAL_STATE"], ignore_errors=True)
         if crashes:
             raise Crashed("\n".join([f"the logs of the cluster {self.name} show a crash:", *crashes[:CRASHES_SHOWN]]))
 
