@@ -25,7 +25,7 @@ ADDRESS = "10.0.2.15"
 COMMAND_TIMEOUT_S = 600
 CODENAMES = {"12": "bookworm", "13": "trixie"}
 GUEST_PACKAGES = ["linux-image-cloud-amd64", "systemd-sysv", "systemd-resolved", "udev", "openssh-server",
-                  "iproute2", "procps", "busybox-static", "zstd"]
+                  "iproute2", "procps", "busybox-static", "zstd", "nfs-kernel-server"]
 
 # Runs in the root folder of the new system. Like Debian's installer, it provides swap.
 CONFIGURE = f"""
@@ -36,6 +36,7 @@ printf '[Match]\\nName=en*\\n[Network]\\nAddress={ADDRESS}/24\\nGateway=10.0.2.2
   > etc/systemd/network/wired.network
 ln -sf ../run/systemd/resolve/stub-resolv.conf etc/resolv.conf
 chroot . systemctl -q enable systemd-networkd systemd-resolved
+chroot . systemctl -q disable nfs-server
 rm etc/systemd/system/timers.target.wants/*
 ssh-keygen -q -t ed25519 -N '' -f ../key
 install -D -m 600 ../key.pub root/.ssh/authorized_keys

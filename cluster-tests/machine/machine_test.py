@@ -2,7 +2,7 @@
 import re
 import unittest
 
-from guest import Guest
+from guest import ADDRESS, Guest
 from harness.containers import DEFAULT, IDLE, pod
 from harness.waiting import until
 from installed_node import DATA, SYSTEMD_CGROUP, InstalledNode
@@ -27,9 +27,8 @@ def limits(cpu, memory):
     return {"resources": {"limits": {"cpu": cpu, "memory": memory}}}
 
 
-class AnyRuntime:
+class NodeTest(unittest.TestCase):
     settings, containerd_settings = [], ""
-    quota_of_705m = 70500
     maxDiff = None
 
     @classmethod
@@ -46,6 +45,13 @@ class AnyRuntime:
         self.node.delete_pods()
         until("nothing left of the pods", lambda: guest.run(REMAINS), lambda text: not text, 60)
 
+    def start(self, manifest):
+        return self.node.wait_ready(self.node.create(manifest)["metadata"]["name"])["metadata"]["uid"]
+
+
+class AnyRuntime:
+    quota_of_705m = 70500
+
     def folder(self, cgroup):
         return f"/sys/fs/cgroup/shoal/{cgroup}"
 
@@ -56,9 +62,6 @@ class AnyRuntime:
 
     def wait_files(self, wanted):
         until(f"the cgroups {wanted}", lambda: self.read(wanted), wanted.__eq__, 60)
-
-    def start(self, manifest):
-        return self.node.wait_ready(self.node.create(manifest)["metadata"]["name"])["metadata"]["uid"]
 
     def expose(self, name):
         self.addCleanup(self.node.api.call, "DELETE", f"{DEFAULT}/services/{name}")
@@ -184,11 +187,11 @@ class Containerd(AnyRuntime):
         self.node.wait_ready("early")
 
 
-class CgroupfsDriver(Containerd, unittest.TestCase):
+class CgroupfsDriver(Containerd, NodeTest):
     pass
 
 
-class SystemdDriver(Containerd, unittest.TestCase):
+class SystemdDriver(Containerd, NodeTest):
     settings, containerd_settings = ["cgroup-driver = systemd"], SYSTEMD_CGROUP
     quota_of_705m = 71000
 
@@ -197,5 +200,61 @@ class SystemdDriver(Containerd, unittest.TestCase):
         return "/sys/fs/cgroup" + "".join(f"/{'-'.join(names[:end + 1])}.slice" for end in range(len(names)))
 
 
-class ProcessRuntime(AnyRuntime, unittest.TestCase):
+class ProcessRuntime(AnyRuntime, NodeTest):
     settings = ["runtime = process"]
+
+
+class Nfs(NodeTest):
+    EXPORT = {"server": ADDRESS, "path": "/srv/nfs"}
+
+    def setUp(self):
+        guest.run("""mkdir -p /srv/nfs; rm -rf /srv/nfs/*
+            echo '/srv/nfs *(rw,no_root_squash,no_subtree_check)' > /etc/exports
+            systemctl start nfs-server""")
+
+    def user(self, name, script, source=None, **mount):
+        return pod(name, script, {"volumeMounts": [{"name": "v", "mountPath": "/v", **mount}]},
+                   volumes=[{"name": "v", **(source or {"nfs": self.EXPORT})}])
+
+    def test_inline_and_persistent_volumes(self):
+        common, size = {"accessModes": ["ReadWriteMany"], "storageClassName": ""}, {"storage": "1Gi"}
+        self.node.api.call("POST", "/api/v1/persistentvolumes", {"metadata": {"name": "nas"}, "spec": {
+            **common, "capacity": size, "nfs": self.EXPORT, "mountOptions": ["nfsvers=3", "noatime"]}})
+        self.node.create({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "nas"},
+                          "spec": {**common, "resources": {"requests": size}}})
+        uid = self.start(self.user("writer", f"echo hello > /v/file; {IDLE}", {"persistentVolumeClaim": {"claimName": "nas"}},
+                                   subPath="part"))
+        until("the file", lambda: guest.run("cat /srv/nfs/part/file"))
+        guest.run("systemctl restart shoal")
+        self.node.wait_node()
+        reader = self.user("reader", "cat /v/part/file; touch /v/new 2>&1 || true", {"nfs": {**self.EXPORT, "readOnly": True}})
+        self.assertRegex(self.node.output(reader), "hello\n.*Read-only")
+        [mount] = guest.run(f"grep {uid}/volumes/kubernetes.io~nfs/nas /proc/mounts").splitlines()
+        self.assertIn("nodev,noatime,vers=3", mount)
+        self.tearDown()
+        self.assertEqual("hello", guest.run("cat /srv/nfs/part/file"))
+
+    def test_events_say_why_a_mount_fails(self):
+        self.node.create(self.user("missing", IDLE, {"nfs": {**self.EXPORT, "path": "/srv/nfs/later"}}))
+        self.node.wait_event("missing", "FailedMount", "No such file or directory")
+        guest.run("mv /sbin/mount.nfs /root")
+        try:
+            self.node.wait_event("missing", "FailedMount", "install nfs-common")
+        finally:
+            guest.run("mkdir /srv/nfs/later; mv /root/mount.nfs /sbin")
+        self.node.wait_ready("missing")
+
+    def test_a_server_that_does_not_answer_delays_only_its_pods(self):
+        self.start(self.user("idle", IDLE))
+        self.start(self.user("restarting", "sleep 7778 & wait", subPath="part"))
+        guest.run("iptables -I INPUT -p tcp --dport 2049 -j DROP")
+        try:
+            until("the end of the container", lambda: guest.run("pkill -ef '^sleep 7778'"))
+            self.node.create(self.user("late", IDLE))
+            self.node.wait_event("late", "FailedMount", "did not finish within 30 s")
+            self.assertEqual("fine\n", self.node.output(pod("bystander", "echo fine")))
+            self.node.kubectl("delete", "pod", "idle", "--timeout=100s")
+        finally:
+            guest.run("iptables -D INPUT -p tcp --dport 2049 -j DROP")
+        self.node.wait_ready("late")
+        self.node.wait_container("restarting", lambda c: c["ready"] and c["restartCount"] == 1)

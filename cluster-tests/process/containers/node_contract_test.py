@@ -27,6 +27,19 @@ class NodeContract(ContainerTest):
         self.assertFalse(os.path.lexists(link), "the node has written to the folder of the host")
         until("n2 has no files of the pod", lambda: not self.cluster.on_node(f"find /var/log /var/lib/kubelet -name '*{uid}'", "n2"))
 
+    def test_a_claim_is_where_velero_looks_for_it(self):
+        self.cluster.create({"kind": "PersistentVolumeClaim", "metadata": {"name": "data"},
+                             "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}}})
+        for name, expected in ("first", "first\n"), ("second", "first\nsecond\n"):
+            self.cluster.create(pod(name, f"echo {name} >> /v/file; {IDLE}", {"volumeMounts": [{"name": "v", "mountPath": "/v"}]},
+                                    volumes=[{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}]))
+            started = self.cluster.wait_ready(name)
+            folder, node = f"/var/lib/kubelet/pods/{started['metadata']['uid']}", started["spec"]["nodeName"]
+            volume = self.cluster.api.get(f"{DEFAULT}/persistentvolumeclaims/data")["spec"]["volumeName"]
+            until("the file", lambda: self.cluster.on_node(f"cat {folder}/volumes/*/{volume}/mount/file", node), expected.__eq__)
+            self.cluster.api.call("DELETE", f"{DEFAULT}/pods/{name}")
+            until("the end of its folder", lambda: not self.cluster.on_node(f"ls -d {folder} 2>&- || true", node))
+
     def test_the_cni_file_of_another_program_does_not_connect_pods(self):
         stray = self.cluster.folder / "nodes/n2/cni/00-left-over.conflist"
         stray.write_text(json.dumps({"cniVersion": "1.0.0", "name": "other", "plugins": [

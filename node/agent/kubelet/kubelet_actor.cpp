@@ -109,7 +109,8 @@ struct VolumePlace {
   std::string name, claim, path;
 };
 
-// As with the kubelet, host paths are not measured.
+// As with the kubelet, host paths are not measured. Nor is NFS, because a server that is down would
+// stop the measuring of all volumes.
 std::vector<VolumePlace> volume_places(const agent::AgentSetup& setup) {
   const objects::View view = setup.view();
   auto drivers = setup.drivers ? setup.drivers->all() : std::map<Uid, plugins::PodRequest>();
@@ -119,12 +120,14 @@ std::vector<VolumePlace> volume_places(const agent::AgentSetup& setup) {
     for (const core::Volume& volume : pod->spec.volumes) {
       const std::string claim = controllers::claim_of(*pod, volume);
       agent::VolumePlan plan{.name = volume.name, .parent = agent::parent_folder_of(volume)};
-      if (prepared && prepared->volumes.contains(volume.name))
+      if (prepared && prepared->volumes.contains(volume.name) &&
+          !prepared->volumes.at(volume.name).nfs)
         plan.host_path = prepared->volumes.at(volume.name).path;
       else if (!claim.empty() &&
                !plan_claimed_volume(view, *pod, volume, setup.volumes_dir, plan).ok())
         continue;
-      if (volume.hostPath || plan.kind == agent::VolumePlan::Kind::host_path) continue;
+      if (volume.hostPath || volume.nfs || plan.kind == agent::VolumePlan::Kind::host_path)
+        continue;
       places.push_back({pod->metadata.uid, volume.name, claim,
                         volume_path(plan, agent::pod_folder(setup.pods_dir, uid))});
     }

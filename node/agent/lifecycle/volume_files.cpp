@@ -218,7 +218,8 @@ Status plan_volume(const core::Pod& pod, const core::Volume& volume, const Sourc
     auto projected = files(v->defaultMode);
     return plan_projected(projected, volume);
   }
-  if ((volume.persistentVolumeClaim || volume.ephemeral || volume.csi) && sources.plan_claim)
+  if ((volume.persistentVolumeClaim || volume.ephemeral || volume.csi || volume.nfs) &&
+      sources.plan_claim)
     return sources.plan_claim(pod, volume, plan);
   return {Code::invalid, "this kind of volume is not supported"};
 }

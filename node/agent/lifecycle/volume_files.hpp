@@ -24,6 +24,8 @@ struct VolumeFile {
 // Subfolders of a pod's folder, named as by the kubelet. Backup tools look for volumes there.
 inline constexpr const char* empty_dir_volumes = "volumes/kubernetes.io~empty-dir";
 inline constexpr const char* csi_volumes = "volumes/kubernetes.io~csi";  // belongs to the drivers
+inline constexpr const char* nfs_volumes = "volumes/kubernetes.io~nfs";  // the same
+inline constexpr const char* local_volumes = "volumes/kubernetes.io~local-volume";
 inline constexpr const char* pinned_sub_paths = "volume-subpaths";
 
 struct VolumePlan {
@@ -40,6 +42,8 @@ struct VolumePlan {
   std::string outdated = {};               // why the files cannot be updated and stay as they are
   bool check_all_files = false;            // checks the group even if the top folder has it
   const char* parent = empty_dir_volumes;  // below the pod's folder, unless it has a host_path
+  std::string alias = {};  // Kind::persistent is also mounted there, below local_volumes
+  bool remote = false;     // any access hangs while its server is down
 };
 
 inline constexpr size_t volume_bytes_max = 4u << 20;  // total size of the files in one volume

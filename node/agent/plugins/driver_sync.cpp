@@ -35,7 +35,8 @@ struct Round {
 // In this file, `timeout` means that something is in progress.
 Status unfinished(const UseTracker::Entry* entry) {
   if (entry && !entry->last.status.ok()) return entry->last.status;
-  return {Code::timeout, "waiting for the driver"};
+  const bool nfs = entry && entry->use.driver.type == DriverType::nfs;
+  return {Code::timeout, nfs ? "waiting for the NFS server" : "waiting for the driver"};
 }
 
 Status not_registered(const DriverName& driver) {
@@ -81,6 +82,7 @@ class DriverSync final : public node::Sync {
   PodAnswer prepare(Round& round, const core::Pod& pod, const PodRequest& request);
   Status set_up(Round& round, const core::Pod& pod, const Need& need);
   Status start_set_up(Round& round, const core::Pod& pod, const Need& need, int64_t expand_bytes);
+  Status set_up_nfs(const Need& need, MonoTime now);
   Status release(Round& round, const Uid& pod);
   Status tear_down(Round& round, const UseTracker::Entry& entry);
   void plan_node_writes(Round& round, const core::Node& node);
@@ -226,7 +228,8 @@ PodAnswer DriverSync::prepare(Round& round, const core::Pod& pod, const PodReque
     ready = ready && status.ok();
     if (!ready) continue;
     for (const auto& [name, read_only] : need.entries) {
-      if (need.spec.csi) prepared.volumes[name] = {need.use.target_path, read_only};
+      if (need.spec.csi || need.spec.nfs)
+        prepared.volumes[name] = {need.use.target_path, read_only, bool(need.spec.nfs)};
       for (const auto& device : tracker_.find(need.use)->last.devices)
         prepared.devices.emplace(name, device);
     }
@@ -252,6 +255,7 @@ Status DriverSync::set_up(Round& round, const core::Pod& pod, const Need& need) 
     if (need.driver.requiresRepublish != true || round.now < entry->finished + republish_gap)
       return {};
   }
+  if (need.spec.nfs) return set_up_nfs(need, round.now);
   if (!round.plugins.contains(need.use.driver)) return not_registered(need.use.driver);
   // A write that is in flight may remove the volume from volumesInUse.
   if (!(writing_ && need.use.attached) && tracker_.may_start(need.use, false, round.now))
@@ -287,6 +291,18 @@ Status DriverSync::start_set_up(Round& round, const core::Pod& pod, const Need& 
   return {};
 }
 
+Status DriverSync::set_up_nfs(const Need& need, MonoTime now) {
+  if (tracker_.may_start(need.use, false, now)) {
+    SHOAL_ASSIGN(const auto command, nfs_mount_command(need));
+    tracker_.start(need.use, false);
+    jobs_.start(mount_nfs({jobs_, folders_, need.use}, command),
+                [this, use = need.use](const JobResult& result) {
+                  tracker_.finish(use, result, setup_.clock->mono());
+                });
+  }
+  return unfinished(tracker_.find(need.use));
+}
+
 Status DriverSync::release(Round& round, const Uid& pod) {
   devices_.release(pod);
   Status result;
@@ -302,7 +318,9 @@ Status DriverSync::release(Round& round, const Uid& pod) {
 Status DriverSync::tear_down(Round& round, const UseTracker::Entry& entry) {
   const Use use = entry.use;
   const bool registered = round.plugins.contains(use.driver);
-  if (!registered && entry.last.progress != Progress::nothing) return not_registered(use.driver);
+  const bool nfs = use.driver.type == DriverType::nfs;
+  if (!nfs && !registered && entry.last.progress != Progress::nothing)
+    return not_registered(use.driver);
   if (!tracker_.may_start(use, true, round.now)) return unfinished(&entry);
   const Operation operation{jobs_, folders_, use,
                             registered ? round.plugins[use.driver] : Plugin()};
@@ -310,7 +328,8 @@ Status DriverSync::tear_down(Round& round, const UseTracker::Entry& entry) {
   const auto calls = registered ? plan_tear_down(use, operation.plugin, entry.last.progress, last)
                                 : std::vector<Call>();
   tracker_.start(use, true);
-  jobs_.start(carry_out_tear_down(operation, calls, last), [this, use](const Status& status) {
+  auto job = nfs ? unmount_nfs(operation) : carry_out_tear_down(operation, calls, last);
+  jobs_.start(std::move(job), [this, use](const Status& status) {
     tracker_.finish(use, {status}, setup_.clock->mono());
   });
   return unfinished(&entry);

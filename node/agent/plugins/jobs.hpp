@@ -42,6 +42,9 @@ class Jobs {
     SHOAL_CO_ASSIGN(const std::string bytes, co_await call(socket, method, request, timeout));
     co_return protobuf::parse<Response>(bytes);
   }
+  // Runs a program, which is killed after `timeout` even if shoald has died. Returns `not_found` if
+  // it is not installed. Other errors quote the end of its output.
+  Task<Status> run_program(std::vector<std::string> command, Duration timeout) const;
   // Runs `work` in the blocking pool, after all earlier work with the same key.
   template <class Work>
   auto on_disk(const std::string& key, Work work) const {

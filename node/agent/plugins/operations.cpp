@@ -15,6 +15,7 @@ namespace shoal::plugins {
 namespace {
 
 constexpr Duration call_timeout = std::chrono::minutes(2);
+constexpr Duration mount_timeout = std::chrono::seconds(30);
 constexpr size_t error_bytes_max = 1024;  // errors end up in Events and in the status of pods
 constexpr std::string_view record_suffix = ".use";
 
@@ -43,7 +44,7 @@ Task<Result<std::vector<PreparedDevice>>> call_driver(const Operation& operation
 
 // Runs one of the following functions, which block.
 template <class Function, class... Arguments>
-Task<Status> on_disk(const Operation& operation, Function function, Arguments... arguments) {
+auto on_disk(const Operation& operation, Function function, Arguments... arguments) {
   return operation.jobs.on_disk(operation.use.resource(), std::bind_front(function, arguments...));
 }
 
@@ -85,10 +86,20 @@ Status remove_mount_point(std::filesystem::path path, int parents) {
 
 Status remove_use(const Folders& folders, const Use& use, bool last) {
   const bool block = !use.target_path.ends_with("/mount");
-  SHOAL_TRY(remove_mount_point(use.target_path, block ? 1 : 4));
+  const int parents = use.driver.type == DriverType::nfs ? 3 : block ? 1 : 4;
+  SHOAL_TRY(remove_mount_point(use.target_path, parents));
   if (last) SHOAL_TRY(remove_mount_point(use.staging_path, block ? 0 : 1));
   const std::string record = folders.records() + "/" + record_name(use);
   return unlink(record.c_str()) == 0 || errno == ENOENT ? Status() : disk_error(record);
+}
+
+Task<Status> mount_if_missing(const Operation& operation, std::vector<std::string> command) {
+  const std::string& target = operation.use.target_path;
+  SHOAL_CO_TRY(co_await on_disk(operation, write_use, operation.folders, operation.use));
+  const bool mounted = co_await on_disk(operation, agent::is_mount_point, target);
+  if (mounted) co_return Status();
+  SHOAL_CO_TRY(co_await on_disk(operation, make_folder, target));
+  co_return co_await operation.jobs.run_program(command, mount_timeout);
 }
 
 }  // namespace
@@ -138,6 +149,25 @@ Task<Status> carry_out_tear_down(Operation operation, std::vector<Call> calls, b
     SHOAL_CO_TRY(co_await on_disk(operation, remove_mount_point, use.target_path, 0));
   }
   co_return co_await on_disk(operation, remove_use, operation.folders, use, last);
+}
+
+Task<JobResult> mount_nfs(Operation operation, std::vector<std::string> command) {
+  Status status = co_await mount_if_missing(operation, command);
+  if (status.code() == Code::not_found)
+    status = {Code::unavailable, status.message() + "; run: apt-get install nfs-common"};
+  co_return JobResult{status};
+}
+
+Task<Status> unmount_nfs(Operation operation) {
+  const Use& use = operation.use;
+  SHOAL_CO_TRY(co_await on_disk(operation, unmount_sub_paths, operation.folders, use.pod));
+  const std::vector<std::string> command = {"umount", "--lazy", "--internal-only",
+                                            "--no-canonicalize", use.target_path};
+  const bool mounted = co_await on_disk(operation, agent::is_mount_point, use.target_path);
+  if (mounted) {
+    SHOAL_CO_TRY(co_await operation.jobs.run_program(command, mount_timeout));
+  }
+  co_return co_await on_disk(operation, remove_use, operation.folders, use, true);
 }
 
 }  // namespace shoal::plugins

@@ -29,4 +29,8 @@ struct Operation {
 Task<JobResult> carry_out_set_up(Operation operation, SetUp plan);
 Task<Status> carry_out_tear_down(Operation operation, std::vector<Call> calls, bool last);
 
+// Only child processes access the mount, so a server that is down blocks no thread.
+Task<JobResult> mount_nfs(Operation operation, std::vector<std::string> command);
+Task<Status> unmount_nfs(Operation operation);
+
 }  // namespace shoal::plugins

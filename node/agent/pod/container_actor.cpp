@@ -1,6 +1,8 @@
 #include "node/agent/pod/container_actor.hpp"
 
 #include <fmt/format.h>
+#include <filesystem>
+#include "schema/actor/blocking.hpp"
 
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/parts/agent_metrics.hpp"
@@ -91,17 +93,28 @@ void ContainerActor::launch() {
     return ask(setup().runtime.ref,
                runtime::StartContainer{
                    uid, {planned, &planned->spec}, reply_as(Launched{planned, StartStep::run})});
-  setup().files->post(
-      container_->pod->namespace_, uid,
-      [=, self = incarnation(), ref = setup().runtime.ref, pin = container_->node->runs_images,
-       folder = pod_folder(setup().pods_dir, uid)] {
-        auto spec = std::make_shared<runtime::ContainerSpec>(planned->spec);
-        Status status = check_persistent_folders(planned->volumes);
-        if (status.ok()) status = prepare_sub_paths(*spec, folder, pin);
-        if (!status.ok()) return self.send(Launched{planned, StartStep::mounts, status});
-        ask(ref, runtime::StartContainer{uid, std::move(spec),
-                                         self.reply_as(Launched{planned, StartStep::run})});
-      });
+  const auto start = [=, self = incarnation(), ref = setup().runtime.ref,
+                      pin = container_->node->runs_images,
+                      folder = pod_folder(setup().pods_dir, uid)] {
+    auto spec = std::make_shared<runtime::ContainerSpec>(planned->spec);
+    Status status = check_persistent_folders(planned->volumes);
+    if (status.ok()) status = prepare_sub_paths(*spec, folder, pin);
+    if (!status.ok()) return self.send(Launched{planned, StartStep::mounts, status});
+    ask(ref, runtime::StartContainer{uid, std::move(spec),
+                                     self.reply_as(Launched{planned, StartStep::run})});
+  };
+  const auto post = [=, files = setup().files, namespace_ = container_->pod->namespace_] {
+    files->post(namespace_, uid, start);
+  };
+  const auto remote = remote_volumes_with_sub_paths(planned->spec, planned->volumes);
+  if (remote.empty()) return post();
+  // The threads of `files` must not hang, because they also renew the tokens of all pods.
+  const Status posted = setup().pool->post({"remote-volumes"}, [remote, post] {
+    std::error_code ignored;  // this only waits until the servers answer
+    for (const std::string& path : remote) (void)std::filesystem::space(path, ignored);
+    post();
+  });
+  if (!posted.ok()) on(Launched{planned, StartStep::mounts, posted});
 }
 
 void ContainerActor::on(const Launched& m) {

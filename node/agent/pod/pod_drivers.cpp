@@ -13,11 +13,12 @@ namespace shoal::agent {
 
 bool PodDrivers::ask(const core::Pod& pod, const objects::View& view) {
   const bool waited = std::exchange(waiting_, false);
-  const auto may_be_csi = [](auto& each) {
-    return each.csi || each.persistentVolumeClaim || each.ephemeral;
+  const auto may_need_driver = [&](auto& each) {
+    return each.csi || each.persistentVolumeClaim || each.ephemeral ||
+           (each.nfs && !is_static_uid(pod_.name.uid));
   };
   if (!pod_.setup().drivers) return false;
-  if (pod.spec.resourceClaims.empty() && std::ranges::none_of(pod.spec.volumes, may_be_csi) &&
+  if (pod.spec.resourceClaims.empty() && std::ranges::none_of(pod.spec.volumes, may_need_driver) &&
       (is_static_uid(pod_.name.uid) || !plugins::wants_extended_resources(pod)))
     return false;
   const bool ended = !pod.metadata.deletionTimestamp.is_zero() || is_terminal(pod.status.phase);
@@ -47,6 +48,7 @@ Status PodDrivers::plan_claim(const core::Pod& pod, const core::Volume& volume,
   plan.kind = VolumePlan::Kind::host_path;
   plan.host_path = published.path;
   plan.read_only = published.read_only;
+  plan.remote = published.nfs;
   return {};
 }
 

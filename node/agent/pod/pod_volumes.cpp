@@ -99,11 +99,12 @@ void PodVolumes::send(std::vector<VolumePlan> plans) {
   };
   wanted_ = std::make_shared<bool>();
   auto write = [plans = std::move(plans), done, wanted = std::weak_ptr(wanted_), name = pod_.name,
-                executor = pod_.setup().changing_groups, tmpfs = pod_.node.runs_images,
+                executor = pod_.setup().changing_groups, mounts = pod_.node.runs_images,
                 folder = pod_.folder()]() mutable {
     const auto changes = split_off_group_changes(plans);
-    Status status = tmpfs ? mount_memory_volumes(plans, folder) : Status();
+    Status status = mounts ? mount_memory_volumes(plans, folder) : Status();
     if (status.ok()) status = write_volumes(plans, folder);
+    if (status.ok() && mounts) status = mount_aliases(plans, folder);
     if (!status.ok() || changes.empty()) return done(status);
     executor->post(name.namespace_, name.uid,
                    [changes, wanted, done] { done(change_groups(changes, wanted)); });

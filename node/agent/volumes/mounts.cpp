@@ -7,6 +7,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 
@@ -89,6 +90,31 @@ Status mount_memory_volumes(const std::vector<VolumePlan>& plans, const std::str
   return {};
 }
 
+Status mount_aliases(const std::vector<VolumePlan>& plans, const std::string& pod_dir) {
+  for (const VolumePlan& plan : plans) {
+    if (plan.alias.empty()) continue;
+    const std::string target = pod_dir + "/" + local_volumes + "/" + plan.alias;
+    if (std::error_code missing; std::filesystem::equivalent(plan.host_path, target, missing))
+      continue;
+    const Fd source(open(plan.host_path.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+    // If the mount were shared, unmounting it would also remove the mounts inside the volume.
+    if (!source || !shim::make_folders(target, 0750) || !pin_at(source, target) ||
+        mount(nullptr, target.c_str(), nullptr, MS_PRIVATE, nullptr) != 0)
+      return {Code::unavailable,
+              shim::with_errno("volume \"" + plan.name + "\": cannot mount it at " + target)};
+  }
+  return {};
+}
+
+bool is_mount_point(const std::string& path) {
+  const std::filesystem::path given = path;
+  std::error_code error;
+  const std::string real =
+      std::filesystem::canonical(given.parent_path(), error) / given.filename();
+  const auto mounts = mounts_below(real);
+  return !error && mounts && std::ranges::count(*mounts, real) > 0;
+}
+
 Status prepare_sub_paths(runtime::ContainerSpec& spec, const std::string& pod_dir, bool pin) {
   for (size_t i = 0; i < spec.mounts.size(); ++i) {
     runtime::Mount& mount = spec.mounts[i];
@@ -108,6 +134,17 @@ Status prepare_sub_paths(runtime::ContainerSpec& spec, const std::string& pod_di
     }
   }
   return {};
+}
+
+std::set<std::string> remote_volumes_with_sub_paths(const runtime::ContainerSpec& spec,
+                                                    const std::vector<VolumePlan>& plans) {
+  std::set<std::string> paths;
+  for (const VolumePlan& plan : plans) {
+    if (!plan.remote) continue;
+    for (const runtime::Mount& mount : spec.mounts)
+      if (mount.volume == plan.name && !mount.sub_path.empty()) paths.insert(plan.host_path);
+  }
+  return paths;
 }
 
 bool unmount_below(const std::string& folder) {

@@ -183,6 +183,7 @@ Status make_empty(const VolumePlan& plan, const std::string& path) {
 
 Status check_host_path(const VolumePlan& plan) {
   const auto& type = plan.host_path_type;
+  if (type.empty()) return {};  // it may be a remote volume that hangs
   std::error_code error;
   auto wrong = [&](const char* what) {
     return Status(Code::invalid,
@@ -214,6 +215,16 @@ void remove_unless_mounted(const std::string& path) {
   std::error_code ignored;
   if (!fs::is_directory(fs::symlink_status(path, ignored)) || unmount_below(path))
     remove_tree(path);
+}
+
+// Removes only empty folders, so that no mistake can delete the files of a persistent volume.
+void remove_aliases(const std::string& folder) {
+  if (!unmount_below(folder)) return;
+  for (const fs::path& alias : entries_of(folder)) {
+    rmdir((alias / "mount").c_str());
+    rmdir(alias.c_str());
+  }
+  rmdir(folder.c_str());
 }
 
 }  // namespace
@@ -252,6 +263,7 @@ Status write_volumes(const std::vector<VolumePlan>& plans, const std::string& po
 
 void release_storage(const std::string& pod_dir, bool logs) {
   unmount_below(pod_dir + "/" + pinned_sub_paths);
+  remove_aliases(pod_dir + "/" + local_volumes);
   remove_unless_mounted(pod_dir + "/" + empty_dir_volumes);
   if (logs) runtime::remove_pod_logs(pod_dir);
 }
@@ -268,11 +280,14 @@ std::vector<Uid> pods_with_files(const std::string& pods_dir) {
 // A driver may mount a persistent volume at any moment, so its folder is never entered.
 void remove_pod_folder(const std::string& pod_dir) {
   runtime::remove_pod_logs(pod_dir);
-  const std::string volumes = pod_dir + "/volumes", of_drivers = pod_dir + "/" + csi_volumes;
+  remove_aliases(pod_dir + "/" + local_volumes);
+  const std::string volumes = pod_dir + "/volumes";
+  const std::string only_if_empty[] = {pod_dir + "/" + csi_volumes, pod_dir + "/" + nfs_volumes,
+                                       pod_dir + "/" + local_volumes, volumes, pod_dir};
   for (const std::string& folder : {pod_dir, volumes})
     for (const fs::path& entry : entries_of(folder))
-      if (entry != volumes && entry != of_drivers) remove_unless_mounted(entry);
-  for (const std::string& folder : {of_drivers, volumes, pod_dir}) rmdir(folder.c_str());
+      if (!std::ranges::count(only_if_empty, entry.string())) remove_unless_mounted(entry);
+  for (const std::string& folder : only_if_empty) rmdir(folder.c_str());
 }
 
 }  // namespace shoal::agent

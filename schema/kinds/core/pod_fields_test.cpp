@@ -35,8 +35,7 @@ std::set<std::string> all_tests() {
         names.insert(text.substr(open + 1, comma - open - 1) + "." + text.substr(name, end - name));
       }
     }
-  for (const auto& file :
-       std::filesystem::directory_iterator(root / "cluster-tests/process/containers")) {
+  for (const auto& file : std::filesystem::recursive_directory_iterator(root / "cluster-tests")) {
     if (!file.path().string().ends_with("_test.py")) continue;
     std::ifstream in(file.path());
     for (std::string word, suite; in >> word;) {
@@ -112,7 +111,7 @@ containers:
 )"),
             (std::vector<std::string>{
                 "spec.volumes[1].emptyDir.medium: has no effect: the volume is on the disk",
-                "spec.volumes[2].nfs: the pod will not start: nodes cannot mount such volumes",
+                "spec.volumes[2].nfs: the pod will not start: NFS needs --runtime cri",
                 "spec.containers[1].securityContext.appArmorProfile.type: the pod will not start: "
                 "AppArmor needs --runtime cri",
                 "spec.containers[1].tty: has no effect: there is no terminal"}));

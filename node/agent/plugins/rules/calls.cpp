@@ -202,6 +202,23 @@ Result<SetUp> plan_set_up(const SetUpInput& in) {
   return plan;
 }
 
+Result<std::vector<std::string>> nfs_mount_command(const Need& need) {
+  std::string server = need.spec.nfs->server;
+  const auto in_host = [](unsigned char c) {
+    return std::isalnum(c) || std::string_view(".-_:[]").find(char(c)) != std::string_view::npos;
+  };
+  if (server.starts_with('-') || !std::ranges::all_of(server, in_host))
+    return Status(Code::invalid, "nfs.server must be a host name or an IP address");
+  if (server.find(':') != server.npos && !server.starts_with('[')) server = "[" + server + "]";
+  std::string options = "nodev";
+  for (const std::string& option : need.spec.mountOptions) options += "," + option;
+  if (is_read_only(need)) options += ",ro";
+  // The node retries. With `bg`, the command would succeed while the folder is still a local one.
+  options += ",fg,retry=0";
+  return std::vector<std::string>{"mount.nfs", server + ":" + need.spec.nfs->path,
+                                  need.use.target_path, "-o", options};
+}
+
 std::vector<Call> plan_tear_down(const Use& use, const Plugin& plugin, Progress progress,
                                  bool last) {
   auto request = [&](const std::string& path) {

@@ -43,6 +43,9 @@ Result<SetUp> plan_set_up(const SetUpInput& input);
 std::vector<Call> plan_tear_down(const Use& use, const Plugin& plugin, Progress progress,
                                  bool last);
 
+// Returns the command that mounts an NFS volume, or `invalid` if its server is not a host.
+Result<std::vector<std::string>> nfs_mount_command(const Need& need);
+
 // Reads the response to a call of a DRA driver, which has an error of its own for each claim.
 Result<std::vector<PreparedDevice>> read_claim_response(const Use& use, const Call& call,
                                                         std::string_view response);

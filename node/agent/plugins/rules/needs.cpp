@@ -97,11 +97,36 @@ Status add_volume(const View& view, const core::Pod& pod, const core::Volume& en
   return add_need(std::move(need), needs);
 }
 
+// Each pod has a mount of its own. Each namespace counts as a driver, so that a server that is down
+// delays no other namespace.
+Status add_nfs(const core::Pod& pod, const core::Volume& entry, const std::string& name,
+               const core::PersistentVolumeSpec& spec, const std::string& root,
+               std::vector<Need>& needs) {
+  if (spec.volumeMode == "Block") return {Code::invalid, "NFS does not support volumeMode Block"};
+  SHOAL_TRY(check_volume_mode(pod, entry.name, false));
+  const Uid& uid = pod.metadata.uid;
+  Need need{.use = {.pod = uid,
+                    .driver = {DriverType::nfs, "nfs/" + pod.metadata.namespace_},
+                    .handle = pod.metadata.name + (entry.nfs ? "/inline/" : "/") + name,
+                    .target_path = root + "/pods/" + uid + "/volumes/kubernetes.io~nfs/" + name},
+            .spec = spec};
+  need.entries[entry.name] =
+      spec.nfs->readOnly || (entry.persistentVolumeClaim && entry.persistentVolumeClaim->readOnly);
+  return add_need(std::move(need), needs);
+}
+
 Status add_volume_entry(const View& view, const core::Pod& pod, const core::Volume& entry,
                         const std::string& root, std::vector<Need>& needs) {
   if (entry.csi) return add_volume(view, pod, entry, as_persistent(pod, entry), root, needs);
+  if (entry.nfs) {
+    core::PersistentVolumeSpec spec;
+    spec.nfs = entry.nfs;
+    return add_nfs(pod, entry, entry.name, spec, root, needs);
+  }
   if (controllers::claim_of(pod, entry).empty()) return {};
   SHOAL_ASSIGN(const auto volume, agent::bound_volume(view, pod, entry));
+  if (volume->spec.nfs)
+    return add_nfs(pod, entry, volume->metadata.name, volume->spec, root, needs);
   if (!controllers::has_csi_driver(*volume)) return {};
   return add_volume(view, pod, entry, *volume, root, needs);
 }
@@ -134,9 +159,9 @@ Status add_claim_entry(const View& view, const core::Pod& pod, const core::PodRe
 bool needs_drivers(const View& view, const core::Pod& pod) {
   return !pod.spec.resourceClaims.empty() || wants_extended_resources(pod) ||
          std::ranges::any_of(pod.spec.volumes, [&](const core::Volume& entry) {
-           if (controllers::claim_of(pod, entry).empty()) return bool(entry.csi);
+           if (controllers::claim_of(pod, entry).empty()) return entry.csi || entry.nfs;
            const auto volume = agent::bound_volume(view, pod, entry);
-           return volume.ok() && controllers::has_csi_driver(**volume);
+           return volume.ok() && ((*volume)->spec.nfs || controllers::has_csi_driver(**volume));
          });
 }
 

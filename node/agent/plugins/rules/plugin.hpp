@@ -12,8 +12,8 @@
 
 namespace shoal::plugins {
 
-// The values are stored on disk, so they must not change.
-enum class DriverType : uint8_t { csi = 0, dra = 1, device = 2 };
+// The values are stored on disk, so they must not change. The node itself is the driver of `nfs`.
+enum class DriverType : uint8_t { csi = 0, dra = 1, device = 2, nfs = 3 };
 
 struct DriverName {
   DriverType type = DriverType::csi;

@@ -72,6 +72,23 @@ TEST(Messages, damaged_bytes_never_become_another_record_or_a_path) {
   }
 }
 
+std::string mount_line(const std::string& server, bool read_only = false) {
+  Need need{.use = use("p", "v"), .entries = {{"v", read_only}}};
+  need.spec.nfs.emplace().server = server;
+  need.spec.nfs->path = "/a";
+  need.spec.mountOptions = {"rw", "bg"};
+  const auto command = nfs_mount_command(need);
+  return command.ok() ? command->at(1) + " " + command->back() : "refused";
+}
+
+TEST(NfsCommand, takes_only_a_host_as_the_server_and_has_the_last_word_on_options) {
+  EXPECT_EQ(mount_line("nas.test"), "nas.test:/a nodev,rw,bg,fg,retry=0");
+  EXPECT_EQ(mount_line("fd00::1", true), "[fd00::1]:/a nodev,rw,bg,ro,fg,retry=0");
+  EXPECT_EQ(mount_line("[fd00::1]"), mount_line("fd00::1"));
+  for (const char* server : {"-oremount", "a,addr=b", "a b", "/etc"})
+    EXPECT_EQ(mount_line(server), "refused") << server;
+}
+
 TEST(Prepared, gives_a_container_only_the_devices_of_its_requests) {
   const Prepared prepared{.devices = {{"claim", {{"gpu/large"}, {"x/y=gpu"}}},
                                       {"claim", {{"nic"}, {"x/y=nic"}}},

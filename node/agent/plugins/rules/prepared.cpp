@@ -34,7 +34,7 @@ Status add_devices(const Prepared& prepared, const core::Container& container,
                    runtime::ContainerSpec& spec) {
   for (const auto& device : container.volumeDevices) {
     const auto found = prepared.volumes.find(device.name);
-    if (found == prepared.volumes.end())
+    if (found == prepared.volumes.end() || found->second.nfs)
       return {Code::invalid, "volume " + device.name + " is not a block volume of a CSI driver"};
     spec.devices.push_back({found->second.path, device.devicePath, found->second.read_only});
   }

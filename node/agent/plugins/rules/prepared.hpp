@@ -14,6 +14,7 @@ namespace shoal::plugins {
 struct PublishedVolume {
   std::string path;
   bool read_only = false;
+  bool nfs = false;
 };
 
 struct PreparedDevice {

@@ -7,7 +7,7 @@
 namespace shoal::plugins {
 
 std::string Use::resource() const {
-  if (driver.type == DriverType::dra) return driver.name + "/" + handle;
+  if (driver.type != DriverType::csi) return driver.name + "/" + handle;
   return controllers::unique_volume_name(driver.name, handle);
 }
 

@@ -10,16 +10,22 @@ Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
                            const core::Volume& volume, const std::string& volumes_dir,
                            VolumePlan& plan) {
   const Status no_drivers(Code::invalid, "CSI drivers need a node with --runtime cri");
+  const Status no_nfs(Code::invalid,
+                      "NFS needs a node with --runtime cri and a pod that is not static");
   if (volume.csi) return no_drivers;
+  if (volume.nfs) return no_nfs;
   SHOAL_ASSIGN(const auto bound, bound_volume(view, pod, volume));
   auto error = [&](const char* what) {
     return Status(Code::invalid, "persistentvolume \"" + bound->metadata.name + "\" " + what);
   };
   const auto& spec = bound->spec;
   if (spec.csi && !controllers::local_folder_of(*bound)) return no_drivers;
+  if (spec.nfs) return no_nfs;
   if (spec.volumeMode == "Block" || !spec.mountOptions.empty())
     return error("is a block device or has mount options, which only CSI drivers support");
   plan.kind = spec.hostPath ? VolumePlan::Kind::host_path : VolumePlan::Kind::persistent;
+  // Velero looks for the name of the PersistentVolume, and appends "mount" if its type is csi.
+  if (!spec.hostPath) plan.alias = bound->metadata.name + (spec.csi ? "/mount" : "");
   plan.read_only = volume.persistentVolumeClaim && volume.persistentVolumeClaim->readOnly;
   if (const auto folder = controllers::local_folder_of(*bound)) {
     plan.host_path = volumes_dir + "/" + folder->name;
@@ -33,7 +39,7 @@ Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
     plan.host_path_type = spec.hostPath->type.value_or("");
   } else {
     return error(
-        "has an unsupported type: use csi, local, hostPath or the StorageClass local-path");
+        "has an unsupported type: use csi, nfs, local, hostPath or the StorageClass local-path");
   }
   return {};
 }

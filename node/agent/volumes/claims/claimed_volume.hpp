@@ -6,7 +6,7 @@
 
 namespace shoal::agent {
 
-// Volumes of CSI drivers are an error here: node/agent/plugins sets them up. Local-path volumes are
+// CSI and NFS volumes are an error here: node/agent/plugins sets them up. Local-path volumes are
 // below `volumes_dir`. The error says what the pod is waiting for.
 Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
                            const core::Volume& volume, const std::string& volumes_dir,
