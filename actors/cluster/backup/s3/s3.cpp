@@ -58,12 +58,16 @@ class S3Request {
  public:
   // `target` follows the bucket. A query must be sorted and encoded, as signatures require.
   S3Request(const Bucket& bucket, const char* method, const std::string& target)
-      : bucket_(bucket), method_(method) {
-    set(CURLOPT_URL, (bucket.endpoint + "/" + bucket.name + target).c_str());
-    set(CURLOPT_CUSTOMREQUEST, method);
+      : S3Request(bucket, {method, bucket.endpoint + "/" + bucket.name + target}) {
+    bytes_max_ = answer_bytes_max;
     set(CURLOPT_AWS_SIGV4, ("aws:amz:" + bucket.region + ":s3").c_str());
     set(CURLOPT_USERNAME, bucket.access_key_id.c_str());
     set(CURLOPT_PASSWORD, bucket.secret_access_key.c_str());
+  }
+  S3Request(const Bucket& bucket, const SignedRequest& request)
+      : bucket_(bucket), method_(request.method) {
+    set(CURLOPT_URL, request.url.c_str());
+    set(CURLOPT_CUSTOMREQUEST, method_);
     set(CURLOPT_CONNECTTIMEOUT, connect_timeout_s);
     set(CURLOPT_LOW_SPEED_TIME, stall_timeout_s);
     set(CURLOPT_LOW_SPEED_LIMIT, slow_bytes_per_s);
@@ -88,7 +92,7 @@ class S3Request {
 
   // Returns the body of a successful answer, unless write_to() was called.
   Result<std::string> send(const std::string& body_sha256 = sha256_hex("")) {
-    add_header("x-amz-content-sha256: " + body_sha256);
+    if (!body_sha256.empty()) add_header("x-amz-content-sha256: " + body_sha256);
     set(CURLOPT_HTTPHEADER, headers_);
     const CURLcode result = curl_easy_perform(curl_);
     if (status() >= 300) return failure(refusal());
@@ -97,13 +101,13 @@ class S3Request {
     return std::move(answer_);
   }
 
- private:
   long status() const {
     long code = 0;
     curl_easy_getinfo(curl_, CURLINFO_RESPONSE_CODE, &code);
     return code;
   }
 
+ private:
   static size_t receive(char* bytes, size_t, size_t count, void* context) {
     auto& self = *static_cast<S3Request*>(context);
     if (self.output_ && self.status() == 200) {
@@ -112,7 +116,7 @@ class S3Request {
       return 0;
     }
     self.answer_.append(bytes, count);
-    return self.answer_.size() <= answer_bytes_max ? count : 0;
+    return self.answer_.size() <= self.bytes_max_ ? count : 0;
   }
 
   std::string refusal() const {
@@ -135,6 +139,7 @@ class S3Request {
   CURL* const curl_ = curl_easy_init();
   curl_slist* headers_ = nullptr;
   FILE* output_ = nullptr;
+  size_t bytes_max_ = signed_body_bytes_max;
   int write_error_ = 0;
   std::string answer_;
   char error_[CURL_ERROR_SIZE] = "";
@@ -194,23 +199,47 @@ std::string target_of(const Bucket& bucket, const Backup& backup) {
 
 }  // namespace
 
+Result<Listing> parse_listing(const Bucket& bucket, std::string_view xml) {
+  if (xml.find("<ListBucketResult") == xml.npos)
+    return Status(Code::invalid, bucket.endpoint + " does not answer like an S3 server");
+  Listing listing;
+  for (const auto object : elements(xml, "Contents"))
+    listing.objects.emplace_back(element(object, "Key"),
+                                 std::strtoull(element(object, "Size").c_str(), nullptr, 10));
+  if (element(xml, "IsTruncated") == "true") listing.next = element(xml, "NextContinuationToken");
+  return listing;
+}
+
+Result<std::string> send_signed(const Bucket& bucket, const SignedRequest& wanted) {
+  S3Request request(bucket, wanted);
+  if (!wanted.range.empty()) request.add_header("range: " + std::string(wanted.range));
+  if (!wanted.body.empty()) {
+    RunningDigest md5(EVP_md5());
+    md5.add(wanted.body);
+    request.add_header("content-md5: " + encode_base64(md5.finish()));
+    request.add_header("content-type: application/octet-stream");
+    request.set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(wanted.body.size()));
+    request.set(CURLOPT_POSTFIELDS, wanted.body.data());
+  }
+  auto answer = request.send("");
+  if (request.status() == 404) return Status(Code::not_found, answer.status().message());
+  return answer;
+}
+
 Result<Backups> list_bucket(const Bucket& bucket, std::string_view series) {
   Backups backups;
   const auto query = "list-type=2&prefix=" + query_encoded(bucket.prefix + std::string(series));
   std::string next;
   for (int page = 0; page < pages_max; ++page) {
     SHOAL_ASSIGN(const auto xml, S3Request(bucket, "GET", "?" + next + query).send());
-    if (xml.find("<ListBucketResult") == xml.npos)
-      return Status(Code::invalid, bucket.endpoint + " does not answer like an S3 server");
-    for (const auto object : elements(xml, "Contents")) {
-      const std::string key = element(object, "Key");
+    SHOAL_ASSIGN(const auto listing, parse_listing(bucket, xml));
+    for (const auto& [key, bytes] : listing.objects) {
       if (!key.starts_with(bucket.prefix + std::string(series))) continue;
-      const uint64_t bytes = std::strtoull(element(object, "Size").c_str(), nullptr, 10);
       if (const auto backup = parse_backup(key.substr(bucket.prefix.size()), bytes))
         backups.push_back(*backup);
     }
-    if (element(xml, "IsTruncated") != "true") return backups;
-    next = "continuation-token=" + query_encoded(element(xml, "NextContinuationToken")) + "&";
+    if (!listing.next) return backups;
+    next = "continuation-token=" + query_encoded(*listing.next) + "&";
   }
   return Status(Code::too_large, bucket.url() + " has too many objects; use another folder");
 }

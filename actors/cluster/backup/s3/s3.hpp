@@ -25,4 +25,21 @@ Result<Backup> upload_backup(const Bucket& bucket, Backup backup, const Pieces& 
 Status download_backup(const Bucket& bucket, const Backup& backup, const std::string& file);
 Status delete_backup(const Bucket& bucket, const Backup& backup);
 
+struct Listing {
+  std::vector<std::pair<std::string, uint64_t>> objects;  // keys and sizes
+  std::optional<std::string> next;                        // the token of the next page
+};
+// The error is `invalid`.
+Result<Listing> parse_listing(const Bucket& bucket, std::string_view xml);
+
+// A request whose URL contains the signature, so that the Bucket needs no credentials.
+struct SignedRequest {
+  const char* method = "GET";
+  std::string url = "";
+  std::string_view body = "", range = "";  // the second is the value of that header
+};
+inline constexpr size_t signed_body_bytes_max = 256 << 20;
+// Returns the body of the answer. The error is not_found for status 404.
+Result<std::string> send_signed(const Bucket& bucket, const SignedRequest& request);
+
 }  // namespace shoal::backup
