@@ -11,7 +11,6 @@ namespace {
 
 constexpr std::string_view driver = "local-path.shoal.dev";
 constexpr std::string_view folder_finalizer = "shoal.dev/local-path";
-constexpr std::string_view folder_created_key = "shoal.dev/folder-created";
 constexpr std::string_view hostname_label = "kubernetes.io/hostname";
 
 std::string_view unsupported_feature(const core::PersistentVolumeClaim& claim,
@@ -32,28 +31,9 @@ std::string_view unsupported_feature(const core::PersistentVolumeClaim& claim,
 }
 
 core::PersistentVolume new_volume(const LocalPathProvisioner::Observed& observed) {
-  const auto& claim = *observed.claim;
-  const auto& node = observed.node->metadata;
-  core::PersistentVolume volume;
-  volume.metadata.name = provisioned_name(claim);
-  volume.metadata.annotations[provisioned_by_key] = driver;
-  volume.metadata.finalizers.emplace_back(folder_finalizer);
-  auto& spec = volume.spec;
-  spec.capacity["storage"] = storage_in(claim.spec.resources.requests);
-  spec.accessModes = claim.spec.accessModes;
-  spec.claimRef.emplace() = reference_to(claim);
-  spec.storageClassName = observed.storage_class->metadata.name;
-  spec.persistentVolumeReclaimPolicy = observed.storage_class->reclaimPolicy.value_or("Delete");
-  auto& source = spec.csi.emplace();
-  source.driver = driver;
-  source.volumeHandle = volume.metadata.name;
-  source.volumeAttributes["node"] = node.name;
-  auto& term = spec.nodeAffinity.emplace().required.emplace().nodeSelectorTerms.emplace_back();
-  auto& requirement = term.matchExpressions.emplace_back();
-  const auto* hostname = node.labels.get(hostname_label);
-  requirement.key = hostname_label;
-  requirement.operator_ = "In";
-  requirement.values = {hostname ? *hostname : node.name};
+  auto volume = local_volume(*observed.claim, *observed.node, provisioned_name(*observed.claim));
+  volume.spec.persistentVolumeReclaimPolicy =
+      observed.storage_class->reclaimPolicy.value_or("Delete");
   return volume;
 }
 
@@ -109,6 +89,31 @@ void enqueue_claim_of_deleted(const ObjectChange& seen, const objects::View&,
 }
 
 }  // namespace
+
+core::PersistentVolume local_volume(const core::PersistentVolumeClaim& claim, const core::Node& on,
+                                    const std::string& name) {
+  const auto& node = on.metadata;
+  core::PersistentVolume volume;
+  volume.metadata.name = name;
+  volume.metadata.annotations[provisioned_by_key] = driver;
+  volume.metadata.finalizers.emplace_back(folder_finalizer);
+  auto& spec = volume.spec;
+  spec.capacity["storage"] = storage_in(claim.spec.resources.requests);
+  spec.accessModes = claim.spec.accessModes;
+  spec.claimRef.emplace() = reference_to(claim);
+  spec.storageClassName = storage_class_of(claim);
+  auto& source = spec.csi.emplace();
+  source.driver = driver;
+  source.volumeHandle = volume.metadata.name;
+  source.volumeAttributes["node"] = node.name;
+  auto& term = spec.nodeAffinity.emplace().required.emplace().nodeSelectorTerms.emplace_back();
+  auto& requirement = term.matchExpressions.emplace_back();
+  const auto* hostname = node.labels.get(hostname_label);
+  requirement.key = hostname_label;
+  requirement.operator_ = "In";
+  requirement.values = {hostname ? *hostname : node.name};
+  return volume;
+}
 
 std::optional<LocalFolder> local_folder_of(const core::PersistentVolume& volume) {
   const auto& source = volume.spec.csi;

@@ -28,6 +28,12 @@ struct LocalPathProvisioner {
 // Creates the default class `local-path` if the cluster has no StorageClass at all.
 objects::Plan plan_local_path_class(const objects::View& view);
 
+// Returns a volume for this claim, without a reclaim policy. It and its folder have this name.
+core::PersistentVolume local_volume(const core::PersistentVolumeClaim& claim, const core::Node& on,
+                                    const std::string& name);
+
+inline constexpr std::string_view folder_created_key = "shoal.dev/folder-created";
+
 struct LocalFolder {
   std::string node;
   std::string name;  // one component of a path
