@@ -6,6 +6,7 @@
 #include "actors/api/writes/registry/metadata_rules.hpp"
 #include "actors/api/writes/registry/scale.hpp"
 #include "actors/api/writes/registry/write_steps.hpp"
+#include "actors/cluster/backup/rules/volume_names.hpp"
 #include "schema/kinds/autoscaling/autoscaling.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -109,6 +110,9 @@ Result<PlannedWrite> plan_binding(const WriteContext& context, const objects::Vi
   auto resource = resource_name(pods);
   auto name = call.target.name.empty() ? asked.metadata.name : call.target.name;
   SHOAL_TRY(check_binding(asked, name));
+  // The pod gets the annotations without admission.
+  if (asked.metadata.annotations.contains(backup::command_annotation))
+    return forbidden(resource, name, "a binding cannot set shoal.dev/backup-command");
   auto existing = view.get(pods, call.target.namespace_, name);
   if (!existing) return not_found(resource, name);
   schema::Box next = existing->clone();
