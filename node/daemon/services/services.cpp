@@ -62,7 +62,7 @@ constexpr Service service_table[] = {
     {add_controller_sessions,  role_replica,  needs_cryptography | needs_sockets},
     {add_image_api,            role_replica,  needs_pods | needs_host | needs_network},
     {add_machine,              serving_roles, needs_pods | needs_host},
-    {add_backups,              role_replica,  needs_pods | needs_host | needs_cryptography},
+    {add_backups,              serving_roles, needs_pods | needs_host | needs_network},
     {add_agents,               serving_roles, needs_pods},
     {add_faults,               all_roles,     needs_host},
     {add_fault_api,            role_replica,  needs_host},

@@ -2,4 +2,4 @@
 shoal_module(node_backup
              LINKS backup_job backup_rules node_sync apiserver authorization cluster_rules disk_pressure metrics logging
              TEST_LINKS controllers_testing)
-add_subdirectory(job)
+shoal_subfolders()

@@ -1,5 +1,5 @@
 #pragma once
-// Reads the objects that control backups from a view. For this folder only.
+// Reads the objects that control backups from a view. For this folder and those below it.
 
 #include "actors/cluster/backup/rules/settings.hpp"
 #include "schema/kinds/core/core.hpp"

@@ -26,12 +26,15 @@ set(SHOAL_LIBRARIES
     "network        node/network node/network/dns/records node/network/dns/sync node/operations/doctor"
     "node           node node/agent/kubelet node/api/inspection node/api/sessions node/daemon/hosting/streams"
     "node           node/guard/fencing node/runtime/images"
+    "volume_rules   node/operations/backup/volume_rules"
+    "volume_backups node/operations/backup/volumes"
     "daemon         node/api node/daemon node/options"
     # The smaller programs of a node link only these parts of it.
     "dns            node/network/dns"
     "dns_server     node/network/dns/server"
     "guard          node/base/spawn node/guard node/network/child"
     "s3             actors/cluster/backup/s3"
+    "restic         node/operations/backup/restic"
     # shoal, and the programs that it starts.
     "cli            tools"
     "chaos          actors/chaos/checkers tools/chaos tools/cli/chaos tools/sdk/scenario"

@@ -1,4 +1,4 @@
-// shoal-backup carries out one Task for shoald; see job.hpp.
+// shoal-backup carries out one Task or one Order for shoald; see job.hpp.
 
 #include <fmt/format.h>
 #include <poll.h>
@@ -21,7 +21,10 @@
 #include "actors/cluster/recovery/recovery.hpp"
 #include "node/operations/backup/job/job.hpp"
 #include "node/operations/backup/job/recovery_key.hpp"
+#include "node/operations/backup/restic/restic.hpp"
 #include "schema/base/files.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/time.hpp"
 #include "storage/log/directory/version_file.hpp"
@@ -175,7 +178,20 @@ Outcome upload(const Task& task) {
   return {true, pruned.ok() ? "" : "old backups cannot be deleted: " + pruned.message()};
 }
 
+Result<std::string> ask_node(const json::Value& question) {
+  std::string line;
+  if (write_all(STDIN_FILENO, json::print(question) + "\n")) std::getline(std::cin, line);
+  const json::Value answer = json::parse_or_null(line);
+  if (answer.find("text")) return json::text_at(answer, "text");
+  return Status(Code::internal, json::text_at(answer, "error", "shoald does not answer"));
+}
+
 Outcome carry_out(std::string_view line) {
+  if (const json::Value order = json::parse_or_null(line); order.find("ticket")) {
+    const OrderResult result = carry_out_order(order_in(order), ask_node);
+    // shoald ends this process instead of answering.
+    return {ask_node(json::Members{{"ask", "report"}, {"result", json_of(result)}}).ok()};
+  }
   const auto task = parse_task(line);
   if (task.ok() && task->step == Task::Step::upload) return upload(*task);
   const Status status = task.ok() ? save(*task) : task.status();

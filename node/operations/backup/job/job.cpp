@@ -62,13 +62,16 @@ std::string print_outcome(const Outcome& outcome) {
 }
 
 Result<std::unique_ptr<Job>> Job::start(const std::string& program, const Task& task) {
+  return start(program, print_task(task));
+}
+
+Result<std::unique_ptr<Job>> Job::start(const std::string& program, const std::string& line) {
   int ends[2];
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
     return cannot_run(program, std::strerror(errno));
   std::unique_ptr<Job> job(new Job());
   job->socket_.reset(ends[0]);
   // The limits of the settings make the task fit into the socket's buffer.
-  const std::string line = print_task(task);
   const bool sent = send(ends[0], line.data(), line.size(), MSG_DONTWAIT) == std::ssize(line);
   const node::Spawn spawn{{job_program}, program, {ends[1], STDOUT_FILENO, STDERR_FILENO}};
   const auto pid =
@@ -85,6 +88,21 @@ Job::~Job() {
   if (pid_ == 0) return;
   kill(pid_, SIGKILL);
   for (int ms = 0; ms < kill_wait_ms && waitpid(pid_, nullptr, WNOHANG) == 0; ++ms) usleep(1000);
+}
+
+std::string Job::take_line() {
+  char bytes[16 << 10];
+  const ssize_t size = recv(socket_.get(), bytes, sizeof bytes, MSG_DONTWAIT);
+  if (size > 0) received_.append(bytes, size);
+  return received_.ends_with('\n') ? std::exchange(received_, "") : "";
+}
+
+// The job has read all earlier lines, so the buffer has room. If not, the shutdown ends the job.
+void Job::send_line(std::string line) {
+  line += '\n';
+  if (send(socket_.get(), line.data(), line.size(), MSG_DONTWAIT | MSG_NOSIGNAL) !=
+      std::ssize(line))
+    shutdown(socket_.get(), SHUT_WR);
 }
 
 std::optional<Outcome> Job::outcome() {

@@ -50,17 +50,24 @@ std::string print_outcome(const Outcome& outcome);
 class Job {
  public:
   static Result<std::unique_ptr<Job>> start(const std::string& program, const Task& task);
+  // `line` is a Task, or an Order for a volume. The job of an order asks questions, one line at a
+  // time, and waits for each answer. The last one contains its result.
+  static Result<std::unique_ptr<Job>> start(const std::string& program, const std::string& line);
   ~Job();  // kills the process
   Job(const Job&) = delete;
 
   // Does not block. Returns nothing while the process runs. Do not call it again after it has
   // returned an outcome.
   std::optional<Outcome> outcome();
+  // These do not block. take_line() returns "" until a line is complete.
+  std::string take_line();
+  void send_line(std::string line);
 
  private:
   Job() = default;
   pid_t pid_ = 0;
   Fd socket_;
+  std::string received_;
 };
 
 }  // namespace shoal::backup

@@ -1,0 +1,172 @@
+// The steps of a backup and of a restore. Each snapshot contains one folder, `data`.
+
+#include <fmt/format.h>
+#include <sched.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+
+#include <filesystem>
+
+#include "node/operations/backup/restic/restic.hpp"
+#include "node/operations/backup/volume_rules/snapshots.hpp"
+#include "schema/base/files.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "schema/base/text.hpp"
+
+namespace shoal::backup {
+namespace {
+
+constexpr unsigned long follows_no_links = 0x2000;  // ST_NOSYMFOLLOW, which glibc 2.36 lacks
+constexpr int exit_incomplete = 3;
+constexpr size_t searched_snapshots_max = 64;
+
+// restic runs as root, while a pod can replace any folder by a link, and a worker can forge a
+// snapshot. So restic sees the files through a mount on which the kernel follows no links and
+// opens no devices. Only this thread and its children have that mount.
+Status mount_confined(const std::string& folder, const std::string& target, unsigned long flags) {
+  mkdir(target.c_str(), 0700);
+  flags |= MS_REMOUNT | MS_BIND | MS_NOSYMFOLLOW | MS_NODEV | MS_NOSUID | MS_NOEXEC;
+  struct statvfs mounted{};
+  if (unshare(CLONE_NEWNS) != 0 || mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0 ||
+      mount(folder.c_str(), target.c_str(), nullptr, MS_BIND, nullptr) != 0 ||
+      mount(nullptr, target.c_str(), nullptr, flags, nullptr) != 0 ||
+      statvfs(target.c_str(), &mounted) != 0)
+    return file_status("cannot mount " + folder);
+  if (mounted.f_flag & follows_no_links) return {};
+  return {Code::internal, "backups of volumes need Linux 5.10 or later"};
+}
+
+Result<VolumeSnapshots> snapshots_in(Restic& restic) {
+  SHOAL_ASSIGN(const bool exists, restic.repository_exists());
+  if (!exists) return VolumeSnapshots();
+  SHOAL_ASSIGN(const auto output, restic.run({"snapshots", "--json"}));
+  return parse_snapshots(output);
+}
+
+Result<std::string> choose_group(Restic& restic) {
+  struct statx facts{};
+  if (statx(AT_FDCWD, "data", 0, STATX_INO | STATX_BTIME, &facts) != 0) return file_status("data");
+  std::error_code error;
+  const bool is_empty = std::filesystem::is_empty("data", error);
+  SHOAL_ASSIGN(const auto earlier, is_empty ? snapshots_in(restic) : VolumeSnapshots());
+  return group_of(fmt::format("folder-{}-{}", facts.stx_ino, facts.stx_btime.tv_sec), is_empty,
+                  earlier);
+}
+
+// Returns restic's summary.
+Result<json::Value> take_snapshot(const Order& order, Restic& restic) {
+  SHOAL_ASSIGN(const auto group, choose_group(restic));
+  std::vector<std::string> words{"backup", "--json", "--cleanup-cache", "--host=" + group, "data"};
+  if (order.ticket.volume.empty()) words.push_back("--exclude=*.part");
+  SHOAL_ASSIGN(const auto run, restic.attempt(words));
+  json::Value summary = json::parse_or_null(split_at(trim(run.output), '\n').back());
+  const std::string id = json::text_at(summary, "snapshot_id");
+  if (id.empty()) return failure_of("backup", run);
+  if (run.exit_code == 0 || (run.exit_code == exit_incomplete && only_vanished_files(run.errors)))
+    return summary;
+  SHOAL_TRY(restic.run({"forget", id}));  // a restore would choose it
+  return failure_of("backup", run);
+}
+
+// Old snapshots are deleted only after the check has found all parts of the new one.
+Result<OrderResult> save_folder(const Order& order, Restic& restic, const AskNode& ask) {
+  if (access(order.folder.c_str(), F_OK) != 0)
+    return Status(Code::not_found,
+                  "the folder " + order.folder +
+                      " does not exist; mount its disk, or run `shoal volume restore`");
+  SHOAL_TRY(mount_confined(order.folder, "data", MS_RDONLY));
+  SHOAL_ASSIGN(const bool exists, restic.repository_exists());
+  if (!exists) SHOAL_TRY(restic.create_repository());
+  if (!order.command.words.empty()) SHOAL_TRY(ask(json::Members{{"ask", "command"}}));
+  SHOAL_ASSIGN(const auto summary, take_snapshot(order, restic));
+  const auto subset = fmt::format("--read-data-subset={}/{}", order.read_part, check_parts);
+  SHOAL_TRY(restic.run({"check", order.read_part ? subset : "--with-cache"}));
+  SHOAL_TRY(restic.run({"forget", "--group-by=host",
+                        fmt::format("--keep-last={}", order.retention.newest),
+                        fmt::format("--keep-daily={}", order.retention.days)}));
+  if (order.read_part && exists) SHOAL_TRY(restic.run({"prune"}));
+  SHOAL_ASSIGN(const auto snapshots, snapshots_in(restic));
+  OrderResult result{"the bucket has not kept the new backup; check the clock of the node"};
+  result.bytes = json::integer_at(summary, "total_bytes_processed");
+  for (const auto& each : snapshots) {
+    result.snapshots.push_back(each.time_s);
+    if (each.id.starts_with(json::text_at(summary, "snapshot_id"))) result.error.clear();
+  }
+  return result;
+}
+
+// The folder must be new, or its files would mix with the restored ones.
+Status open_staging(const Order& order) {
+  const std::string staging = staging_folder(order.work);
+  if (mkdir(staging.c_str(), 0700) != 0) return file_status(staging);
+  return mount_confined(staging, "target", 0);
+}
+
+// Moves a restored file or folder to its place, when all of it is on the disk. Replaces nothing.
+Status move_in(const std::string& from, const std::filesystem::path& to, int open_flags) {
+  const Fd restored(open(from.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC | open_flags));
+  if (!restored || syncfs(restored.get()) != 0) return file_status(from);
+  if (renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), RENAME_NOREPLACE) != 0)
+    return file_status(to);
+  return sync_directory(to.parent_path());
+}
+
+Result<OrderResult> restore_folder(const Order& order, Restic& restic) {
+  if (access(order.folder.c_str(), F_OK) == 0)
+    return OrderResult{.error = "the folder " + order.folder + " exists", .folder_exists = true};
+  SHOAL_ASSIGN(const auto snapshots, snapshots_in(restic));
+  SHOAL_ASSIGN(const auto chosen, choose_snapshot(snapshots, order.at_s));
+  SHOAL_ASSIGN(const auto stats, restic.run({"stats", "--json", chosen.id}));
+  const int64_t bytes = json::integer_at(json::parse_or_null(stats), "total_size");
+  std::error_code error;
+  if (bytes > int64_t(std::filesystem::space(".", error).available) - order.free_min)
+    return Status(
+        Code::too_large,
+        fmt::format("the node's disk is too full: the files need {} MiB, and {} MiB must stay free",
+                    bytes >> 20, order.free_min >> 20));
+  SHOAL_TRY(open_staging(order));
+  SHOAL_TRY(restic.run({"restore", "--target=target", chosen.id}));
+  SHOAL_TRY(move_in(staging_folder(order.work) + "/data", order.folder, O_DIRECTORY));
+  return OrderResult{.snapshots = {chosen.time_s}, .bytes = bytes};
+}
+
+// The state of the cluster may be older than the newest snapshot, so older ones are searched too.
+Result<OrderResult> restore_blobs(const Order& order, Restic& restic) {
+  SHOAL_ASSIGN(const auto snapshots, snapshots_in(restic));
+  SHOAL_TRY(open_staging(order));
+  auto missing = order.files;
+  for (size_t age = 0; age < std::min(snapshots.size(), searched_snapshots_max) && !missing.empty();
+       ++age) {
+    std::vector<std::string> words{"restore", "--target=target", snapshots.rbegin()[age].id};
+    for (const auto& file : missing) words.push_back("--include=/data/" + file);
+    SHOAL_TRY(restic.run(words));
+    for (const auto& file : std::exchange(missing, {})) {
+      const std::filesystem::path place = order.folder + "/" + file;
+      std::error_code error;
+      std::filesystem::create_directories(place.parent_path(), error);
+      const Status moved = move_in(staging_folder(order.work) + "/data/" + file, place, 0);
+      if (std::filesystem::exists(place, error)) continue;
+      if (moved.code() != Code::not_found) SHOAL_TRY(moved);
+      missing.push_back(file);
+    }
+  }
+  return OrderResult();
+}
+
+Result<OrderResult> attempt_order(const Order& order, const AskNode& ask) {
+  mkdir(order.work.c_str(), 0700);
+  if (chdir(order.work.c_str()) != 0) return file_status(order.work);
+  SHOAL_ASSIGN(auto restic, Restic::open(order, ask));
+  if (!order.ticket.restores) return save_folder(order, restic, ask);
+  return order.ticket.volume.empty() ? restore_blobs(order, restic) : restore_folder(order, restic);
+}
+
+}  // namespace
+
+OrderResult carry_out_order(const Order& order, const AskNode& ask) {
+  const auto result = attempt_order(order, ask);
+  return result.ok() ? *result : OrderResult{result.status().message()};
+}
+
+}  // namespace shoal::backup

@@ -1,0 +1,288 @@
+#include "node/operations/backup/volume_rules/dispatch.hpp"
+
+#include <fmt/format.h>
+
+#include <map>
+
+#include "actors/cluster/backup/rules/schedule.hpp"
+#include "actors/controllers/persistent_volume/local_path.hpp"
+#include "actors/controllers/persistent_volume/volume_claims.hpp"
+#include "node/operations/backup/volume_rules/signed_url.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/base/sha256.hpp"
+#include "schema/base/text.hpp"
+
+namespace shoal::backup {
+namespace {
+
+constexpr int64_t read_every_s = 86400;
+constexpr std::string_view restic_folders[] = {"data", "index", "keys", "snapshots"};
+
+const std::string* restore_request(const core::PersistentVolume& volume) {
+  return volume.metadata.annotations.get(restore_annotation);
+}
+
+// The names of the volumes by their node, and by whether they wait for a restore.
+struct VolumesByNode {
+  static constexpr std::string_view sources[] = {"/persistentvolumes/"};
+  static VolumesByNode derive(const objects::View& view) {
+    VolumesByNode index;
+    for (const auto& volume : view.list<core::PersistentVolume>(""))
+      if (const auto folder = controllers::local_folder_of(*volume);
+          folder && controllers::has_folder(*volume))
+        index.names[{folder->node, restore_request(*volume) != nullptr}].push_back(
+            volume->metadata.name);
+    return index;
+  }
+  std::map<std::pair<std::string, bool>, std::vector<std::string>> names;
+};
+
+std::vector<Source> sources_of_node(const Situation& situation, bool restores) {
+  const auto index = situation.view.derived<VolumesByNode>();
+  const auto found = index->names.find({situation.node, restores});
+  std::vector<Source> sources;
+  if (found != index->names.end())
+    for (const auto& name : found->second)
+      if (auto source = source_of(situation.view, name)) sources.push_back(std::move(*source));
+  return sources;
+}
+
+// Here and below, a Source without a volume stands for the images of the node.
+std::string id_of(const Situation& situation, const Source& source) {
+  const std::string subject = source.volume
+                                  ? source.volume->metadata.uid + " " + source.claim->metadata.uid
+                                  : situation.node;
+  return sha256_hex(situation.series + " " + subject).substr(0, 24);
+}
+
+std::optional<Source> own_source(const Situation& situation, const Ticket& ticket) {
+  if (ticket.volume.empty()) return situation.is_self ? std::optional(Source()) : std::nullopt;
+  const auto source = source_of(situation.view, ticket.volume);
+  return source && source->node == situation.node ? source : std::nullopt;
+}
+
+Repository described(Repository repository, const Source& source) {
+  if (!source.volume) return repository;
+  const auto& spec = source.volume->spec;
+  repository.claim = full_name(*source.claim);
+  repository.claim_uid = source.claim->metadata.uid;
+  repository.size = controllers::storage_in(spec.capacity).to_string();
+  repository.storage_class = spec.storageClassName;
+  if (!spec.accessModes.empty()) repository.access_mode = spec.accessModes.front();
+  repository.reclaim_policy = spec.persistentVolumeReclaimPolicy;
+  return repository;
+}
+
+// Data never leaves its namespace.
+std::optional<Repository> repository_to_restore(const objects::View& view, const Source& source) {
+  const std::string* request = restore_request(*source.volume);
+  if (!request) return std::nullopt;
+  const auto found = find_repository(view, request->substr(0, request->find(' ')));
+  return found && found->claim.starts_with(source.claim->metadata.namespace_ + "/") ? found
+                                                                                    : std::nullopt;
+}
+
+std::optional<Repository> permitted_repository(const Situation& situation, const Ticket& ticket) {
+  const auto source = own_source(situation, ticket);
+  if (!source || ticket.bucket != situation.settings.bucket->location()) return std::nullopt;
+  const auto found = !ticket.restores ? find_repository(situation.view, id_of(situation, *source))
+                     : source->volume ? repository_to_restore(situation.view, *source)
+                                      : find_repository(situation.view, ticket.repository);
+  return found && found->id == ticket.repository ? found : std::nullopt;
+}
+
+bool mounts_claim(const core::Pod& pod, const core::Container& container,
+                  const std::string& claim) {
+  return std::ranges::any_of(pod.spec.volumes, [&](const core::Volume& volume) {
+    return controllers::claim_of(pod, volume) == claim &&
+           std::ranges::count(container.volumeMounts, volume.name, &core::VolumeMount::name) > 0;
+  });
+}
+
+PodCommand command_before(const objects::View& view, const Source& source) {
+  const auto& claim = source.claim->metadata;
+  for (const auto& pod : view.by_index<core::Pod>("node", source.node)) {
+    const std::string* text = pod->metadata.annotations.get(command_annotation);
+    if (!text || pod->metadata.namespace_ != claim.namespace_) continue;
+    const auto& containers = pod->spec.containers;
+    const auto first = std::ranges::find_if(
+        containers, [&](const auto& each) { return mounts_claim(*pod, each, claim.name); });
+    auto words = json::texts_at(json::parse_or_null(*text), {});
+    if (words.empty()) words = {"sh", "-c", *text};
+    for (const auto& status : pod->status.containerStatuses)
+      if (first != containers.end() && status.name == first->name && status.state.running)
+        return {pod->metadata.name, pod->metadata.uid, status.name, status.restartCount, words};
+  }
+  return {};
+}
+
+// A time in the future counts as long ago, so that a wrong clock cannot stop the backups.
+bool has_passed(int64_t duration_s, int64_t since_s, int64_t now_s) {
+  return std::abs(now_s - since_s) >= duration_s;
+}
+
+objects::Operation end_restore(core::PersistentVolume volume, const OrderResult& result) {
+  volume.metadata.annotations.erase(restore_annotation);
+  volume.metadata.annotations[restored_annotation] = json::print(json_of(result));
+  return objects::update_of(std::move(volume));
+}
+
+Repository after_backup(Repository next, const Ticket& ticket, const OrderResult& result,
+                        int64_t now_s) {
+  ++next.attempts;
+  next.attempted_s = now_s;
+  if (ticket.request == next.request) next.served = next.request;
+  next.error = result.error;
+  next.failures = result.error.empty() ? 0 : next.failures + 1;
+  if (!result.error.empty()) return next;
+  next.bucket = ticket.bucket;
+  next.good_s = std::clamp<int64_t>(ticket.began_s, 1, now_s);
+  next.good = result;
+  if (next.claim.empty()) next.images = ticket.images;
+  if (has_passed(read_every_s, next.read_s, next.good_s)) {
+    ++next.reads;
+    next.read_s = next.good_s;
+  }
+  return next;
+}
+
+// Returns the place of a file or folder in restic's layout for S3, or nothing for any other path.
+std::optional<std::string> stored_path(const std::string& path) {
+  if (path == "config") return path;
+  const auto parts = split_at(path, '/');
+  if (parts.size() != 2 || !std::ranges::count(restic_folders, parts[0])) return std::nullopt;
+  const std::string_view name = parts[1];
+  if (name.empty()) return path;
+  if (name.size() != 64 || name.find_first_not_of("0123456789abcdef") != name.npos)
+    return std::nullopt;
+  return parts[0] == "data" ? fmt::format("data/{}/{}", name.substr(0, 2), name) : path;
+}
+
+}  // namespace
+
+bool is_due(const Repository& repository, const Settings& settings, int64_t now_s) {
+  if (repository.attempted_s == now_s) return false;  // bounds the writes that a worker can cause
+  if (repository.request != repository.served) return true;
+  if (settings.interval_s == 0) return false;
+  if (repository.failures > 0)
+    return has_passed(retry_delay_s(int(repository.failures)), repository.attempted_s, now_s);
+  return repository.bucket != settings.bucket->location() ||
+         has_passed(settings.interval_s, repository.good_s, now_s);
+}
+
+bool has_volume_work(const objects::View& view, const std::string& node, bool restores) {
+  return view.derived<VolumesByNode>()->names.contains({node, restores});
+}
+
+Order order_for(const Situation& situation, const Repository& repository) {
+  Order order{.bucket = *situation.settings.bucket, .retention = situation.settings.retention};
+  order.bucket.access_key_id = order.bucket.secret_access_key = "";
+  order.ticket = {.repository = repository.id,
+                  .bucket = order.bucket.location(),
+                  .request = repository.request,
+                  .attempt = repository.attempts,
+                  .began_s = situation.now_s};
+  return order;
+}
+
+Dispatch next_backup(const Situation& situation, std::vector<std::string> images,
+                     const std::string& salt) {
+  auto sources = sources_of_node(situation, false);
+  std::erase_if(sources, [](const Source& each) { return is_excluded(*each.claim); });
+  if (!images.empty()) sources.emplace_back();
+  Dispatch next;
+  std::optional<std::pair<Source, Repository>> chosen;  // the one that has waited longest
+  for (const Source& source : sources) {
+    const std::string id = id_of(situation, source);
+    const auto found = find_repository(situation.view, id);
+    if (!found) {
+      const Repository made{
+          .id = id, .salt = salt, .node = situation.node, .created_s = situation.now_s};
+      if (!next.write)
+        next.write = objects::create_of(config_map_of(situation.view, described(made, source)));
+      continue;
+    }
+    if (is_due(*found, situation.settings, situation.now_s) &&
+        (!chosen || found->attempted_s < chosen->second.attempted_s))
+      chosen.emplace(source, *found);
+  }
+  if (!chosen) return next;
+  const auto& [source, repository] = *chosen;
+  Order& order = next.order.emplace(order_for(situation, repository));
+  // A part with damage is read again by each attempt, so the error stays.
+  if (has_passed(read_every_s, repository.read_s, situation.now_s))
+    order.read_part = repository.reads % check_parts + 1;
+  if (source.volume) {
+    order.ticket.volume = source.volume->metadata.name;
+    order.folder = source.folder;
+    order.command = command_before(situation.view, source);
+  } else {
+    order.ticket.images = std::move(images);
+  }
+  return next;
+}
+
+Dispatch next_restore(const Situation& situation) {
+  const auto sources = sources_of_node(situation, true);
+  if (sources.empty()) return {};
+  const Source& source = sources.front();
+  const std::string& request = *restore_request(*source.volume);
+  const auto repository = repository_to_restore(situation.view, source);
+  const auto at_s = parse_integer<int64_t>(split_at(request, ' ').back());
+  if (!repository || !at_s)
+    return {.write = end_restore(*source.volume, {"the claim's namespace has no such backup"})};
+  Order order = order_for(situation, *repository);
+  order.ticket.volume = source.volume->metadata.name;
+  order.ticket.restores = true;
+  order.ticket.request = request;
+  order.folder = source.folder;
+  order.at_s = *at_s;
+  return {.order = std::move(order)};
+}
+
+std::vector<objects::Operation> record_result(const Situation& situation, const Ticket& ticket,
+                                              const OrderResult& result) {
+  const auto repository = permitted_repository(situation, ticket);
+  if (!repository) return {};
+  const Source source = *own_source(situation, ticket);
+  std::vector<objects::Operation> writes;
+  const auto store = [&](const Repository& next) {
+    writes.push_back(objects::update_of(config_map_of(situation.view, next)));
+  };
+  if (!ticket.restores) {
+    if (ticket.attempt == repository->attempts &&
+        is_due(*repository, situation.settings, situation.now_s))
+      store(after_backup(described(*repository, source), ticket, result, situation.now_s));
+  } else if (source.volume && *restore_request(*source.volume) == ticket.request) {
+    writes.push_back(end_restore(*source.volume, result));
+    // Its backups have failed while the folder was missing.
+    if (auto own = find_repository(situation.view, id_of(situation, source));
+        own && result.error.empty()) {
+      own->request = "restored " + std::to_string(situation.now_s);
+      if (own->failures > 0) store(*own);
+    }
+  }
+  return writes;
+}
+
+Result<std::string> grant(const Situation& situation, const Ticket& ticket,
+                          const FileRequest& request) {
+  const auto repository = permitted_repository(situation, ticket);
+  if (!repository)
+    return Status(Code::forbidden, "the repository is not, or no longer, for " + situation.node);
+  const auto path = stored_path(request.path);
+  const bool lists = request.path.ends_with('/');
+  const bool writes = request.method == "PUT" || request.method == "DELETE";
+  if (!path || (writes ? lists || ticket.restores : request.method != "GET"))
+    return Status(Code::forbidden, "the order does not permit this request");
+  const Bucket& bucket = *situation.settings.bucket;
+  const std::string key = bucket.prefix + repository->folder() + *path;
+  if (!lists)
+    return signed_url(bucket, request.method, "/" + bucket.name + "/" + key, {}, situation.now_s);
+  UrlQuery query{{"list-type", "2"}, {"prefix", key}};
+  if (!request.page.empty()) query["continuation-token"] = request.page;
+  return signed_url(bucket, "GET", "/" + bucket.name, query, situation.now_s);
+}
+
+}  // namespace shoal::backup

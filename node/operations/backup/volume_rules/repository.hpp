@@ -1,0 +1,71 @@
+#pragma once
+// Repository describes one repository of restic in the bucket. It holds the backups of one volume,
+// or of the pushed images of one node. Its ConfigMap outlives the claim. Pure.
+
+#include "actors/cluster/backup/rules/volume_names.hpp"
+#include "node/operations/backup/volume_rules/order.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
+#include "storage/objects/view.hpp"
+
+namespace shoal::backup {
+
+struct Repository {
+  std::string id;
+  std::string salt;  // random; the password is derived from it and a key of the replicas
+  std::string node;
+  std::string claim, claim_uid;                                  // NAMESPACE/NAME; empty for images
+  std::string size, storage_class, access_mode, reclaim_policy;  // of the volume
+  int64_t created_s = 0;
+
+  std::string request, served;  // a backup is due while they differ
+  int64_t attempts = 0, attempted_s = 0;
+  int64_t failures = 0;  // in a row
+  std::string error;     // of the last attempt
+
+  // The last good backup.
+  std::string bucket;  // Bucket::location()
+  int64_t good_s = 0;  // when it began
+  OrderResult good;
+  std::vector<std::string> images;  // see mark_of()
+  int64_t reads = 0, read_s = 0;    // the checks that have also read a part of the data
+
+  // Below the prefix of the bucket. Ends with a slash.
+  std::string folder() const;
+};
+
+// A short form of the uid of a pushed image.
+inline std::string mark_of(const meta::ObjectMeta& image) {
+  return image.uid.substr(0, 13);
+}
+
+// Returns the ConfigMap with this content, based on the one in the view.
+core::ConfigMap config_map_of(const objects::View& view, const Repository& repository);
+std::optional<Repository> find_repository(const objects::View& view, const std::string& id);
+std::vector<Repository> all_repositories(const objects::View& view);
+
+// A volume that a node can save, because its files are in a folder there.
+struct Source {
+  objects::Typed<core::PersistentVolume> volume;
+  objects::Typed<core::PersistentVolumeClaim> claim;
+  std::string node, folder;
+};
+// Returns nothing unless the volume is of such a type and belongs to a claim.
+std::optional<Source> source_of(const objects::View& view, const std::string& volume);
+bool is_excluded(const core::PersistentVolumeClaim& claim);
+std::string full_name(const core::PersistentVolumeClaim& claim);
+
+// The state of the backups of one claim.
+struct Coverage {
+  std::string claim;
+  std::string node;  // empty: shoal cannot save its volume
+  bool excluded = false;
+  std::optional<Repository> current;  // the one that was last used
+  std::optional<Repository> best;     // the one with the newest good backup in the bucket
+};
+// Returns an entry for each claim that has or had a volume. `bucket` is a Bucket::location().
+std::vector<Coverage> coverage_of_claims(const objects::View& view, const std::string& bucket);
+// Returns an entry without a claim for each node that has pushed images.
+std::vector<Coverage> coverage_of_images(const objects::View& view, const std::string& bucket);
+
+}  // namespace shoal::backup

@@ -1,0 +1,174 @@
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "actors/controllers/testing/story.hpp"
+#include "node/operations/backup/volume_rules/dispatch.hpp"
+#include "node/operations/backup/volume_rules/signed_url.hpp"
+#include "node/operations/backup/volume_rules/snapshots.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "schema/base/json/writer.hpp"
+
+namespace shoal::backup {
+namespace {
+
+const Settings hourly{.bucket = Bucket{"https://s3", "r", "b", "p/", "key-id", "secret-key"}};
+constexpr int64_t noon_s = 1'000'000;
+
+// The claim default/a is on the node w1, and kube-system/b is on w2.
+class VolumeDispatch : public testing::Test {
+ protected:
+  VolumeDispatch() {
+    put_volume("default", "a", "w1");
+    put_volume("kube-system", "b", "w2");
+  }
+  void given(const std::string& yaml) { ASSERT_EQ(story_.run("given\n" + yaml + "\n"), ""); }
+  void put_volume(const char* namespace_, const char* name, const char* node,
+                  const std::string& annotation = "a: b") {
+    given(fmt::format(R"(kind: PersistentVolumeClaim
+metadata: {{namespace: {0}, name: {1}, uid: claim-{1}}}
+spec: {{volumeName: {1}}}
+---
+kind: PersistentVolume
+metadata: {{name: {1}, annotations: {{shoal.dev/folder-created: "true", {3}}}}}
+spec:
+  claimRef: {{namespace: {0}, name: {1}, uid: claim-{1}}}
+  csi: {{driver: local-path.shoal.dev, volumeHandle: {1}, volumeAttributes: {{node: {2}}}}})",
+                      namespace_, name, node, annotation));
+  }
+  Situation at(const char* node, int64_t now_s = noon_s) {
+    return {story_.world().model().view(), node, false, hourly, series_, now_s};
+  }
+  void store(const objects::Operation& write) {
+    story_.world().model().put(objects::View::kind_of<core::ConfigMap>(), write.object.clone());
+  }
+  std::optional<Order> order_of(const char* node, int64_t now_s = noon_s) {
+    if (const auto write = next_backup(at(node), {}, "salt").write) store(*write);
+    return next_backup(at(node, now_s), {}, "salt").order;
+  }
+  bool may(const char* node, const Ticket& ticket, const char* method,
+           const std::string& path = "config") {
+    return grant(at(node), ticket, {method, path}).ok();
+  }
+
+  controllers::testing::StoryRunner story_{{}};
+  std::string series_ = "first";
+};
+
+TEST_F(VolumeDispatch, a_worker_reaches_only_the_repository_of_its_own_volume) {
+  const Order order = order_of("w1").value();
+  EXPECT_EQ(order.bucket.secret_access_key, "");
+  const Ticket own = order.ticket, foreign = order_of("w2").value().ticket;
+  EXPECT_TRUE(may("w1", own, "PUT", "data/" + std::string(64, 'a')));
+  EXPECT_TRUE(may("w1", own, "GET", "keys/"));
+  for (const char* path : {"", "/", "../", "data/../../x", "keys/x", "config?acl", "locks/"})
+    EXPECT_FALSE(may("w1", own, "GET", path)) << path;
+  EXPECT_FALSE(may("w1", own, "DELETE", "keys/"));
+  EXPECT_FALSE(may("w1", own, "POST"));
+  for (const char* volume : {"a", "b", "", "missing"})
+    for (const bool restores : {false, true}) {
+      const Ticket forged{volume, foreign.repository, foreign.bucket, restores};
+      EXPECT_FALSE(may("w1", forged, "GET")) << volume;
+      EXPECT_TRUE(record_result(at("w1"), forged, {}).empty()) << volume;
+    }
+  series_ = "of a restored cluster";
+  EXPECT_NE(order_of("w1").value().ticket.repository, own.repository);
+  EXPECT_FALSE(may("w1", own, "DELETE"));
+}
+
+TEST_F(VolumeDispatch, a_restore_only_reads_and_stays_in_its_namespace) {
+  const std::string annotation =
+      "shoal.dev/restore: " + order_of("w1").value().ticket.repository + " 0";
+  put_volume("default", "copy", "w3", annotation);
+  Ticket ticket = next_restore(at("w3")).order.value().ticket;
+  EXPECT_TRUE(may("w3", ticket, "GET"));
+  EXPECT_FALSE(may("w3", ticket, "PUT") || may("w3", ticket, "DELETE"));
+  EXPECT_FALSE(order_of("w3"));
+  put_volume("default", "copy", "w3");
+  EXPECT_FALSE(may("w3", ticket, "GET"));
+  put_volume("kube-system", "b", "w2", annotation);
+  ticket.volume = "b";
+  EXPECT_FALSE(next_restore(at("w2")).order);
+  EXPECT_FALSE(may("w2", ticket, "GET"));
+}
+
+TEST_F(VolumeDispatch, a_result_counts_once_and_a_failed_check_is_repeated) {
+  int64_t now_s = noon_s;
+  const std::tuple<int64_t, int64_t, const char*> attempts[] = {
+      {0, 1, ""}, {3600, 0, ""}, {86400, 2, "damaged"}, {900, 2, ""}, {3600, 0, ""}};
+  for (const auto& [after_s, read_part, error] : attempts) {
+    const Order order = order_of("w1", now_s += after_s).value();
+    EXPECT_EQ(order.read_part, read_part);
+    store(record_result(at("w1", now_s), order.ticket, {error}).at(0));
+    EXPECT_EQ(find_repository(at("w1").view, order.ticket.repository)->good_s == now_s, !*error);
+    EXPECT_TRUE(record_result(at("w1", now_s + 7200), order.ticket, {}).empty());
+    EXPECT_FALSE(order_of("w1", now_s + 1));
+  }
+}
+
+TEST_F(VolumeDispatch, annotations_exclude_and_include_claims) {
+  const std::string ephemeral = "ownerReferences: [{apiVersion: v1, kind: Pod, name: p, uid: p}]";
+  const std::pair<std::string, bool> cases[] = {
+      {"annotations: {shoal.dev/backup: 'false'}", false},
+      {ephemeral, false},
+      {ephemeral + ", annotations: {shoal.dev/backup: 'true'}", true}};
+  for (const auto& [metadata, saved] : cases) {
+    given("kind: PersistentVolumeClaim\nmetadata: {name: a, uid: claim-a, " + metadata + "}");
+    EXPECT_EQ(order_of("w1").has_value(), saved) << metadata;
+  }
+}
+
+TEST(VolumeSchedule, follows_the_interval_the_bucket_and_requests) {
+  const std::string bucket = hourly.bucket->location();
+  const std::pair<Repository, bool> cases[] = {
+      {{.bucket = bucket, .good_s = noon_s - 3599}, false},
+      {{.bucket = bucket, .good_s = noon_s - 3600}, true},
+      {{.bucket = bucket, .good_s = noon_s + 86400}, true},
+      {{.bucket = "another", .good_s = noon_s - 1}, true},
+      {{.request = "now", .bucket = bucket, .good_s = noon_s - 1}, true},
+      {{.attempted_s = noon_s - 899, .failures = 20}, false},
+      {{.attempted_s = noon_s - 900, .failures = 20}, true}};
+  for (const auto& each : cases)
+    EXPECT_EQ(is_due(each.first, hourly, noon_s), each.second) << &each - cases;
+}
+
+TEST(VolumeResult, is_bounded) {
+  const auto result = result_in(
+      json_of(OrderResult{"\x1b" + std::string(999, 'x'), false, std::vector<int64_t>(5000, 1)}));
+  EXPECT_EQ(result.error, " " + std::string(499, 'x'));
+  EXPECT_EQ(result.snapshots.size(), snapshots_listed_max);
+  EXPECT_NE(result_in({}).error, "");
+}
+
+// The example in Amazon's documentation of presigned URLs.
+TEST(SignedUrl, has_the_documented_signature) {
+  const Bucket bucket{.endpoint = "https://examplebucket.s3.amazonaws.com:443",
+                      .region = "us-east-1",
+                      .access_key_id = "AKIAIOSFODNN7EXAMPLE",
+                      .secret_access_key = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY"};
+  EXPECT_TRUE(signed_url(bucket, "GET", "/test.txt", {}, 1369353600, 86400)
+                  .ends_with("=aeeed9bbccd4d02ee5c0109b86d86835f995330da4c265957d157751f604d404"));
+}
+
+TEST(VolumeSnapshots, are_chosen_by_time_and_grouped_by_folder) {
+  const VolumeSnapshots all{{"x", 10, "old"}, {"y", 20, "old"}};
+  for (const auto& [at_s, id] : {std::pair{0, "y"}, {10, "x"}, {19, "x"}, {20, "y"}})
+    EXPECT_EQ(choose_snapshot(all, at_s)->id, id);
+  EXPECT_FALSE(choose_snapshot(all, 9).ok());
+  EXPECT_EQ(*group_of("new", false, all), "new");
+  EXPECT_EQ(*group_of("old", true, all), "empty");
+  EXPECT_EQ(*group_of("new", true, {}), "empty");
+  EXPECT_FALSE(group_of("new", true, all).ok());
+}
+
+TEST(VolumeSnapshots, may_lack_only_files_that_were_deleted) {
+  const auto line = [](const std::string& error) {
+    return R"({"message_type":"error","error":{)" + error + "}}\n";
+  };
+  EXPECT_TRUE(only_vanished_files(line(R"("Err":2)") +
+                                  line(R"("message":"lstat a: no such file or directory")")));
+  EXPECT_FALSE(only_vanished_files(line(R"("Err":2)") + line(R"("Err":5)")));
+  EXPECT_FALSE(only_vanished_files("Warning: at least one source file could not be read"));
+}
+
+}  // namespace
+}  // namespace shoal::backup

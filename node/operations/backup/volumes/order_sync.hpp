@@ -1,0 +1,28 @@
+#pragma once
+// The Syncs `volume-backups` and `volume-restores` of replicas and workers. Each asks the broker
+// for an order, runs shoal-backup for it, passes on the questions of that job, and reports the
+// result. There are two, so that a restore never waits for a backup.
+
+#include "node/base/sync/sync.hpp"
+#include "node/operations/backup/volume_rules/order.hpp"
+
+namespace shoal::backup {
+
+// Must be called once, on any thread, within a bounded time.
+using Answered = std::function<void(Result<std::string>)>;
+
+struct OrderSetup {
+  std::string node;
+  bool is_worker = false;
+  std::string program;  // the path of shoal-backup
+  std::string volumes_dir, data_dir;
+  const Clock* clock = nullptr;
+  // Returns the bytes that must stay free on a disk of this size.
+  std::function<uint64_t(uint64_t disk_bytes)> reserve;
+  std::function<void(const std::string& question, Answered)> ask_broker;
+  std::function<void(const PodCommand&, Answered)> run_command;
+};
+
+std::vector<node::SyncSpec> order_syncs(const OrderSetup& setup);
+
+}  // namespace shoal::backup
