@@ -33,6 +33,12 @@ class Arguments {
   bool json() const { return has("json") || get("output") == "json"; }
   const std::vector<std::string>& words() const { return words_; }
   const std::vector<std::string>& rest() const { return rest_; }
+  // For a command that gives another meaning to one of the shared options.
+  Arguments without(const std::string& name) const {
+    Arguments others = *this;
+    others.values_.erase(name);
+    return others;
+  }
 
  private:
   std::map<std::string, std::string> values_;

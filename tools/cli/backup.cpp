@@ -60,28 +60,6 @@ Result<backup::Progress> backup_progress(ApiSession& session, Duration waited) {
   return backup::progress_of(overview, overview.request, nodes);
 }
 
-Result<backup::Progress> back_up_and_wait(ApiSession& session, int64_t timeout_s) {
-  const MonoTime began = system_clock().mono();
-  SHOAL_TRY(request_backups(session));
-  for (std::string said;; std::this_thread::sleep_for(backup_poll_every)) {
-    const Duration waited = system_clock().mono() - began;
-    const auto progress = backup_progress(session, waited);
-    if (progress.ok() && progress->waiting_for.empty()) {
-      for (const auto& problem : progress->problems) say("warning: " + problem);
-      SHOAL_TRY(progress->result);
-      return progress;
-    }
-    if (!progress.ok() && progress.status().code() != Code::unavailable) return progress;
-    const std::string state =
-        progress.ok() ? "waiting for " + progress->waiting_for : progress.status().message();
-    if (waited > std::chrono::seconds(timeout_s))
-      return Status(Code::timeout,
-                    "the time is over (" + state +
-                        "); the nodes continue, and `shoal status` shows the result");
-    if (waited > backup_progress_after && std::exchange(said, state) != state) say(state);
-  }
-}
-
 Status run_backup_now(const Arguments& arguments) {
   if (!arguments.words().empty()) return {Code::bad_request, "now takes no words"};
   SHOAL_ASSIGN(const int64_t timeout_s, arguments.seconds("timeout"));
@@ -161,7 +139,7 @@ Command backup_now_verb() {
           "Each healthy node with a replica saves a backup and restores it on trial. One of them\n"
           "uploads it, if the cluster has a bucket. The exit code is 1 if no node has succeeded,\n"
           "or if the bucket has not got the backup. To get a backup onto this machine, use\n"
-          "`shoal snapshot save`.\n",
+          "`shoal snapshot save`. For the data of volumes, use `shoal volume backup`.\n",
           with_cluster_options({backup_timeout_option()}),
           run_backup_now};
 }
@@ -173,7 +151,7 @@ Command backup_configure_verb() {
       "Shows or changes the schedule, the retention and the bucket",
       "Settings that you do not name stay as they are. By default, each node makes a backup\n"
       "every hour, and keeps the newest 24 and the last one of each of 7 days. The bucket has\n"
-      "the same retention. It must exist.\n\n"
+      "the same retention. It must exist. It also gets the volumes; see `shoal volume`.\n\n"
       "With --s3-url, the command stores $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY in the\n"
       "cluster, and waits until a node has uploaded a backup. If that fails, the settings stay\n"
       "and the exit code is 1.\n\n"
@@ -192,6 +170,28 @@ Command backup_configure_verb() {
 }
 
 }  // namespace
+
+Result<backup::Progress> back_up_and_wait(ApiSession& session, int64_t timeout_s) {
+  const MonoTime began = system_clock().mono();
+  SHOAL_TRY(request_backups(session));
+  for (std::string said;; std::this_thread::sleep_for(backup_poll_every)) {
+    const Duration waited = system_clock().mono() - began;
+    const auto progress = backup_progress(session, waited);
+    if (progress.ok() && progress->waiting_for.empty()) {
+      for (const auto& problem : progress->problems) say("warning: " + problem);
+      SHOAL_TRY(progress->result);
+      return progress;
+    }
+    if (!progress.ok() && progress.status().code() != Code::unavailable) return progress;
+    const std::string state =
+        progress.ok() ? "waiting for " + progress->waiting_for : progress.status().message();
+    if (waited > std::chrono::seconds(timeout_s))
+      return Status(Code::timeout,
+                    "the time is over (" + state +
+                        "); the nodes continue, and `shoal status` shows the result");
+    if (waited > backup_progress_after && std::exchange(said, state) != state) say(state);
+  }
+}
 
 backup::GetObject getter_of(ApiSession& session) {
   return [&session](const std::string& target) {

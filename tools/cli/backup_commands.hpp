@@ -1,5 +1,5 @@
 #pragma once
-// The parts that the verbs of `shoal backup` share with each other, `snapshot` and `status`.
+// The parts that the verbs of `shoal backup` share with each other and with other commands.
 
 #include "tools/cli/api_session.hpp"
 #include "tools/cli/command.hpp"
@@ -20,6 +20,10 @@ backup::GetObject getter_of(ApiSession& session);
 Result<backup::Overview> backup_overview(ApiSession& session, bool stale = false);
 // Makes each node save a backup soon.
 Status request_backups(ApiSession& session);
+// The same, but it waits until the backup is in the bucket, if there is one.
+Result<backup::Progress> back_up_and_wait(ApiSession& session, int64_t timeout_s);
+// Returns the claims, volumes, repositories and pushed images. Unless `stale`, also the nodes.
+Result<objects::View> read_volumes(ApiSession& session, bool stale = false);
 
 // Calls `use` with the path of an empty file in $TMPDIR. The file has no name, so nothing remains
 // of it, however the command ends. Errors about it name `content` instead.

@@ -89,6 +89,7 @@ Command node_command();
 Command rotate_command();
 Command snapshot_command();
 Command backup_command();
+Command volume_command();
 Command support_bundle_command();
 Command recover_command();
 Command witness_command();

@@ -213,12 +213,11 @@ Status restore_backup_file(const Arguments& arguments, const std::string& file) 
         fmt::format("Restored into {} as epoch {}. Start shoald there, with any name and "
                     "address, for example with `shoal init`.\nAll other nodes join with an empty "
                     "data directory and a new "
-                    "token.\n",
+                    "token.\nOn new machines, then run `shoal volume restore --all`.\n",
                     data_dir, restored.begun.epoch.value));
   if (!images.empty())
-    say("warning: a backup has no layers of pushed images. On new machines, their pods cannot "
-        "start "
-        "until you push the same archives again; `shoal status` shows which are still missing:" +
+    say("New machines get these pushed images from the bucket, if it has them. Otherwise, push "
+        "the same archives again; `shoal status` shows which are still missing:" +
         push::image_lines(images));
   warn_about_old_nodes(restored.ended);
   return {};

@@ -6,6 +6,7 @@
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/cluster_view.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/operations/backup/volume_overview.hpp"
 #include "tools/operations/push/lost_images.hpp"
 #include "tools/operations/push/push.hpp"
 
@@ -20,14 +21,13 @@ Status require_leader(Peers peers) {
   return Status(Code::unavailable, "no node reports that it is the leader");
 }
 
-struct PushedImages {
-  size_t count = 0;
-  std::vector<std::string> lost;
+struct StoredFiles {
+  backup::VolumeSummary volumes;
+  std::vector<std::string> lost_images;
 };
 
 // It reads the answering node's own replica, so it also works without a leader.
-Result<backup::Overview> read_backups(const Arguments& arguments, Peers peers,
-                                      PushedImages& pushed) {
+Result<backup::Overview> read_backups(const Arguments& arguments, Peers peers, StoredFiles& files) {
   if (peers.empty()) return Status(Code::unavailable, "no node answers");
   SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
   session.set_timeout(backup_status_timeout);
@@ -36,30 +36,32 @@ Result<backup::Overview> read_backups(const Arguments& arguments, Peers peers,
     return session.send(method, url + "?resourceVersion=0");
   };
   if (const auto images = push::pushed_images({.send = get_stale}, ""); images.ok())
-    pushed = {push::all_images(*images).size(), push::lost_images(*images)};
+    files.lost_images = push::lost_images(*images);
+  files.volumes = backup::summarize_volumes(read_volumes(session, true), overview);
   return overview;
 }
 
 // `nodes` is a table or a JSON object.
 void print_with_backups(const Arguments& arguments, const std::string& nodes, Peers peers) {
-  PushedImages pushed;
-  const auto backups = read_backups(arguments, peers, pushed);
-  const auto& lost = pushed.lost;
+  StoredFiles files;
+  const auto backups = read_backups(arguments, peers, files);
+  const auto& lost = files.lost_images;
   if (arguments.json()) {
     json::Value all = json::parse_or_null(nodes);
     all.set("backup", backups.ok() ? backup::summary_json(*backups) : json::Value());
+    all.set("volume_backups", files.volumes.json);
     all.set("lost_images", json::Array(lost.begin(), lost.end()));
     return print(json::print(all) + "\n");
   }
   print(nodes + "\n" + promotion_advice(peers) +
         (backups.ok() ? backup::summary_text(*backups)
                       : "Last good backup: unknown: " + backups.status().message() + "\n"));
-  if (pushed.count > 0)
-    print("Not in backups: the layers of pushed images (" + std::to_string(pushed.count) +
-          "). Keep their archives; `kubectl get pushedimages -A` lists them.\n");
+  print(files.volumes.text);
   if (!lost.empty())
-    print("Warning: no node has these pushed images; push their archives again:" +
-          push::image_lines(lost) + "\n");
+    print(
+        "Warning: no node has these pushed images; unless the bucket has them, push their archives "
+        "again:" +
+        push::image_lines(lost) + "\n");
 }
 
 Status show_peers(const ClusterAccess& cluster, const Arguments& arguments) {
@@ -91,8 +93,8 @@ Command status_command() {
           "A warning appears if fewer than three replicas work and a worker could become one.\n"
           "HEALTH is what the cluster believes. A Dead node was declared dead. A Stalled node is\n"
           "alive but does not apply the log; it hosts no controllers and gets no new pods.\n"
-          "The last lines show the age of the newest backup that was restored on trial, and the\n"
-          "pushed images that no node has.\n"
+          "The last lines show the age of the newest backup that was restored on trial, that of\n"
+          "the backup of each claim, and the pushed images that no node has.\n"
           "Exit code 1 when the cluster has no leader now.\n",
           with_cluster_options({}),
           run_status};

@@ -1,0 +1,181 @@
+#include "tools/operations/backup/volume_restore.hpp"
+
+#include <fmt/format.h>
+
+#include <set>
+
+#include "actors/controllers/persistent_volume/local_path.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "schema/model/walk/json_encode.hpp"
+#include "tools/operations/backup/volume_overview.hpp"
+
+namespace shoal::backup {
+namespace {
+
+constexpr const char* volumes_path = "/api/v1/persistentvolumes";
+constexpr const char* origin_annotation = "shoal.dev/restored-from-node";
+
+// After the restore of a cluster, the bucket can have snapshots that no repository lists. So one
+// without any is the last resort, and the node chooses the snapshot.
+Result<Repository> choose_repository(const objects::View& view, const RestoreWish& wish) {
+  const auto last_s = [&](const Repository& each) {
+    int64_t last = 0;
+    for (const int64_t time_s : each.good.snapshots)
+      if (wish.at_s == 0 || time_s <= wish.at_s) last = time_s;
+    return last;
+  };
+  const std::string name = wish.namespace_ + "/" + wish.claim;
+  auto all = all_repositories(view);
+  std::erase_if(all, [&](const Repository& each) { return each.claim != name; });
+  std::set<std::string> claims;  // with backups
+  for (const auto& each : all)
+    if (!each.good.snapshots.empty()) claims.insert(each.claim_uid);
+  const auto target = view.get<core::PersistentVolumeClaim>(wish.namespace_, wish.target);
+  if (target && (wish.own_only || (wish.at_s == 0 && claims.contains(target->metadata.uid))))
+    std::erase_if(all, [&](const auto& each) { return each.claim_uid != target->metadata.uid; });
+  else if (wish.at_s == 0 && claims.size() > 1)
+    return Status(Code::conflict,
+                  "several claims had this name, and the newest may have started empty; pass --at "
+                  "with a time from `shoal volume list " +
+                      name + "`");
+  if (all.empty()) return Status(Code::not_found, "it has no backup; see `shoal volume list`");
+  const Repository best = std::ranges::max(
+      all, {}, [&](const Repository& each) { return std::pair(last_s(each), -each.created_s); });
+  if (last_s(best) == 0 && !best.good.snapshots.empty())
+    return Status(Code::not_found, "no backup is that old; see `shoal volume list " + name + "`");
+  return best;
+}
+
+// Volumes that shared a node stay together, because a pod may need them all.
+Result<std::string> choose_node(const objects::View& view, const RestoreWish& wish,
+                                const std::string& origin) {
+  if (!wish.node.empty()) {
+    if (is_node_ready(view, wish.node)) return wish.node;
+    return Status(Code::conflict, "node " + wish.node + " does not exist or is not ready");
+  }
+  std::map<std::string, int> volumes;  // of each candidate
+  for (const auto& node : view.list<core::Node>(""))
+    if (is_node_ready(view, node->metadata.name) && !node->spec.unschedulable &&
+        node->spec.taints.empty())
+      volumes[node->metadata.name] = 0;
+  if (volumes.empty())
+    return Status(Code::conflict, "no node is ready and has no taints; pass --node");
+  if (volumes.contains(origin)) return origin;
+  for (const auto& volume : view.list<core::PersistentVolume>("")) {
+    const auto folder = controllers::local_folder_of(*volume);
+    if (!folder || !volumes.contains(folder->node)) continue;
+    const auto* from = volume->metadata.annotations.get(origin_annotation);
+    if (from && *from == origin) return folder->node;
+    ++volumes[folder->node];
+  }
+  return std::ranges::min_element(volumes, {}, [](const auto& it) { return it.second; })->first;
+}
+
+std::string order_text(const RestoreWish& wish, const Repository& from) {
+  return fmt::format("{} {}", from.id, wish.at_s);
+}
+
+// It names its volume, so that no empty one is provisioned.
+RestoreStep create_claim(const RestoreWish& wish, const Repository& from) {
+  const json::Members spec{
+      {"volumeName", "pvc-" + wish.unique},
+      {"storageClassName", from.storage_class},
+      {"accessModes", json::Array{from.access_mode}},
+      {"resources", json::Members{{"requests", json::Members{{"storage", from.size}}}}}};
+  return {"POST", "/api/v1/namespaces/" + wish.namespace_ + "/persistentvolumeclaims",
+          json::Members{{"metadata", json::Members{{"name", wish.target}}}, {"spec", spec}}};
+}
+
+// It claims to have a folder, so the node creates no empty one, and pods wait for it.
+RestoreStep create_volume(const RestoreWish& wish, const Repository& from,
+                          const core::PersistentVolumeClaim& claim, const core::Node& node) {
+  core::PersistentVolume volume = controllers::local_volume(claim, node, "pvc-" + wish.unique);
+  volume.metadata.name = claim.spec.volumeName;
+  volume.metadata.annotations[controllers::folder_created_key] = "true";
+  volume.metadata.annotations[restore_annotation] = order_text(wish, from);
+  volume.metadata.annotations[origin_annotation] = from.node;
+  volume.spec.persistentVolumeReclaimPolicy = from.reclaim_policy;
+  json::Writer out;
+  schema::encode_json(core::PersistentVolume::descriptor(), &volume, out);
+  return {"POST", volumes_path, json::parse_or_null(out.take()), true};
+}
+
+RestoreStep patch_metadata(const meta::ObjectMeta& volume, json::Member change, bool is_last) {
+  const json::Members metadata{{"resourceVersion", volume.resourceVersion}, std::move(change)};
+  return {"PATCH", fmt::format("{}/{}", volumes_path, volume.name),
+          json::Members{{"metadata", metadata}}, is_last};
+}
+
+// The node of a volume cannot change, so a new volume with the same name replaces it. Its claim is
+// Lost in between.
+RestoreStep remove_volume(const meta::ObjectMeta& volume) {
+  if (!volume.deletionTimestamp.is_zero()) return patch_metadata(volume, {"finalizers", {}}, false);
+  return {"DELETE", fmt::format("{}/{}", volumes_path, volume.name),
+          json::Members{{"preconditions", json::Members{{"uid", volume.uid}}}}};
+}
+
+// After a restore has failed, such as for lack of space, the user may choose another node.
+bool must_move(const objects::View& view, const RestoreWish& wish, const Source& source) {
+  if (!view.get<core::Node>("", source.node)) return true;
+  const auto* text = source.volume->metadata.annotations.get(restored_annotation);
+  if (!text || wish.own_only || wish.node.empty() || wish.node == source.node) return false;
+  const OrderResult last = result_in(json::parse_or_null(*text));
+  return !last.error.empty() && !last.folder_exists;
+}
+
+// The node refuses this order if the folder exists.
+Result<RestoreStep> restore_in_place(const objects::View& view, const RestoreWish& wish,
+                                     const Repository& from, const Source& source) {
+  if (!is_node_ready(view, source.node))
+    return Status(
+        Code::conflict,
+        fmt::format("its node {0} is not ready, but may return with newer data. If it is gone for "
+                    "good, run `shoal node remove {0} --force`, or `kubectl delete node {0}` after "
+                    "a restore of the cluster. For a copy, pass --to",
+                    source.node));
+  if (!wish.node.empty() && wish.node != source.node && !wish.own_only)
+    return Status(Code::conflict,
+                  "its volume is on node " + source.node + "; for a copy, pass --to");
+  const auto& volume = source.volume->metadata;
+  const std::string order = order_text(wish, from);
+  if (const auto* other = volume.annotations.get(restore_annotation); other && *other != order)
+    return Status(Code::conflict, "another backup is being restored into it");
+  return patch_metadata(
+      volume,
+      {"annotations", json::Members{{restore_annotation, order}, {restored_annotation, {}}}}, true);
+}
+
+}  // namespace
+
+Result<RestoreStep> next_restore_step(const objects::View& view, const RestoreWish& wish) {
+  SHOAL_ASSIGN(const Repository from, choose_repository(view, wish));
+  const auto claim = view.get<core::PersistentVolumeClaim>(wish.namespace_, wish.target);
+  const std::string volume = claim ? claim->spec.volumeName : "";
+  const auto source = source_of(view, volume);
+  const bool is_its_own = source && source->claim->metadata.uid == claim->metadata.uid;
+  if (claim && (volume.empty() || !claim->metadata.deletionTimestamp.is_zero() ||
+                (!is_its_own && view.get<core::PersistentVolume>("", volume))))
+    return Status(
+        Code::conflict,
+        "claim " + wish.target +
+            " exists, but is being deleted or has no local-path volume; pass --to with a new name");
+  if (source && !must_move(view, wish, *source)) return restore_in_place(view, wish, from, *source);
+  SHOAL_ASSIGN(const std::string node, choose_node(view, wish, from.node));
+  if (!claim) return create_claim(wish, from);
+  if (source) return remove_volume(source->volume->metadata);
+  return create_volume(wish, from, *claim, *view.get<core::Node>("", node));
+}
+
+std::optional<OrderResult> restore_result(const objects::View& view, const RestoreWish& wish) {
+  const auto claim = view.get<core::PersistentVolumeClaim>(wish.namespace_, wish.target);
+  const auto source = claim ? source_of(view, claim->spec.volumeName) : std::nullopt;
+  if (!source) return OrderResult{"the claim or its volume was deleted"};
+  const auto& annotations = source->volume->metadata.annotations;
+  if (const auto* result = annotations.get(restored_annotation))
+    return result_in(json::parse_or_null(*result));
+  if (!annotations.contains(restore_annotation)) return OrderResult{"the restore was cancelled"};
+  if (is_node_ready(view, source->node)) return std::nullopt;
+  return OrderResult{"node " + source->node + " is not ready; it continues when it returns"};
+}
+
+}  // namespace shoal::backup

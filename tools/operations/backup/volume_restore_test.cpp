@@ -1,0 +1,41 @@
+// The stories in testdata/ have the commands of controller stories, and two more:
+//   restore CLAIM TARGET AT [all]    the next step
+//   summary NOW UPLOADED             the lines of `shoal status`, after that backup of the cluster
+
+#include "tools/operations/backup/volume_restore.hpp"
+
+#include <gtest/gtest.h>
+
+#include "actors/controllers/testing/story.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "tools/operations/backup/volume_overview.hpp"
+
+namespace shoal::backup {
+namespace {
+
+std::string ask_restore(const objects::View& view, const std::vector<std::string>& words) {
+  const auto step = next_restore_step(view, {"default", words.at(0), words.at(1), "",
+                                             std::stol(words.at(2)), words.size() > 3, "x"});
+  if (!step.ok()) return step.status().message() + "\n";
+  const auto order = json::text_at(step->body, {"metadata", "annotations", restore_annotation});
+  const auto node = json::text_at(step->body, {"spec", "csi", "volumeAttributes", "node"});
+  return step->method + " " + step->path + (order.empty() ? "" : " from " + order) +
+         (node.empty() ? "" : " on " + node) + "\n";
+}
+
+std::string ask_summary(const objects::View& view, const std::vector<std::string>& words) {
+  const Bucket bucket{.endpoint = "e", .name = "b"};
+  Overview overview{.settings = Settings{.bucket = bucket}, .now_s = std::stol(words.at(0))};
+  overview.reports["n1"] = {.bucket = bucket.location(),
+                            .uploaded = Backup{.taken_s = std::stol(words.at(1))}};
+  return summarize_volumes(view, overview).text;
+}
+
+TEST(VolumeRestore, matches_the_stories) {
+  EXPECT_EQ(controllers::testing::failed_stories(
+                "testdata", {}, {{"restore", ask_restore}, {"summary", ask_summary}}),
+            "");
+}
+
+}  // namespace
+}  // namespace shoal::backup
