@@ -1,5 +1,7 @@
-// Diagnoses a PersistentVolumeClaim that is not bound.
+// Diagnoses a PersistentVolumeClaim that is not bound, or whose data is out of reach.
 
+#include "actors/cluster/backup/rules/volume_names.hpp"
+#include "actors/controllers/persistent_volume/local_path.hpp"
 #include "schema/kinds/storage/storage.hpp"
 #include "tools/operations/advice/why_parts.hpp"
 
@@ -24,7 +26,53 @@ objects::Typed<core::Pod> user_of(const objects::View& view, const Claim& claim)
   return {};
 }
 
-// Returns nothing if the claim is bound, or only waits until a pod that uses it has a node.
+std::string restore_command(const Claim& claim) {
+  return "shoal volume restore " + claim.metadata.namespace_ + "/" + claim.metadata.name;
+}
+
+bool is_folder_missing(const objects::View& view, const Claim& claim, const std::string& folder) {
+  for (const auto& pod : view.list<core::Pod>(claim.metadata.namespace_))
+    for (const auto* statuses :
+         {&pod->status.initContainerStatuses, &pod->status.containerStatuses})
+      for (const auto& status : *statuses) {
+        const auto& waiting = status.state.waiting;
+        if (!waiting || !std::ranges::count(claims_of(*pod), claim.metadata.name)) continue;
+        const std::string error = waiting->message.empty()
+                                      ? last_event(view, pod->metadata, "FailedMount")
+                                      : waiting->message;
+        if (mentions(error, folder + " does not exist")) return true;
+      }
+  return false;
+}
+
+// Finds nothing unless the view has the nodes and the volumes.
+std::optional<Diagnosis> local_volume_problem(const objects::View& view, const Claim& claim) {
+  const auto volume = view.get<core::PersistentVolume>("", claim.spec.volumeName);
+  const auto folder = volume ? controllers::local_folder_of(*volume) : std::nullopt;
+  if (!folder) return std::nullopt;
+  const std::string data = "the data of claim " + claim.metadata.name;
+  const std::string restore = "Restore it from a backup: " + restore_command(claim);
+  const auto node = view.get<core::Node>("", folder->node);
+  if (!node)
+    return Diagnosis{"VolumeLost",
+                     data + " was on node " + folder->node + ", which is gone for good",
+                     {restore}};
+  const auto is_ready = [](const auto& one) { return one.type == "Ready" && one.status == "True"; };
+  if (std::ranges::none_of(node->status.conditions, is_ready))
+    return Diagnosis{"VolumeUnavailable",
+                     data + " is only on node " + folder->node + ", which is not ready",
+                     {"Start the node.", "If it is gone for good, remove it, and then run: " +
+                                             restore_command(claim)}};
+  if (volume->metadata.annotations.contains(backup::restore_annotation))
+    return Diagnosis{"Starting", data + " is being restored on node " + folder->node};
+  if (is_folder_missing(view, claim, folder->name))
+    return Diagnosis{"VolumeLost",
+                     data + " is missing on node " + folder->node,
+                     {"If its disk is not mounted, mount it.", restore}};
+  return std::nullopt;
+}
+
+// Returns nothing if the claim is usable, or only waits until a pod that uses it has a node.
 std::optional<Diagnosis> problem_of(const objects::View& view, const Claim& claim) {
   const auto& metadata = claim.metadata;
   if (controllers::is_terminating(metadata)) {
@@ -35,7 +83,7 @@ std::optional<Diagnosis> problem_of(const objects::View& view, const Claim& clai
         "claim " + metadata.name + " is being deleted, but pod " + user->metadata.name + " uses it",
         {"Delete the pod."}};
   }
-  if (claim.status.phase == "Bound") return std::nullopt;
+  if (claim.status.phase == "Bound") return local_volume_problem(view, claim);
   const auto unbound = [&](const std::string& because, std::string fix) {
     return Diagnosis{"VolumeUnbound",
                      "claim " + metadata.name + " is not bound: " + because,
@@ -46,7 +94,7 @@ std::optional<Diagnosis> problem_of(const objects::View& view, const Claim& clai
   const auto& volume = claim.spec.volumeName;
   if (claim.status.phase == "Lost")
     return unbound("its volume " + volume + " is lost",
-                   "Restore the volume, or create the claim again.");
+                   "Create the claim again, or restore the volume: " + restore_command(claim));
   if (!volume.empty())
     return unbound("volume " + volume + " is missing, in use or does not match",
                    "Compare it with the claim: kubectl describe pv " + volume);
@@ -84,7 +132,9 @@ std::optional<Diagnosis> why_claims_block(const objects::View& view, const core:
 Diagnosis why(const objects::View& view, const Claim& claim) {
   if (auto problem = problem_of(view, claim)) return *problem;
   if (claim.status.phase == "Bound")
-    return healthy("it is bound to volume " + claim.spec.volumeName);
+    return {.cause = std::string(no_problem),
+            .summary = "it is bound to volume " + claim.spec.volumeName,
+            .needs_nodes = view.list<core::Node>("").empty()};
   const auto user = user_of(view, claim);
   if (!user)
     return {"VolumeUnbound",

@@ -25,10 +25,11 @@ struct ContainerCase {
     std::string error = event("Failed", "Failed to pull");
     if (error.empty() || waiting.reason != "ImagePullBackOff") error = waiting.message;
     if (mentions(error, "no live node has the blob"))
-      return {"ImageNotFound",
-              "image " + spec.image + " was pushed, but no live node has its layers",
-              {"Push the same archive again, or start a node that has it. Backups have no layers."},
-              {error}};
+      return {
+          "ImageNotFound",
+          "image " + spec.image + " was pushed, but no live node has its layers",
+          {"Unless the bucket has it, push the same archive again, or start a node that has it."},
+          {error}};
     if (mentions(error, "not found") || waiting.reason == "ErrImageNeverPull")
       return {"ImageNotFound",
               "image " + spec.image + " was not found",
@@ -171,7 +172,12 @@ Diagnosis why(const objects::View& view, const core::Pod& pod) {
                         : ", until its replacement is available"));
   if (pod.status.phase == "Pending")
     if (auto blocked = why_claims_block(view, pod)) return *blocked;
-  if (auto problem = container_problem(view, pod)) return *problem;
+  if (auto problem = container_problem(view, pod)) {
+    if (!mentions(problem->summary, " does not exist")) return *problem;
+    // Only its volume shows whether a missing folder is lost or is being restored.
+    problem->needs_nodes = view.list<core::Node>("").empty();
+    return why_claims_block(view, pod).value_or(*problem);
+  }
   for (const auto& gate : pod.spec.readinessGates) {
     const auto* condition = controllers::condition_of(pod, gate.conditionType);
     if (pod.status.phase == "Running" && (!condition || condition->status != "True"))
