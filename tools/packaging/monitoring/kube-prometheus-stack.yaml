@@ -145,6 +145,13 @@ additionalPrometheusRulesMap:
         annotations:
           summary: The bucket has no recent backup.
           description: 'shoal status says why.'
+      - alert: ShoalVolumeBackupTooOld
+        expr: min by (namespace, exported_namespace, persistentvolumeclaim) (shoal_volume_backup_age_seconds) > 2 * scalar(max(shoal_backup_interval_seconds > 0))
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The claim {{ $labels.persistentvolumeclaim }} has no recent backup.
+          description: 'shoal volume list says why.'
       - alert: ShoalRecoveryKeyNotSaved
         expr: min(shoal_backup_key_unsaved) == 1
         for: 1h
