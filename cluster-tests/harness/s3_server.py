@@ -1,5 +1,6 @@
 """S3 servers with one bucket. S3Server runs SeaweedFS, which checks the signature of every request. TlsBucket is a small
 server in this process, with certificates and faults that a test chooses."""
+import base64
 import hashlib
 import http.server
 import json
@@ -61,19 +62,30 @@ class BucketRequests(http.server.BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def key(self):
-        return self.path.removeprefix(f"/{BUCKET}/")
+        return self.path.partition("?")[0].removeprefix(f"/{BUCKET}/")
 
     def do_PUT(self):
         body = self.rfile.read(int(self.headers["Content-Length"]))
-        if hashlib.sha256(body).hexdigest() != self.headers["x-amz-content-sha256"]:
+        if base64.b64encode(hashlib.md5(body).digest()).decode() != self.headers["content-md5"]:
+            return self.answer(400)
+        if "X-Amz-Signature" not in self.path and hashlib.sha256(body).hexdigest() != self.headers["x-amz-content-sha256"]:
             return self.answer(400)
         self.server.objects[self.key()] = body[:self.server.stored_bytes_max]
         return self.answer(200)
 
+    def send_object(self):
+        body = self.server.objects.get(self.key())
+        if body is None or "Range" not in self.headers:
+            return self.answer(404) if body is None else self.answer(200, body)
+        first, last = self.headers["Range"].removeprefix("bytes=").split("-")
+        return self.answer(206, body[int(first):int(last or len(body)) + 1])
+
     def do_GET(self):
         query = urllib.parse.parse_qs(urllib.parse.urlsplit(self.path).query)
-        if not query:
-            return self.answer(200, self.server.objects[self.key()])
+        if self.server.is_down:
+            return self.answer(503)
+        if "prefix" not in query:
+            return self.send_object()
         items = "".join(f"<Contents><Key>{key}</Key><Size>{len(body)}</Size></Contents>"
                         for key, body in dict(self.server.objects).items() if key.startswith(query["prefix"][0]))
         return self.answer(200, f"<ListBucketResult>{items}</ListBucketResult>".encode())
@@ -89,15 +101,21 @@ class BucketRequests(http.server.BaseHTTPRequestHandler):
 class TlsBucket(http.server.ThreadingHTTPServer):
     """Its certificate is signed by the private authority in the file `ca`."""
 
-    def __init__(self, folder):
-        super().__init__(("127.0.0.1", 0), BucketRequests)
+    def __init__(self, folder, host="127.0.0.1"):
+        super().__init__((host, 0), BucketRequests)
+        self.is_down = False
         self.folder, self.objects, self.stored_bytes_max = pathlib.Path(folder), {}, None
-        self.endpoint, self.ca = f"https://127.0.0.1:{self.server_port}", self.folder / "s3-ca.pem"
+        self.endpoint, self.ca = f"https://{host}:{self.server_port}", self.folder / "s3-ca.pem"
         self.openssl("ecparam -genkey -name prime256v1 -out s3.key")
         self.openssl("req -x509 -key s3.key -subj /CN=authority -days 2 -out s3-ca.pem")
         self.openssl("req -new -key s3.key -subj /CN=s3 -out s3.csr")
-        self.present()
+        self.present(f"IP:{host}")
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def server_bind(self):
+        """Unlike that of the base class, it does not look up the address in DNS."""
+        self.socket.bind(self.server_address)
+        self.server_port = self.socket.getsockname()[1]
 
     def openssl(self, words):
         subprocess.run(["openssl", *words.split()], cwd=self.folder, check=True, capture_output=True)

@@ -95,6 +95,12 @@ add_test(NAME backup COMMAND ${Python3_EXECUTABLE} -B backup_test.py $<TARGET_FI
 add_test(NAME backup_s3 CONFIGURATIONS Clients
          COMMAND ${Python3_EXECUTABLE} -B backup_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal> Bucket
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+add_test(NAME volume_backup COMMAND ${Python3_EXECUTABLE} -B volume_backup_test.py $<TARGET_FILE:shoal> SmallServer
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+add_test(NAME volume_backup_s3 CONFIGURATIONS Clients
+         COMMAND ${Python3_EXECUTABLE} -B volume_backup_test.py $<TARGET_FILE:shoal> RealServer
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(volume_backup volume_backup_s3 PROPERTIES TIMEOUT 1800 RUN_SERIAL TRUE)
 set_tests_properties(backup backup_s3 PROPERTIES TIMEOUT 900)
 add_test(NAME scrub
          COMMAND ${Python3_EXECUTABLE} -B scrub_test.py $<TARGET_FILE:shoald>
@@ -110,7 +116,7 @@ shoal_subfolders()
 shoal_long_tests(access adapter_metrics api_address backup bad_input chaos_run clocks costly_requests disk_space fencing
                  first_year harsh_places host_faults hostile_clients ingress ingress_acme ingress_annotations
                  kill_every_actor local_cluster metrics_api moved_nodes network node_flags push quarantine raft_status
-                 recover removed_node rotation scrub short_cut snapshot soak unclean_machines volumes)
+                 recover removed_node rotation scrub short_cut snapshot soak unclean_machines volume_backup volumes)
 set(python ${Python3_EXECUTABLE} -B)
 shoal_sample_test(access COMMAND ${python} access_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
                   Tokens.test_expired_revoked_and_rotated_tokens_are_refused Commands.test_other_users_are_refused)
