@@ -150,6 +150,28 @@ class SmallServer(VolumeBackups, unittest.TestCase):
         self.addCleanup(self.server.stop)
         return "--s3-endpoint", self.server.endpoint, "--s3-ca", self.server.ca
 
+    def test_a_busy_stateful_set_continues_after_its_node_is_removed(self):
+        script = ("cd /data; echo $(($(cat starts 2>/dev/null) + 1)) > next; mv next starts; cat starts; "
+                  "while :; do mkdir -p $(seq -f tmp/%g/a 200); rm -r tmp; done")
+        container = {"name": "main", "image": "none", "command": ["sh", "-c", script], "volumeMounts": [{"name": "data", "mountPath": "/data"}]}
+        self.cluster.patch("/api/v1/nodes/n1", {"spec": {"unschedulable": True}})
+        self.cluster.create("/apis/apps/v1/namespaces/default/statefulsets", "db", {
+            "selector": {"matchLabels": {"app": "db"}}, "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": CLAIM}],
+            "template": {"metadata": {"labels": {"app": "db"}}, "spec": {"containers": [container]}}})
+        self.assertEqual("1", self.output_of("db-0"))
+        self.cluster.patch("/api/v1/nodes/n1", {"spec": {"unschedulable": False}})
+        self.shoal("volume", "backup")
+        self.cluster.shoal("kill", "--node", "n2")
+        until("why names the node", lambda: "only on node n2" in self.shoal("why", "pvc/data-db-0"))
+        self.shoal("node", "remove", "n2", "--force")
+        self.shoal("rotate", "data-key")
+        self.shoal("backup", "key", "--new")
+        until("why names the command", lambda: "volume restore default/data-db-0" in self.shoal("why", "sts/db"), every_s=1)
+        self.shoal("volume", "restore", "default/data-db-0")
+        self.assertEqual("2", self.output_of("db-0"))
+        self.shoal("volume", "backup")
+        self.assertEqual(2, len(self.times("data-db-0")))
+
     def test_an_interrupted_restore_brings_back_an_older_backup(self):
         folder = self.create_data("db", "n1")
         (folder / "link").symlink_to("/etc")

@@ -12,7 +12,6 @@
 #include "node/operations/backup/volume_rules/snapshots.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/lookup.hpp"
-#include "schema/base/text.hpp"
 
 namespace shoal::backup {
 namespace {
@@ -54,17 +53,22 @@ Result<std::string> choose_group(Restic& restic) {
                   earlier);
 }
 
-// Returns restic's summary.
-Result<json::Value> take_snapshot(const Order& order, Restic& restic) {
+Result<int64_t> bytes_in(Restic& restic, const std::string& snapshot) {
+  SHOAL_ASSIGN(const auto stats, restic.run({"stats", "--json", snapshot}));
+  return json::integer_at(json::parse_or_null(stats), "total_size");
+}
+
+// Returns the beginning of its id.
+Result<std::string> take_snapshot(const Order& order, Restic& restic) {
   SHOAL_ASSIGN(const auto group, choose_group(restic));
-  std::vector<std::string> words{"backup", "--json", "--cleanup-cache", "--host=" + group, "data"};
+  std::vector<std::string> words{"backup", "--quiet=false", "--cleanup-cache", "--host=" + group,
+                                 "data"};
   if (order.ticket.volume.empty()) words.push_back("--exclude=*.part");
   SHOAL_ASSIGN(const auto run, restic.attempt(words));
-  json::Value summary = json::parse_or_null(split_at(trim(run.output), '\n').back());
-  const std::string id = json::text_at(summary, "snapshot_id");
+  const std::string id = saved_snapshot(run.output);
   if (id.empty()) return failure_of("backup", run);
   if (run.exit_code == 0 || (run.exit_code == exit_incomplete && only_vanished_files(run.errors)))
-    return summary;
+    return id;
   SHOAL_TRY(restic.run({"forget", id}));  // a restore would choose it
   return failure_of("backup", run);
 }
@@ -79,7 +83,7 @@ Result<OrderResult> save_folder(const Order& order, Restic& restic, const AskNod
   SHOAL_ASSIGN(const bool exists, restic.repository_exists());
   if (!exists) SHOAL_TRY(restic.create_repository());
   if (!order.command.words.empty()) SHOAL_TRY(ask(json::Members{{"ask", "command"}}));
-  SHOAL_ASSIGN(const auto summary, take_snapshot(order, restic));
+  SHOAL_ASSIGN(const auto id, take_snapshot(order, restic));
   const auto subset = fmt::format("--read-data-subset={}/{}", order.read_part, check_parts);
   SHOAL_TRY(restic.run({"check", order.read_part ? subset : "--with-cache"}));
   SHOAL_TRY(restic.run({"forget", "--group-by=host",
@@ -88,11 +92,12 @@ Result<OrderResult> save_folder(const Order& order, Restic& restic, const AskNod
   if (order.read_part && exists) SHOAL_TRY(restic.run({"prune"}));
   SHOAL_ASSIGN(const auto snapshots, snapshots_in(restic));
   OrderResult result{"the bucket has not kept the new backup; check the clock of the node"};
-  result.bytes = json::integer_at(summary, "total_bytes_processed");
   for (const auto& each : snapshots) {
     result.snapshots.push_back(each.time_s);
-    if (each.id.starts_with(json::text_at(summary, "snapshot_id"))) result.error.clear();
+    if (each.id.starts_with(id)) result.error.clear();
   }
+  if (!result.error.empty()) return result;
+  SHOAL_ASSIGN(result.bytes, bytes_in(restic, id));
   return result;
 }
 
@@ -117,8 +122,7 @@ Result<OrderResult> restore_folder(const Order& order, Restic& restic) {
     return OrderResult{.error = "the folder " + order.folder + " exists", .folder_exists = true};
   SHOAL_ASSIGN(const auto snapshots, snapshots_in(restic));
   SHOAL_ASSIGN(const auto chosen, choose_snapshot(snapshots, order.at_s));
-  SHOAL_ASSIGN(const auto stats, restic.run({"stats", "--json", chosen.id}));
-  const int64_t bytes = json::integer_at(json::parse_or_null(stats), "total_size");
+  SHOAL_ASSIGN(const int64_t bytes, bytes_in(restic, chosen.id));
   std::error_code error;
   if (bytes > int64_t(std::filesystem::space(".", error).available) - order.free_min)
     return Status(

@@ -1,7 +1,6 @@
 #include "node/operations/backup/volume_rules/snapshots.hpp"
 
 #include <algorithm>
-#include <cerrno>
 
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
@@ -42,17 +41,18 @@ Result<std::string> group_of(const std::string& folder, bool is_empty,
                 "volume restore`");
 }
 
+std::string saved_snapshot(std::string_view output) {
+  const auto words = split_at(split_at(trim(output), '\n').back(), ' ');
+  const bool saved = words.size() == 3 && words[0] == "snapshot" && words[2] == "saved";
+  return std::string(saved ? words[1] : "");
+}
+
 bool only_vanished_files(std::string_view errors) {
-  bool any = false;
-  for (const auto line : split_at(errors, '\n')) {
-    const json::Value message = json::parse_or_null(line);
-    if (json::text_at(message, "message_type") != "error") continue;
-    if (json::integer_at(message, {"error", "Err"}) != ENOENT &&
-        !json::text_at(message, {"error", "message"}).ends_with(": no such file or directory"))
-      return false;
-    any = true;
-  }
-  return any;
+  auto lines = split_at(trim(errors), '\n');
+  std::erase(lines, "Warning: at least one source file could not be read");
+  return !lines.empty() && std::ranges::all_of(lines, [](std::string_view line) {
+    return line.ends_with(": no such file or directory");
+  });
 }
 
 }  // namespace shoal::backup

@@ -27,7 +27,10 @@ Result<VolumeSnapshot> choose_snapshot(const VolumeSnapshots& snapshots, int64_t
 Result<std::string> group_of(const std::string& folder, bool is_empty,
                              const VolumeSnapshots& earlier);
 
-// Whether `restic backup --json` has complained only about files that were deleted while it ran.
+// These read the text of `restic backup`, because the JSON of 0.14 omits the cause of some errors.
+// Returns the beginning of the new snapshot's id, or "".
+std::string saved_snapshot(std::string_view output);
+// Whether restic has complained only about files that were deleted while it ran.
 bool only_vanished_files(std::string_view errors);
 
 }  // namespace shoal::backup

@@ -161,13 +161,13 @@ TEST(VolumeSnapshots, are_chosen_by_time_and_grouped_by_folder) {
 }
 
 TEST(VolumeSnapshots, may_lack_only_files_that_were_deleted) {
-  const auto line = [](const std::string& error) {
-    return R"({"message_type":"error","error":{)" + error + "}}\n";
-  };
-  EXPECT_TRUE(only_vanished_files(line(R"("Err":2)") +
-                                  line(R"("message":"lstat a: no such file or directory")")));
-  EXPECT_FALSE(only_vanished_files(line(R"("Err":2)") + line(R"("Err":5)")));
-  EXPECT_FALSE(only_vanished_files("Warning: at least one source file could not be read"));
+  const std::string vanished = "error: lstat data/a: no such file or directory\n";
+  const std::string end = "Warning: at least one source file could not be read\n";
+  EXPECT_TRUE(only_vanished_files(vanished + end));
+  EXPECT_FALSE(only_vanished_files(vanished + "error: read data/b: input/output error\n" + end));
+  EXPECT_FALSE(only_vanished_files(end));
+  EXPECT_EQ(saved_snapshot("processed 1 files\nsnapshot 920faa6f saved\n"), "920faa6f");
+  EXPECT_EQ(saved_snapshot(""), "");
 }
 
 }  // namespace
