@@ -34,6 +34,7 @@
 #include "schema/kinds/node/runtime_class.hpp"
 #include "schema/kinds/policy/disruption.hpp"
 #include "schema/kinds/rbac/rbac.hpp"
+#include "schema/kinds/replicated/replicated.hpp"
 #include "schema/kinds/resource/resource.hpp"
 #include "schema/kinds/scheduling/scheduling.hpp"
 #include "schema/kinds/storage/storage.hpp"
@@ -125,6 +126,8 @@ constexpr schema::Kind (*served[])() = {
     live::Peer::kind_row,
     images::PushedImage::kind_row,
     live::RaftStatus::kind_row,
+    replicated::ReplicatedVolume::kind_row,
+    replicated::StoragePool::kind_row,
     live::Timeline::kind_row,
 };
 

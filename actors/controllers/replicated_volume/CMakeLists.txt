@@ -1,0 +1,2 @@
+# Provisions replicated volumes, and chooses their writers. Pure.
+shoal_subfolders()
