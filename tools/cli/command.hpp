@@ -90,6 +90,7 @@ Command rotate_command();
 Command snapshot_command();
 Command backup_command();
 Command volume_command();
+Command storage_command();
 Command support_bundle_command();
 Command recover_command();
 Command witness_command();

@@ -28,7 +28,7 @@ std::vector<Topic> topics() {
       {"Run applications", {deploy_command(), push_command(), why_command(), rebalance_command()}},
       {"Maintain a cluster",
        {status_command(), upgrade_command(), node_command(), backup_command(), volume_command(),
-        rotate_command()}},
+        storage_command(), rotate_command()}},
       {"Repair it",
        {doctor_command(), raft_command(), snapshot_command(), recover_command(),
         support_bundle_command()}},

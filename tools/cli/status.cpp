@@ -6,6 +6,7 @@
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/cluster_view.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/cli/storage.hpp"
 #include "tools/operations/backup/volume_overview.hpp"
 #include "tools/operations/push/lost_images.hpp"
 #include "tools/operations/push/push.hpp"
@@ -41,15 +42,25 @@ Result<backup::Overview> read_backups(const Arguments& arguments, Peers peers, S
   return overview;
 }
 
+// Without a leader, nobody records failures, so the last check proves nothing.
+Result<replicated::PoolOverview> read_pool_overview(const Arguments& arguments, Peers peers) {
+  SHOAL_TRY(require_leader(peers));
+  SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
+  session.set_timeout(backup_status_timeout);
+  return read_storage(getter_of(session));
+}
+
 // `nodes` is a table or a JSON object.
 void print_with_backups(const Arguments& arguments, const std::string& nodes, Peers peers) {
   StoredFiles files;
   const auto backups = read_backups(arguments, peers, files);
+  const auto storage = read_pool_overview(arguments, peers);
   const auto& lost = files.lost_images;
   if (arguments.json()) {
     json::Value all = json::parse_or_null(nodes);
     all.set("backup", backups.ok() ? backup::summary_json(*backups) : json::Value());
     all.set("volume_backups", files.volumes.json);
+    all.set("storage", storage.ok() ? storage->json : json::Value());
     all.set("lost_images", json::Array(lost.begin(), lost.end()));
     return print(json::print(all) + "\n");
   }
@@ -57,6 +68,8 @@ void print_with_backups(const Arguments& arguments, const std::string& nodes, Pe
         (backups.ok() ? backup::summary_text(*backups)
                       : "Last good backup: unknown: " + backups.status().message() + "\n"));
   print(files.volumes.text);
+  if (storage.ok() && !storage->json.is_null())
+    print("Replicated storage: " + storage->line + "\n");
   if (!lost.empty())
     print(
         "Warning: no node has these pushed images; unless the bucket has them, push their archives "
@@ -94,7 +107,7 @@ Command status_command() {
           "HEALTH is what the cluster believes. A Dead node was declared dead. A Stalled node is\n"
           "alive but does not apply the log; it hosts no controllers and gets no new pods.\n"
           "The last lines show the age of the newest backup that was restored on trial, that of\n"
-          "the backup of each claim, and the pushed images that no node has.\n"
+          "the backup of each claim, the health of replicated volumes, and lost pushed images.\n"
           "Exit code 1 when the cluster has no leader now.\n",
           with_cluster_options({}),
           run_status};

@@ -39,6 +39,7 @@ NodeState state_of(const json::Value& peer, const json::Value& raft, const json:
   const std::string address = json::text_at(peer, {"status", "peerAddress"});
   const auto& node =
       element_with(json::list_at(nodes, {"items"}), {"metadata", "name"}, state.name);
+  state.has_node = !node.is_null();
   state.host = address.substr(0, address.rfind(':'));
   state.api = json::text_at(peer, {"status", "address"});
   state.ssh = json::text_at(node, {"metadata", "annotations", "shoal.dev/ssh"});

@@ -1,0 +1,68 @@
+#include "tools/operations/storage/pool_setup.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace shoal::replicated {
+
+Result<StoragePoolSpec> wanted_spec(StoragePoolSpec spec, const PoolWish& wish,
+                                    const Candidates& members) {
+  if (wish.anew || spec.id.empty()) spec = {.fileBytes = spec.fileBytes};
+  if (wish.file_bytes > 0) spec.fileBytes = wish.file_bytes;
+  if (spec.fileBytes == 0) spec.fileBytes = file_bytes_default;
+  for (const auto& [node, path] : wish.devices) {
+    const auto member = members.find(node);
+    if (member == members.end() && spec.id.empty())
+      return Status(Code::not_found, "the cluster has no node " + node + "; see `shoal status`");
+    if (member != members.end() && member->second == Candidate::without_replica)
+      return Status(Code::conflict, node + " is a worker or a witness, so it cannot have a disk");
+    std::erase(spec.excludedNodes, node);
+    const auto known = std::ranges::find(spec.devices, node, &PoolDevice::node);
+    (known == spec.devices.end() ? spec.devices.emplace_back() : *known) = {node, path};
+  }
+  return spec;
+}
+
+NodeChecks judge_checks(const StoragePool& pool, const PoolWish& wish, const Candidates& members) {
+  NodeChecks checks;
+  int fit = 0;
+  for (const auto& [node, candidate] : members) {
+    if (candidate == Candidate::without_replica) continue;
+    if (std::ranges::count(pool.spec.excludedNodes, node)) continue;
+    const auto report = std::ranges::find(pool.status.nodes, node, &PoolNode::name);
+    const bool answered = candidate == Candidate::running && report != pool.status.nodes.end() &&
+                          report->observedGeneration >= pool.metadata.generation;
+    checks.complete &= answered || candidate == Candidate::down;
+    if (answered && report->problem.empty()) {
+      ++fit;
+      continue;
+    }
+    checks.problems.push_back(node + ": " + (answered ? report->problem : "it does not answer"));
+    if (wish.devices.contains(node))
+      checks.verdict = {Code::conflict, node + " cannot use " + wish.devices.at(node)};
+  }
+  if (checks.verdict.ok() && pool.spec.id.empty() && fit < wanted_copies)
+    checks.verdict = {Code::conflict,
+                      fmt::format("replicated volumes need three fit nodes that are neither "
+                                  "workers nor witnesses, and the cluster has {}",
+                                  fit)};
+  return checks;
+}
+
+std::string awaited_of(const StoragePool& pool, const PoolWish& wish, const Candidates& members) {
+  const auto& status = pool.status;
+  const Redundancy now = redundancy_of(pool, {}, status.health.checkedAt);
+  if (now.monitors < wanted_copies) return "three monitors";
+  for (const auto& [node, path] : wish.devices) {
+    const auto works = [&name = node](const PoolDisk& disk) {
+      return disk.node == name && disk.up && !disk.draining;
+    };
+    if (members.contains(node) && std::ranges::none_of(status.disks, works))
+      return "the disk of " + node;
+  }
+  const bool ready = status.health.settled && status.capacityBytes > 0;
+  return ready ? "" : "three copies";
+}
+
+}  // namespace shoal::replicated
