@@ -12,6 +12,7 @@
 #include "tools/cli/command.hpp"
 #include "tools/operations/advice/scheduler_dry_run.hpp"
 #include "tools/operations/advice/why.hpp"
+#include "tools/operations/storage/pool_overview.hpp"
 #include "tools/operations/ui/objects.hpp"
 
 namespace shoal::cli {
@@ -102,16 +103,24 @@ Result<advice::Diagnosis> ask_why(const GetBody& get, const schema::Kind& kind,
   if (!unread.empty())
     warning = "you may not list " + unread + ", so they can be reported as missing";
   SHOAL_ASSIGN(auto first, advice::diagnose(copies.view(), kind, namespace_, name));
-  if (!first.needs_nodes) return first;
-  for (const auto* needed : advice::scheduling_kinds()) {
+  const bool needs_pool = advice::needs_pool(copies.view(), namespace_, first);
+  std::set<const schema::Kind*> more;
+  if (first.needs_nodes)
+    std::ranges::copy(advice::scheduling_kinds(), std::inserter(more, more.end()));
+  if (needs_pool) std::ranges::copy(replicated::overview_kinds(), std::inserter(more, more.end()));
+  if (more.empty()) return first;
+  for (const auto* needed : more) {
     const Status status = copy_objects(get, *needed, "", copies);
     if (status.ok()) continue;
     if (status.code() != Code::forbidden) return status;
     first.details.push_back(
-        "The nodes were not examined, because you may not read the whole cluster.");
+        fmt::format("The nodes {}were not examined, because you may not read the whole cluster.",
+                    needs_pool ? "and the replicated storage " : ""));
     return first;
   }
-  return advice::diagnose(copies.view(), kind, namespace_, name);
+  SHOAL_ASSIGN(auto second, advice::diagnose(copies.view(), kind, namespace_, name));
+  if (!needs_pool) return second;
+  return advice::with_pool(copies.view(), namespace_, second, unix_seconds(system_clock().wall()));
 }
 
 Command why_command() {

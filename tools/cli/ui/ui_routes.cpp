@@ -6,6 +6,7 @@
 
 #include "actors/net/http/uri.hpp"
 #include "schema/base/json/lookup.hpp"
+#include "tools/cli/storage.hpp"
 #include "tools/cli/why.hpp"
 #include "tools/client/kubeconfig.hpp"
 #include "tools/machines/local/kill_report.hpp"
@@ -194,6 +195,13 @@ Result<json::Value> UiCluster::relatives(const http::Query& query) {
                           parameter_of(query, "name"));
 }
 
+Result<json::Value> UiCluster::storage(const http::Query& query) {
+  const auto get = reader(query);
+  SHOAL_ASSIGN(const auto overview,
+               read_storage([&](const std::string& list) { return get(list, ""); }));
+  return overview.json;
+}
+
 // The answer is null for a kind that `shoal why` cannot explain.
 Result<json::Value> UiCluster::why(const http::Query& query) {
   const auto get = reader(query);
@@ -229,6 +237,7 @@ std::vector<ui::Route> cluster_routes(const std::shared_ptr<UiCluster>& cluster)
           route("GET", "/api/resources", &UiCluster::resources),
           route("GET", "/api/objects", &UiCluster::objects),
           route("GET", "/api/relatives", &UiCluster::relatives),
+          route("GET", "/api/storage", &UiCluster::storage),
           route("GET", "/api/why", &UiCluster::why),
           route("GET", "/api/timeline", &UiCluster::timeline)};
 }

@@ -26,6 +26,7 @@ class UiCluster {
   Result<json::Value> resources(const http::Query& query);
   Result<json::Value> objects(const http::Query& query);
   Result<json::Value> relatives(const http::Query& query);
+  Result<json::Value> storage(const http::Query& query);  // null without a pool
   Result<json::Value> why(const http::Query& query);
   Result<json::Value> timeline(const http::Query& query);
 

@@ -18,8 +18,9 @@ namespace {
 std::string ask_why(const objects::View& view, const std::vector<std::string>& words) {
   const auto kind = diagnosed_kind(words.at(0));
   if (!kind.ok()) return kind.status().message() + "\n";
-  const auto diagnosis = diagnose(view, **kind, "default", words.at(1));
+  auto diagnosis = diagnose(view, **kind, "default", words.at(1));
   if (!diagnosis.ok()) return diagnosis.status().message() + "\n";
+  diagnosis = with_pool(view, "default", *diagnosis, 1000);
   return words.size() > 2 ? to_json(*diagnosis) : to_text(*diagnosis);
 }
 

@@ -37,6 +37,13 @@ std::vector<const schema::Kind*> related_kinds(const schema::Kind& kind);
 Result<Diagnosis> diagnose(const objects::View& view, const schema::Kind& kind,
                            const std::string& namespace_, const std::string& name);
 
+// Whether the pod or the claim of a diagnosis has a replicated volume.
+bool needs_pool(const objects::View& view, const std::string& namespace_,
+                const Diagnosis& diagnosis);
+// Completes such a diagnosis. The view also has the objects of replicated::overview_kinds().
+Diagnosis with_pool(const objects::View& view, const std::string& namespace_, Diagnosis diagnosis,
+                    int64_t now_s);
+
 // The first line names the cause. At most 20 nodes are listed; the others are counted by reason.
 std::string to_text(const Diagnosis& diagnosis);
 std::string to_json(const Diagnosis& diagnosis);

@@ -10,24 +10,11 @@ namespace {
 
 using Claim = core::PersistentVolumeClaim;
 
-std::vector<std::string> claims_of(const core::Pod& pod) {
-  std::vector<std::string> names;
-  for (const auto& volume : pod.spec.volumes) {
-    if (volume.persistentVolumeClaim) names.push_back(volume.persistentVolumeClaim->claimName);
-    if (volume.ephemeral) names.push_back(pod.metadata.name + "-" + volume.name);
-  }
-  return names;
-}
-
 objects::Typed<core::Pod> user_of(const objects::View& view, const Claim& claim) {
   for (const auto& pod : view.list<core::Pod>(claim.metadata.namespace_))
     if (!controllers::is_finished(*pod) && std::ranges::count(claims_of(*pod), claim.metadata.name))
       return pod;
   return {};
-}
-
-std::string restore_command(const Claim& claim) {
-  return "shoal volume restore " + claim.metadata.namespace_ + "/" + claim.metadata.name;
 }
 
 bool is_folder_missing(const objects::View& view, const Claim& claim, const std::string& folder) {
@@ -115,6 +102,19 @@ std::optional<Diagnosis> problem_of(const objects::View& view, const Claim& clai
 }
 
 }  // namespace
+
+std::vector<std::string> claims_of(const core::Pod& pod) {
+  std::vector<std::string> names;
+  for (const auto& volume : pod.spec.volumes) {
+    if (volume.persistentVolumeClaim) names.push_back(volume.persistentVolumeClaim->claimName);
+    if (volume.ephemeral) names.push_back(pod.metadata.name + "-" + volume.name);
+  }
+  return names;
+}
+
+std::string restore_command(const Claim& claim) {
+  return "shoal volume restore " + claim.metadata.namespace_ + "/" + claim.metadata.name;
+}
 
 std::optional<Diagnosis> why_claims_block(const objects::View& view, const core::Pod& pod) {
   for (const auto& name : claims_of(pod)) {

@@ -31,6 +31,8 @@ Diagnosis why_unscheduled(const objects::View& view, const core::Pod& pod);
 // Returns nothing if none of the pod's claims keeps it from being scheduled.
 std::optional<Diagnosis> why_claims_block(const objects::View& view, const core::Pod& pod);
 Diagnosis why_terminating(const meta::ObjectMeta& metadata);
+std::vector<std::string> claims_of(const core::Pod& pod);
+std::string restore_command(const core::PersistentVolumeClaim& claim);
 
 inline Diagnosis healthy(std::string summary) {
   return {std::string(no_problem), std::move(summary)};

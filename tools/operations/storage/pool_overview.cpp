@@ -140,6 +140,11 @@ Redundancy redundancy_of(const StoragePool& pool, const std::set<std::string>& d
   for (const auto& monitor : pool.status.monitors)
     if (monitor.inQuorum && !down.contains(monitor.node)) ++now.monitors;
   const int spare_monitors = now.monitors - int(pool.status.monitors.size() / 2 + 1);
+  if (health.copies == 0) {
+    now.state = spare_monitors < 0 ? "Unavailable" : "Unknown";
+    now.text = now.state + ": the last check could not count the copies" + problem;
+    return now;
+  }
   const int spare = std::min(now.copies - copies_for_writes, spare_monitors);
   now.without_outage = std::max(spare, 0);
   now.without_loss = std::max(now.copies - 1, 0);
@@ -173,6 +178,11 @@ bool has_lost_data(const objects::View& view, const ReplicatedVolume& volume) {
   return !volume.status.pool.empty() && (!pool || pool->spec.id != volume.status.pool);
 }
 
+int64_t unreserved_bytes(const objects::View& view) {
+  const auto pool = view.get<StoragePool>("", pool_name);
+  return pool ? pool->status.capacityBytes - total_reserved(view) : 0;
+}
+
 std::string reservations_text(const objects::View& view) {
   const auto pool = view.get<StoragePool>("", pool_name);
   return fmt::format("Volumes have reserved {} of {}.", size_text(total_reserved(view)),
@@ -189,7 +199,7 @@ PoolOverview pool_overview(const objects::View& view, int64_t now_s) {
   const Redundancy now = redundancy_of(view, now_s);
   const auto pool = view.get<StoragePool>("", pool_name);
   if (!pool) return {.line = now.text};
-  const auto nodes = node_rows(view, *pool, now.state != "Unknown");
+  const auto nodes = node_rows(view, *pool, now.monitors > 0);
   const auto volumes = volume_rows(view, now);
   const auto lost = std::ranges::count_if(
       volumes, [](const json::Value& row) { return json::text_at(row, "state") == "Lost"; });

@@ -34,6 +34,7 @@ Redundancy redundancy_of(const objects::View& view, int64_t now_s);
 // Returns the nodes with a disk or a monitor.
 std::set<std::string> storage_nodes(const StoragePool& pool);
 bool has_lost_data(const objects::View& view, const ReplicatedVolume& volume);
+int64_t unreserved_bytes(const objects::View& view);
 std::string reservations_text(const objects::View& view);
 
 // The first one is StoragePool. Without a pool, the others are not needed.

@@ -131,6 +131,35 @@ function externalSection(controllers) {
   );
 }
 
+function storageSection(source) {
+  const { summary, volumes } = source.value;
+  const verdict = ({ state, failures_without_outage: spare }) => {
+    if (state === "Lost") return badge("bad", "Lost");
+    if (source.value.state === "Unavailable") return badge("bad", "Unavailable");
+    if (spare === null) return badge("muted", "Unknown");
+    return badge(spare > 0 ? "good" : "warn", `Survives ${plural(spare, "failure")}`);
+  };
+  const row = (volume) =>
+    h(
+      "div.verdict",
+      { "data-key": volume.volume },
+      h(
+        "div",
+        null,
+        h("h3", null, volume.claim || volume.volume),
+        h("p", null, [volume.state, volume.writer, volume.problem].filter(Boolean).join(" · ")),
+      ),
+      verdict(volume),
+    );
+  return h(
+    "section.storage",
+    { "data-key": "storage" },
+    sectionHead("Replicated volumes", `${summary}.`),
+    source.staleNotice(),
+    volumes.length > 0 && h("div.card.rows", null, volumes.map(row)),
+  );
+}
+
 function podList(pods, node) {
   const status = (pod) => statusOf(pod, [node]);
   const rank = (pod) => (status(pod).tone === "good" ? 1 : 0);
@@ -196,12 +225,14 @@ export class ClusterPage {
   #cluster = null;
   #pods;
   #external;
+  #storage;
 
   constructor({ signal }) {
     const changed = () => this.#cluster && this.update(this.#cluster);
     const read = (resource) => new Source("objects", { resource }, { everyMs: 3000, signal, changed });
     this.#pods = read("pods");
     this.#external = read("controllers.shoal.dev");
+    this.#storage = new Source("storage", {}, { everyMs: 3000, signal, changed });
   }
 
   update(cluster) {
@@ -219,6 +250,7 @@ export class ClusterPage {
         h("div.overview", null, nodeTable(cluster.nodes), linkFigure(cluster, healthOf)),
       ),
       cluster.faults.length > 0 && faultSection(cluster.faults),
+      this.#storage.value && storageSection(this.#storage),
       external.length > 0 && externalSection(external),
       h(
         "section",

@@ -64,6 +64,14 @@ class HealthyClusterTest(PageTest):
         self.browser.click(".external a", "maps")
         self.browser.wait_for("h1", "maps")
 
+    def test_the_cluster_page_shows_replicated_volumes(self):
+        for plural, name, spec in (("storagepools", "replicated", {"fileBytes": 2 << 30}), ("replicatedvolumes", "v", {"bytes": 1 << 30})):
+            path = f"/apis/shoal.dev/v1alpha1/{plural}"
+            self.cluster.api.call("POST", path, {"metadata": {"name": name}, "spec": spec})
+            self.addCleanup(self.cluster.api.call, "DELETE", f"{path}/{name}")
+        self.browser.wait_for(".storage", "Disabled")
+        self.browser.wait_for(".storage .badge", "Unknown")
+
     def test_search_and_keys_find_an_actor(self):
         self.visit("actors")
         self.browser.wait_for("[role=treeitem]", "scheduler")

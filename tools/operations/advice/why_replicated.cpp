@@ -1,0 +1,120 @@
+// Adds what the StoragePool and the ReplicatedVolumes know to a diagnosis.
+
+#include "actors/cluster/backup/rules/volume_names.hpp"
+#include "schema/kinds/storage/storage.hpp"
+#include "tools/operations/advice/why_parts.hpp"
+#include "tools/operations/storage/pool_overview.hpp"
+
+namespace shoal::advice {
+namespace {
+
+using ClaimCopy = objects::Typed<core::PersistentVolumeClaim>;
+
+template <class T>
+objects::Typed<T> on_path(const objects::View& view, const std::string& namespace_,
+                          const Diagnosis& diagnosis, std::string_view prefix) {
+  for (const auto& step : diagnosis.path)
+    if (step.starts_with(prefix)) return view.get<T>(namespace_, step.substr(prefix.size()));
+  return {};
+}
+
+std::vector<ClaimCopy> replicated_claims(const objects::View& view, const std::string& namespace_,
+                                         const Diagnosis& diagnosis) {
+  using Claim = core::PersistentVolumeClaim;
+  std::vector claims{on_path<Claim>(view, namespace_, diagnosis, "persistentvolumeclaim/")};
+  const auto pod = on_path<core::Pod>(view, namespace_, diagnosis, "pod/");
+  if (pod && !claims[0] && !controllers::is_finished(*pod))
+    for (const auto& name : claims_of(*pod)) claims.push_back(view.get<Claim>(namespace_, name));
+  std::erase_if(claims, [&](const ClaimCopy& claim) {
+    const std::string name = claim ? claim->spec.storageClassName.value_or("") : "";
+    const auto storage = view.get<storage::StorageClass>("", name);
+    return storage ? storage->provisioner != replicated::driver_name
+                   : name != replicated::pool_name;
+  });
+  return claims;
+}
+
+struct ReplicatedCase {
+  const objects::View& view;
+  const core::PersistentVolumeClaim& claim;
+  const core::Pod* pod;  // may be null
+  const replicated::Redundancy& pool;
+  const std::string subject = "claim " + claim.metadata.name;
+  const objects::Typed<core::PersistentVolume> bound =
+      view.get<core::PersistentVolume>("", claim.spec.volumeName);
+  const objects::Typed<replicated::ReplicatedVolume> volume =
+      view.get<replicated::ReplicatedVolume>(
+          "", bound ? replicated::handle_of(*bound) : "pvc-" + std::string(claim.metadata.uid));
+
+  std::optional<Diagnosis> writer_problem() const {
+    if (!pod || pod->spec.nodeName.empty() || controllers::is_ready(*pod)) return std::nullopt;
+    const auto& writer = volume->status.writer;
+    if (writer.phase == replicated::phase::fencing && writer.node != pod->spec.nodeName)
+      return Diagnosis{"Starting", subject + " waits until Ceph has blocked node " + writer.node};
+    if (!writer.node.empty() && writer.node != pod->spec.nodeName)
+      return Diagnosis{"VolumeInUse",
+                       subject + " has one writer at a time, and that is node " + writer.node,
+                       {"Stop the pods that use it there. Give a Deployment one replica and the "
+                        "strategy Recreate."}};
+    if (writer.phase == replicated::phase::mounted) return std::nullopt;
+    if (volume->status.problem.empty()) return Diagnosis{"Starting", subject + " is being mounted"};
+    return Diagnosis{"VolumeUnavailable", subject + " cannot be mounted"};
+  }
+
+  std::optional<Diagnosis> problem() const {
+    if (pool.state == "Disabled")
+      return Diagnosis{"VolumeUnavailable",
+                       subject + " needs replicated storage, which is not enabled",
+                       {"Run: shoal storage enable"}};
+    if (volume && has_lost_data(view, *volume))
+      return Diagnosis{"VolumeLost",
+                       "the data of " + subject + " was in a pool that has been replaced",
+                       {"Restore it from a backup: " + restore_command(claim)}};
+    if (!pool.serves())
+      return Diagnosis{"VolumeUnavailable",
+                       "the storage of " + subject + " is not known to work",
+                       {"Start the nodes that are down: shoal storage status",
+                        "If their disks are gone for good: shoal storage enable --new, and then " +
+                            restore_command(claim)}};
+    if (!volume) return std::nullopt;
+    const int64_t reserved = volume->status.reservedBytes;
+    if (volume->spec.bytes - reserved > replicated::unreserved_bytes(view) &&
+        volume->spec.bytes > reserved && (reserved == 0 || !pod))
+      return Diagnosis{"PoolFull",
+                       "the pool has no room for the size of " + subject,
+                       {"Delete other claims or snapshots, or add a node with a disk."},
+                       {replicated::reservations_text(view)}};
+    if (bound && bound->metadata.annotations.contains(backup::restore_annotation))
+      return Diagnosis{"Starting", "the data of " + subject + " is being restored"};
+    return writer_problem();
+  }
+};
+
+}  // namespace
+
+bool needs_pool(const objects::View& view, const std::string& namespace_,
+                const Diagnosis& diagnosis) {
+  return !replicated_claims(view, namespace_, diagnosis).empty();
+}
+
+Diagnosis with_pool(const objects::View& view, const std::string& namespace_, Diagnosis diagnosis,
+                    int64_t now_s) {
+  const auto pool = replicated::redundancy_of(view, now_s);
+  const auto pod = on_path<core::Pod>(view, namespace_, diagnosis, "pod/");
+  bool is_final = diagnosis.cause == "Terminating" || diagnosis.cause == "Quarantined" ||
+                  diagnosis.cause == "NodeNotReady";
+  for (const auto& claim : replicated_claims(view, namespace_, diagnosis)) {
+    const ReplicatedCase each{view, *claim, pod.value.get(), pool};
+    if (auto problem = each.problem(); problem && !std::exchange(is_final, true)) {
+      problem->path = diagnosis.path;
+      diagnosis = std::move(*problem);
+    }
+    if (!each.volume || has_lost_data(view, *each.volume)) continue;
+    if (const auto& text = each.volume->status.problem; !text.empty())
+      diagnosis.details.push_back("The volume of " + each.subject + " reports: " + text);
+    diagnosis.details.push_back("The storage of " + each.subject + " is " + pool.text + ".");
+  }
+  return diagnosis;
+}
+
+}  // namespace shoal::advice

@@ -1,0 +1,55 @@
+// The stories in testdata/ have the commands of controller stories, and one more:
+//   storage NOW [tables]    the output of `shoal storage status`
+
+#include <gtest/gtest.h>
+
+#include "actors/controllers/testing/story.hpp"
+#include "tools/operations/storage/pool_setup.hpp"
+
+namespace shoal::replicated {
+namespace {
+
+std::string ask_storage(const objects::View& view, const std::vector<std::string>& words) {
+  const PoolOverview overview = pool_overview(view, std::stol(words.at(0)));
+  std::string text = overview.line + "\n" + (words.size() > 1 ? overview.tables : "");
+  for (size_t gap; (gap = text.find("\n\n")) != text.npos;) text.erase(gap, 1);
+  return text + (overview.healthy ? "" : "exit code 1\n");
+}
+
+TEST(PoolOverview, matches_the_stories) {
+  EXPECT_EQ(controllers::testing::failed_stories("testdata", {}, {{"storage", ask_storage}}), "");
+}
+
+const Candidates five_members{{"a", Candidate::running},
+                              {"b", Candidate::running},
+                              {"c", Candidate::running},
+                              {"down", Candidate::down},
+                              {"worker", Candidate::without_replica}};
+
+TEST(PoolSetup, only_an_existing_pool_takes_the_disk_of_a_future_node) {
+  const StoragePoolSpec old{"id", 7, {{"a", "/dev/a"}}, {"b", "later"}};
+  const PoolWish later{{{"later", "/dev/x"}}};
+  EXPECT_FALSE(wanted_spec({}, later, five_members).ok());
+  EXPECT_FALSE(wanted_spec(old, {{{"worker", "/dev/x"}}}, five_members).ok());
+  EXPECT_TRUE(*wanted_spec(old, later, five_members) ==
+              StoragePoolSpec({"id", 7, {{"a", "/dev/a"}, {"later", "/dev/x"}}, {"b"}}));
+  EXPECT_TRUE(*wanted_spec(old, {}, five_members) == old);
+  EXPECT_TRUE(*wanted_spec(old, {.anew = true}, five_members) == StoragePoolSpec({"", 7}));
+}
+
+TEST(PoolSetup, needs_current_reports_of_three_nodes_and_of_each_named_one) {
+  StoragePool pool;
+  pool.metadata.generation = 2;
+  pool.status.nodes = {{"a", 2}, {"b", 2}, {"c", 1}, {"down", 2}};
+  EXPECT_FALSE(judge_checks(pool, {}, five_members).complete);
+  pool.status.nodes[2] = {"c", 2, "too little memory"};
+  const NodeChecks refused = judge_checks(pool, {}, five_members);
+  EXPECT_TRUE(refused.complete && !refused.verdict.ok());
+  EXPECT_EQ(refused.problems.at(0), "c: too little memory");
+  pool.status.nodes[2].problem = "";
+  EXPECT_TRUE(judge_checks(pool, {}, five_members).verdict.ok());
+  EXPECT_FALSE(judge_checks(pool, {{{"down", "/dev/x"}}}, five_members).verdict.ok());
+}
+
+}  // namespace
+}  // namespace shoal::replicated
