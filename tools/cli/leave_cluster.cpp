@@ -86,6 +86,13 @@ std::string objection_to(MembershipState membership, const std::string& data_dir
   }
 }
 
+bool has_ceph_disk(const std::string& volumes_dir) {
+  std::error_code error;
+  for (const auto& pool : std::filesystem::directory_iterator(volumes_dir + "/.ceph", error))
+    if (exists(pool.path() / "osd/block")) return true;
+  return false;
+}
+
 void warn_of_volumes(const LeaveRequest& request) {
   std::set<std::string> names;
   std::error_code error;
@@ -143,6 +150,10 @@ Result<bool> leave_cluster(const LeaveRequest& request) {
   const MembershipState membership = membership_state_of(request, node);
   const std::string objection = objection_to(membership, request.data_dir);
   if (!objection.empty() && !request.force) return refusal_to_erase(objection);
+  if (membership == MembershipState::in_group && !request.force &&
+      has_ceph_disk(request.volumes_dir))
+    return refusal_to_erase("this node has a copy of the replicated volumes. `shoal node remove " +
+                            node + "` moves it to other nodes.");
   warn_of_volumes(request);
   if (membership == MembershipState::unlisted || membership == MembershipState::unidentified ||
       membership == MembershipState::without_data)

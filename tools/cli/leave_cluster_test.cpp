@@ -91,6 +91,14 @@ TEST_F(LeaveClusterTest, a_replica_or_a_witness_that_cannot_leave_is_erased_only
     }
 }
 
+TEST_F(LeaveClusterTest, a_member_with_replicated_data_is_erased_only_with_yes) {
+  write("volumes/.ceph/id/osd/block", "");
+  leaving = remote::Finished{};
+  EXPECT_EQ(run(), "refused");
+  request.force = true;
+  EXPECT_EQ(run(), "ask leave left");
+}
+
 TEST_F(LeaveClusterTest, a_damaged_list_of_members_does_not_count_as_empty) {
   write("data/identity/members", "damaged");
   EXPECT_EQ(run(), "ask leave refused");

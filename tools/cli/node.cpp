@@ -141,7 +141,8 @@ Result<int> with_exit_code(const Arguments& arguments) {
 }
 
 std::vector<Command> node_verbs() {
-  const Option timeout{"timeout", "DURATION", "how long to wait for the pods or the node", "5m"};
+  const Option timeout{"timeout", "DURATION",
+                       "how long to wait for the pods, the copies or the node", "5m"};
   return {
       {"node maintenance", "NODE [--end] [--force] [--timeout DURATION] [-o json]",
        "Moves the pods of a node away, so that its machine can be shut down",
@@ -149,21 +150,24 @@ std::vector<Command> node_verbs() {
        "away from it, and evicts its pods. It respects PodDisruptionBudgets. Pods of DaemonSets\n"
        "and static pods stay. The node passes the API address and the leadership on when it "
        "stops.\n\n"
+       "If the node stores replicated volumes, it first waits until they can do without it.\n"
        "With --end, it waits until the node is healthy, and lets it get pods again.\n"
-       "The exit code is 3 if the cluster would lose its majority.\n\n"
+       "The exit code is 3 if the cluster would lose its majority, or these volumes would stop.\n\n"
        "  shoal node maintenance b\n"
        "  ssh root@b reboot\n"
        "  shoal node maintenance b --end\n",
        with_cluster_options(
            {{"end", "", "end the maintenance"},
-            {"force", "", "go on if the majority or pods without a controller would be lost"},
+            {"force", "",
+             "go on if the majority, copies or pods without a controller would be lost"},
             timeout}),
        nullptr, false, with_exit_code<run_node_maintenance>},
       {"node remove", "NODE [--reset] [--force] [--timeout DURATION] [-o json]",
        "Removes a node from the cluster for good",
        "The command evicts the pods of the node, ends its membership, and deletes its Node. It\n"
        "also removes a node that is down. If the cluster would lose its majority, it refuses\n"
-       "with the exit code 3.\n\n"
+       "with the exit code 3. Without --force, it first moves the node's copies of replicated\n"
+       "volumes away, and refuses likewise unless three other nodes have disks.\n\n"
        "The machine keeps its data and the keys of the cluster until you run `shoal reset` there.\n"
        "With --reset, the command does that through ssh.\n\n"
        "  shoal node remove c\n"

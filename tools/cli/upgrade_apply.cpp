@@ -35,7 +35,8 @@ Status run_upgrade_apply(const Arguments& arguments) {
   if (words.empty()) return {Code::bad_request, "specify the file of the package"};
   upgrade::Request request{.destinations = {words.begin() + 1, words.end()},
                            .run_id = Random(Seed::from_kernel()).suffix(12),
-                           .keep_hold = arguments.has("hold")};
+                           .keep_hold = arguments.has("hold"),
+                           .ignore_storage = arguments.has("ignore-storage")};
   for (const auto& name : arguments.all("skip")) request.skipped.insert(name);
   SHOAL_ASSIGN(request.timeout, timeout_of(arguments, std::chrono::minutes(25)));
   SHOAL_ASSIGN(request.package, remote::read_package(words[0]));
@@ -69,6 +70,7 @@ Command upgrade_apply_command() {
       with_cluster_options(with_ssh_options(
           {{"timeout", "DURATION", "how long a node may take to become healthy", "90s"},
            {"skip", "NODE", "leave this node as it is; may be repeated", "", true},
+           {"ignore-storage", "", "do not wait until replicated volumes have three copies"},
            {"hold", "", "keep the feature level held, so that you can still downgrade"}})),
       run_upgrade_apply};
 }

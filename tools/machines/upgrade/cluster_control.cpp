@@ -6,7 +6,9 @@
 
 #include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
-#include "schema/base/json/parse.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "tools/operations/storage/pool_overview.hpp"
 
 namespace shoal::upgrade {
 namespace {
@@ -84,7 +86,13 @@ Result<ClusterState> ClusterControl::state() {
                send("GET", fmt::format("{}?labelSelector={}", stand_ins_path, stand_in_label)));
   SHOAL_ASSIGN(const auto peers, send("GET", "/apis/shoal.dev/v1alpha1/peers"));
   SHOAL_ASSIGN(const auto raft, send("GET", "/apis/shoal.dev/v1alpha1/raftstatuses"));
-  return read_cluster_state(peers, raft, nodes, stand_ins);
+  SHOAL_ASSIGN(auto state, read_cluster_state(peers, raft, nodes, stand_ins));
+  const auto pools = send("GET", replicated::pools_path);
+  if (pools.status().code() == Code::not_found) return state;  // an older cluster lacks the kind
+  SHOAL_TRY(pools);
+  for (const auto& pool : json::list_at(*pools, "items"))
+    SHOAL_TRY(schema::decode_json_tree(pool, state.pool.descriptor(), &state.pool));
+  return state;
 }
 
 Status ClusterControl::poll(Duration timeout, const std::function<Status()>& attempt) {

@@ -8,6 +8,7 @@
 #include "actors/cluster/rules/planned_restart.hpp"
 #include "schema/base/json/value.hpp"
 #include "schema/base/result.hpp"
+#include "schema/kinds/replicated/replicated.hpp"
 
 namespace shoal::upgrade {
 
@@ -17,7 +18,7 @@ inline constexpr std::string_view stand_in_label = "shoal.dev/stands-in-for-node
 inline constexpr std::string_view stand_ins_path = "/api/v1/namespaces/kube-system/configmaps";
 using cluster::stand_in_name;
 
-// The code of each refusal that protects the majority. No other error of this module has it.
+// The code of each refusal that protects the majority of voters or of copies. No other error of this module has it.
 inline constexpr Code majority_needed = Code::not_acceptable;
 
 struct NodeState {
@@ -49,6 +50,7 @@ struct ClusterState {
   std::string leader;
   uint32_t level = 0;
   bool level_held = false;
+  replicated::StoragePool pool;  // empty if there is none
 
   const NodeState* find(const std::string& name) const;
   bool has_one_voter() const;

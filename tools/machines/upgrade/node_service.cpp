@@ -8,6 +8,7 @@
 #include "actors/cluster/rules/planned_restart.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
+#include "tools/machines/upgrade/storage_gate.hpp"
 
 namespace shoal::upgrade {
 namespace {
@@ -148,12 +149,15 @@ Result<size_t> end_membership(ClusterControl& cluster, const DrainRequest& reque
                               const ClusterState& state) {
   const std::string& name = request.node;
   SHOAL_TRY(check_volumes(cluster, request));
+  if (const Status kept = check_storage_remains(state, name); !kept.ok() && !request.force)
+    return refusal(kept.message(), kept.code());
   const bool drains = state.find(name)->connected;
   if (drains) SHOAL_TRY(check_pods(cluster, request));
   SHOAL_TRY(close_node(cluster, *state.find(name),
                        [&](const ClusterState& now) { return check_removal(now, name); }));
   // A planned restart would delay the verdict that the removal of a stopped node needs.
   if (!drains) SHOAL_TRY(mark_restart(cluster, name, ""));
+  if (!request.force) SHOAL_TRY(move_storage_away(cluster, name, request.timeout));
   const auto evicted = drains ? drain(cluster, request) : Result<size_t>(0);
   if (!evicted.ok() && !request.force) return evicted;
   SHOAL_TRY(cluster.poll(departure_wait_max, [&]() -> Status {
@@ -210,10 +214,13 @@ Result<size_t> begin_maintenance(ClusterControl& cluster, const DrainRequest& re
                                       " does not answer, so it cannot stop its pods; to "
                                       "keep new pods away when it returns, use `kubectl cordon`");
   SHOAL_TRY(check_pods(cluster, request));
-  const Status closed =
-      close_node(cluster, *state.find(request.node), [&](const ClusterState& now) {
-        return request.force ? Status() : now.check_majority_without(request.node);
-      });
+  const auto check = [&](const ClusterState& now) -> Status {
+    if (request.force) return {};
+    SHOAL_TRY(now.check_majority_without(request.node));
+    return check_storage_without(now, request.node);
+  };
+  Status closed = request.force ? Status() : await_storage(cluster, request.node, request.timeout);
+  if (closed.ok()) closed = close_node(cluster, *state.find(request.node), check);
   SHOAL_TRY(closed.code() == majority_needed ? refusal(closed.message(), majority_needed) : closed);
   return drain(cluster, request);
 }
@@ -247,6 +254,10 @@ Result<size_t> remove_node(ClusterControl& cluster, const DrainRequest& request,
   // A witness has no Node, so a repeated command would not find it any more.
   SHOAL_TRY(
       cluster.poll(departure_wait_max, [&] { return delete_stand_in(cluster, request.node); }));
+  // A replacement may have the same name.
+  if (!state.pool.spec.id.empty())
+    SHOAL_TRY(cluster.poll(departure_wait_max,
+                           [&] { return set_excluded(cluster, request.node, false); }));
   SHOAL_TRY(clean_machine());
   // Until it has stopped, the node could register again.
   SHOAL_TRY(cluster.poll(departure_wait_max, [&]() -> Status {

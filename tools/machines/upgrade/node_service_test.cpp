@@ -7,8 +7,10 @@
 
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "tools/machines/upgrade/plan.hpp"
+#include "tools/operations/storage/pool_overview.hpp"
 
 namespace shoal::upgrade {
 namespace {
@@ -95,8 +97,26 @@ struct FakeApi final : ClusterControl {
   Result<std::string> id() override { return std::string("id"); }
   Status hold_level(bool) override { return {}; }
   MonoTime now() override { return time; }
-  void pause() override { time += std::chrono::seconds(1); }
+  void pause() override {
+    time += std::chrono::seconds(1);
+    each_second();
+  }
   void report(const std::string&) override {}
+
+  // A new check of the pool. The first three of these nodes have the monitors.
+  void check_pool(std::string_view nodes, int copies) {
+    json::Array disks, monitors;
+    for (const auto node : split_at(nodes, ' ')) {
+      disks.emplace_back(json::Members{{"node", node}, {"up", true}});
+      if (disks.size() <= 3)
+        monitors.emplace_back(json::Members{{"node", node}, {"inQuorum", true}});
+    }
+    merge_into(objects.try_emplace(replicated::pool_path, json::Value::object()).first->second,
+               *json::parse(fmt::format(
+                   R"({{"spec":{{"id":"x"}},"status":{{"id":"x","formed":true,"disks":{},
+                       "monitors":{},"health":{{"copies":{},"checkedAt":{}}}}}}})",
+                   json::print(disks), json::print(monitors), copies, (time - MonoTime()) / 1s)));
+  }
 
   Status run(std::string_view command, const std::string& node) {
     if (command == "maintenance") return begin_maintenance(*this, {node}).status();
@@ -109,11 +129,37 @@ struct FakeApi final : ClusterControl {
   std::map<std::string, std::string> members;
   json::Array outgoing;
   std::map<std::string, json::Value> objects;
-  std::function<void()> before_write;
+  std::function<void()> before_write, each_second = [] {};
   MonoTime time{};
 };
 
 constexpr const char* commands[] = {"maintenance", "remove", "restart"};
+
+TEST(StorageGate, maintenance_waits_for_a_new_check_with_three_copies) {
+  FakeApi api("a b c d e");
+  api.check_pool("a b c", 3);
+  EXPECT_EQ(api.run("maintenance", "c").code(), majority_needed);
+  const MonoTime repaired = api.time + 100s;
+  api.each_second = [&] { api.check_pool("a b c", api.time < repaired ? 2 : 3); };
+  EXPECT_TRUE(api.run("maintenance", "c").ok());
+  EXPECT_TRUE(api.time == repaired);
+  EXPECT_EQ(api.run("maintenance", "b").code(), majority_needed);  // c may stop at any moment
+  EXPECT_TRUE(api.run("maintenance", "d").ok());
+}
+
+TEST(StorageGate, a_node_is_removed_after_its_data_has_moved) {
+  FakeApi api("a b c d");
+  api.check_pool("a b c", 3);
+  EXPECT_EQ(api.run("remove", "c").code(), majority_needed);
+  api.check_pool("a b c d", 3);
+  EXPECT_EQ(api.run("remove", "c").code(), Code::timeout);
+  EXPECT_TRUE(api.members.contains("c"));
+  EXPECT_EQ(api.state()->pool.spec.excludedNodes, std::vector<std::string>{"c"});
+  api.check_pool("a b d", 3);
+  EXPECT_TRUE(api.run("remove", "c").ok());
+  EXPECT_TRUE(api.state()->pool.spec.excludedNodes.empty());
+  EXPECT_TRUE(remove_node(api, {.node = "d", .force = true}, [] { return Status(); }).ok());
+}
 
 TEST(Majority, each_command_counts_only_the_voters_that_work) {
   const std::pair<const char*, bool> cases[] = {

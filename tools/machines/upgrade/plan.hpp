@@ -16,6 +16,7 @@ struct Request {
   Duration timeout = std::chrono::minutes(2);  // for each node to become healthy
   std::string run_id;                          // differs between two commands
   bool keep_hold = false;                      // keep the feature level held after a success
+  bool ignore_storage = false;                 // do not wait for three copies
   std::function<Result<std::unique_ptr<NodeMachine>>(const std::string& destination)> connect;
 };
 

@@ -7,6 +7,7 @@
 
 #include "actors/cluster/rules/planned_restart.hpp"
 #include "tools/machines/upgrade/node_service.hpp"
+#include "tools/machines/upgrade/storage_gate.hpp"
 
 namespace shoal::upgrade {
 namespace {
@@ -248,6 +249,11 @@ class Rollout {
     for (const auto& each : targets_)
       if (is_installing(each) || (is_installed(each) && !is_done(each)))
         excused.insert(each.name());
+    // A repair of the node does not wait for the storage, which may need that node.
+    if (!seen_.pool.spec.id.empty() && !request_.ignore_storage && !going_back_ &&
+        !excused.contains(target.name()))
+      SHOAL_TRY(with_advice(await_storage(cluster_, target.name(), step_timeout()),
+                            "--ignore-storage would go on anyway."));
     const auto check = [&](const ClusterState& state) {
       seen_ = without_own_marks(state, targets_);
       excused.merge(outdated_workers(seen_, targets_, request_.package));

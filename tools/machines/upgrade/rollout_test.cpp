@@ -106,7 +106,7 @@ struct World final : ClusterControl {
   Result<ClusterState> state() override {
     if (!has_leader() || (!api_node.empty() && !works(hosts.at(api_node))))
       return Status(Code::unavailable, "no API");
-    ClusterState state{.leader = "a", .level = level, .level_held = held};
+    ClusterState state{.leader = "a", .level = level, .level_held = held, .pool = pool};
     state.voter_groups.push_back({"a", "b", "c"});
     for (const auto& [name, host] : hosts)
       state.nodes.push_back({.name = name,
@@ -173,6 +173,7 @@ struct World final : ClusterControl {
   }
 
   std::map<std::string, Host> hosts = {{"a", {}}, {"b", {}}, {"c", {}}};
+  replicated::StoragePool pool;
   Request request;
   bool held = false;
   uint32_t level = 1;
@@ -197,6 +198,27 @@ TEST(Rollout, the_leader_comes_last_and_a_repetition_does_nothing) {
   EXPECT_EQ(world.apply("2"), "ok");
   EXPECT_EQ(world.installs, "b2 c2 a2 ");
   EXPECT_EQ(world.summary(), "222");
+}
+
+TEST(Rollout, the_next_node_waits_for_three_copies) {
+  World world;
+  world.pool.spec.id = "x";
+  world.pool.status.id = "x";
+  world.pool.status.formed = true;
+  for (const char* node : {"a", "b", "c"}) {
+    world.pool.status.disks.emplace_back().node = node;
+    world.pool.status.disks.back().up = true;
+    world.pool.status.monitors.push_back({.node = node, .inQuorum = true});
+  }
+  auto& health = world.pool.status.health;
+  world.each_second = [&] {
+    ++health.checkedAt;
+    health.copies = world.installs.empty() ? 3 : 2;
+  };
+  EXPECT_NE(world.apply("2"), "ok");
+  EXPECT_EQ(world.installs, "b2 ");
+  world.request.ignore_storage = true;
+  EXPECT_EQ(world.apply("2"), "ok");
 }
 
 TEST(Rollout, workers_come_last_also_if_the_new_replicas_do_not_serve_them) {
