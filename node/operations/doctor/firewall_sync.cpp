@@ -10,6 +10,8 @@
 #include "node/operations/doctor/rules/host.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/text.hpp"
+#include "schema/kinds/replicated/replicated.hpp"
+#include "schema/kinds/replicated/replicated_names.hpp"
 
 namespace shoal::doctor {
 namespace {
@@ -23,6 +25,10 @@ struct HealthCheckPorts : std::set<uint16_t> {
     return ports;
   }
 };
+
+bool has_pool(const objects::View& view) {
+  return bool(view.get<replicated::StoragePool>("", replicated::pool_name));
+}
 
 class FirewallSync final : public node::Sync {
  public:
@@ -53,7 +59,8 @@ class FirewallSync final : public node::Sync {
  private:
   Status mark_packets(const objects::View& view, const network::ClusterRanges& ranges,
                       bool verify) {
-    marks_.put("marks", admit_marks(setup_.node, ranges, *view.derived<HealthCheckPorts>()));
+    marks_.put("marks",
+               admit_marks(setup_.node, ranges, *view.derived<HealthCheckPorts>(), has_pool(view)));
     return apply_table(marks_, verify);
   }
 
@@ -77,7 +84,8 @@ class FirewallSync final : public node::Sync {
     if (!has_shoal_policies(filter)) return {Code::conflict, std::string(policies_missing)};
     network::FirewalldEntries entries;
     if (setup_.open_firewall)
-      entries = firewalld_entries(setup_.node, ranges, *view.derived<HealthCheckPorts>());
+      entries =
+          firewalld_entries(setup_.node, ranges, *view.derived<HealthCheckPorts>(), has_pool(view));
     if (entries_ == entries && firewalld_ == filter) return {};
     SHOAL_ASSIGN(const bool changed, fill_firewalld(entries));
     if (changed) log_info("firewall_changed", {{"firewall", name_of(filter)}});

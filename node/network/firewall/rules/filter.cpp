@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "schema/kinds/replicated/replicated_names.hpp"
+
 namespace shoal::network {
 namespace {
 
@@ -121,7 +123,7 @@ std::string admit_script(const Filter& filter, bool admit) {
 }
 
 Items admit_marks(const LocalNode& node, const ClusterRanges& ranges,
-                  const std::set<uint16_t>& health_ports) {
+                  const std::set<uint16_t>& health_ports, bool has_pool) {
   std::set<std::string> pod_ranges{node.pod_range.to_string()}, node_ips{print_ipv4(node.ip)};
   for (const auto& each : ranges.nodes) {
     if (!each.pods) continue;
@@ -148,6 +150,13 @@ Items admit_marks(const LocalNode& node, const ClusterRanges& ranges,
                     fmt::join(std::set(node.own_ports.begin(), node.own_ports.end()), ", ")));
   if (!health_ports.empty())
     input.push_back(fmt::format("tcp dport {{ {} }}", fmt::join(health_ports, ", ")));
+  if (has_pool) {
+    using namespace replicated;
+    const auto ceph = fmt::format("{} tcp dport {{ {}, {}-{} }}", nodes, monitor_port,
+                                  disk_port_min, disk_port_max);
+    input.push_back("ip saddr " + ceph);
+    output.push_back("ip daddr " + ceph);
+  }
   if (node.vxlan) {
     input.push_back(fmt::format("ip saddr {} udp dport {}", nodes, vxlan_port));
     output.push_back(fmt::format("ip daddr {} udp dport {}", nodes, vxlan_port));

@@ -59,6 +59,11 @@ port port="31000" protocol="tcp" accept
 source ipset="shoal-nodes" icmp-type name="echo-request" accept
 source ipset="shoal-nodes" port port="4789" protocol="udp" accept
 source ipset="shoal-pods" port port="6443" protocol="tcp" accept)");
+  auto with_pool = firewalld_entries(node, {{other, witness}}, {31000}, true).input;
+  std::erase_if(with_pool, [&](const auto& rule) { return entries.input.contains(rule); });
+  ASSERT_EQ(with_pool.size(), 2u);
+  EXPECT_PRED_FORMAT2(testing::IsSubstring, R"("shoal-nodes" port port="6800-6831")",
+                      *with_pool.rbegin());
 }
 
 }  // namespace

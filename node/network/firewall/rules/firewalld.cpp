@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "schema/kinds/replicated/replicated_names.hpp"
+
 namespace shoal::network {
 namespace {
 
@@ -9,14 +11,14 @@ std::string accepting(const std::string& match) {
   return R"(rule family="ipv4" )" + match + " accept";
 }
 
-std::string port_match(uint16_t port, std::string_view protocol) {
+std::string port_match(const auto& port, std::string_view protocol) {
   return fmt::format(R"(port port="{}" protocol="{}")", port, protocol);
 }
 
 }  // namespace
 
 FirewalldEntries firewalld_entries(const LocalNode& node, const ClusterRanges& ranges,
-                                   const std::set<uint16_t>& health_ports) {
+                                   const std::set<uint16_t>& health_ports, bool has_pool) {
   FirewalldEntries entries{{node.pod_range.to_string()}, {print_ipv4(node.ip)}};
   for (const auto& each : ranges.nodes) {
     if (!each.pods) continue;
@@ -37,6 +39,11 @@ FirewalldEntries firewalld_entries(const LocalNode& node, const ClusterRanges& r
   for (const auto port : node.own_ports)
     entries.input.insert(accepting(from_pods + port_match(port, "tcp")));
   for (const auto port : health_ports) entries.input.insert(accepting(port_match(port, "tcp")));
+  if (has_pool) {
+    const auto disks = fmt::format("{}-{}", replicated::disk_port_min, replicated::disk_port_max);
+    entries.input.insert(accepting(from_nodes + port_match(replicated::monitor_port, "tcp")));
+    entries.input.insert(accepting(from_nodes + port_match(disks, "tcp")));
+  }
   if (node.vxlan) entries.input.insert(accepting(from_nodes + port_match(vxlan_port, "udp")));
   return entries;
 }

@@ -18,7 +18,7 @@ struct FirewalldEntries {
 
 // The rules are spelled as firewall-cmd lists them.
 FirewalldEntries firewalld_entries(const LocalNode& node, const ClusterRanges& ranges,
-                                   const std::set<uint16_t>& health_ports);
+                                   const std::set<uint16_t>& health_ports, bool has_pool = false);
 
 bool is_locked_firewalld(const Filter& filter);
 // firewalld reads the files of the policies only when it starts or reloads.

@@ -13,6 +13,7 @@
 #include "node/operations/doctor/rules/reachability.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/text.hpp"
+#include "schema/kinds/replicated/replicated_names.hpp"
 
 namespace shoal::doctor {
 namespace {
@@ -131,8 +132,13 @@ Findings check_planned_ranges(const options::Options& options, const std::vector
 
 std::vector<PeerTest> test_peers(const options::Options& options,
                                  const std::vector<uint32_t>& peers, const Examination& own) {
-  const std::vector<uint16_t> ports{options.listen_api.port, options.listen_peer.port,
-                                    options.listen_http.port, options.listen_https.port};
+  std::vector<uint16_t> ports{options.listen_api.port, options.listen_peer.port,
+                              options.listen_http.port, options.listen_https.port};
+  if (std::error_code unreadable;
+      std::filesystem::exists(options.volumes_path() + "/.ceph", unreadable))
+    ports.insert(ports.begin() + 2,
+                 {replicated::monitor_port, replicated::disk_port_min, replicated::disk_port_max});
+  const size_t needed_by_nodes = ports.size() - 2;
   std::vector<network::Address> targets;
   network::PathMtus unknown;
   for (const auto ip : peers) {
@@ -148,7 +154,7 @@ std::vector<PeerTest> test_peers(const options::Options& options,
     test.behind_router = route.ok() && route->gateway != 0;
     for (size_t i = 0; i < ports.size(); ++i, ++error)
       if (ports[i] != 0 && *error != 0 && *error != ECONNREFUSED)
-        (i < 2 ? test.blocked_ports : test.blocked_ingress_ports).push_back(ports[i]);
+        (i < needed_by_nodes ? test.blocked_ports : test.blocked_ingress_ports).push_back(ports[i]);
     tests.push_back(std::move(test));
   }
   return tests;
