@@ -71,6 +71,7 @@ Result<DeployRequest> read_deploy_request(const Arguments& arguments) {
   if (arguments.has("port")) {
     SHOAL_ASSIGN(application.port, arguments.number("port"));
   }
+  if (arguments.has("volume")) SHOAL_TRY(deploy::set_volume(application, arguments.get("volume")));
   if (request.explicit_options.replicas) {
     SHOAL_ASSIGN(application.replicas, arguments.number("replicas"));
   }
@@ -115,9 +116,9 @@ Status with_diagnosis(const Status& failure, ApiSession& session, const Applicat
   const auto kind = advice::diagnosed_kind("deployment");
   const auto diagnosis = ask_why(get, **kind, application.namespace_, application.name, warning);
   if (failure.code() == Code::timeout && diagnosis.ok()) text += advice::to_text(*diagnosis);
-  return {failure.code(), text +
-                              "The objects stay, and pods of an earlier version keep serving. "
-                              "Correct the cause, and repeat the command."};
+  text += "The objects stay";
+  if (application.volume_path.empty()) text += ", and pods of an earlier version keep serving";
+  return {failure.code(), text + ". Correct the cause, and repeat the command."};
 }
 
 void print_deployed(const Arguments& arguments, const Application& application,
@@ -155,7 +156,7 @@ Status run_deploy(const Arguments& arguments) {
   for (const auto& [path, content] : objects) {
     SHOAL_TRY(api.apply(path, json::print(content), false));
     say(fmt::format("Applied the {} {}/{}", content.find("kind")->text(), application.namespace_,
-                    application.name));
+                    content.find("metadata")->find("name")->text()));
   }
   const MonoTime deadline = system_clock().mono() + request.timeout;
   if (const Status rollout = deploy::await_rollout(api, application, deadline); !rollout.ok())
@@ -181,7 +182,9 @@ Command deploy_command() {
       "comes from ACME if the cluster is set up for it, and else from the cluster's authority.\n"
       "Words after -- are the arguments of the image's program.\n\n"
       "Repeat the command to roll out a new version; the old pods serve until the new ones are\n"
-      "ready. The objects are ordinary ones, so kubectl can change or delete them.\n\n"
+      "ready. The objects are ordinary ones, so kubectl can change or delete them.\n"
+      "With --volume, there is one pod, which stops before its successor starts. Its claim\n"
+      "APP-data has the class replicated if `shoal storage enable` has run before.\n\n"
       "  shoal deploy ./app.tar --host app.example.com --port 8080\n"
       "  shoal deploy registry.example.com/shop:2 --host shop.example.com --port 80 -e MODE=live\n"
       "  shoal deploy ./app.tar --host app.example.com --port 8080 --dry-run > app.yaml\n"
@@ -194,6 +197,7 @@ Command deploy_command() {
            {"namespace,n", "NAME", "the default is that of the context"},
            {"replicas", "N", "the number of pods; the default is their present number, or 2"},
            {"env,e", "NAME=VALUE", "an environment variable; may be repeated", "", true},
+           {"volume", "PATH:SIZE", "keep the files of this folder, such as /data:5Gi"},
            {"no-tls", "", "serve plain HTTP"},
            image_name_option(),
            {"timeout", "TIME", "how long to wait for the pods and the URL", "5m"},

@@ -9,6 +9,7 @@
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
 #include "schema/codec/oci/manifest.hpp"
+#include "schema/model/api/quantity.hpp"
 #include "schema/model/walk/names.hpp"
 
 namespace shoal::deploy {
@@ -52,6 +53,9 @@ json::Value container_of(const Application& application) {
   if (!variables.empty()) container.set("env", variables);
   if (!application.arguments.empty())
     container.set("args", json::Array(application.arguments.begin(), application.arguments.end()));
+  if (!application.volume_path.empty())
+    container.set("volumeMounts",
+                  one(Members{{"name", volume_name}, {"mountPath", application.volume_path}}));
   return container;
 }
 
@@ -65,15 +69,30 @@ json::Value deployment_of(const Application& application) {
   const json::Value metadata =
       Members{{"labels", selector_of(application)},
               {"annotations", Members{{std::string(version_annotation), application.version()}}}};
-  const json::Value pod = Members{{"containers", one(container_of(application))},
-                                  {"topologySpreadConstraints", one(spread)}};
-  const json::Value rolling = Members{{"maxUnavailable", 0}};
+  json::Value pod = Members{{"containers", one(container_of(application))},
+                            {"topologySpreadConstraints", one(spread)}};
+  json::Value strategy = Members{{"rollingUpdate", Members{{"maxUnavailable", 0}}}};
+  if (!application.volume_path.empty()) {
+    const json::Value claim = Members{{"claimName", application.claim_name()}};
+    pod.set("volumes", one(Members{{"name", volume_name}, {"persistentVolumeClaim", claim}}));
+    strategy = Members{{"type", "Recreate"}};  // two versions must not write the same files
+  }
   return object_of(application, "apps/v1", "Deployment",
                    {{"replicas", application.replicas},
                     {"revisionHistoryLimit", 3},  // each revision keeps its pushed image
                     {"selector", selector},
-                    {"strategy", Members{{"rollingUpdate", rolling}}},
+                    {"strategy", strategy},
                     {"template", Members{{"metadata", metadata}, {"spec", pod}}}});
+}
+
+json::Value claim_of(const Application& application) {
+  Members spec{{"accessModes", one("ReadWriteOnce")},
+               {"resources", Members{{"requests", Members{{"storage", application.volume_size}}}}}};
+  if (!application.volume_class.empty())
+    spec.push_back({"storageClassName", application.volume_class});
+  json::Value claim = object_of(application, "v1", "PersistentVolumeClaim", std::move(spec));
+  claim.find("metadata")->set("name", application.claim_name());
+  return claim;
 }
 
 json::Value service_of(const Application& application) {
@@ -130,6 +149,8 @@ Status check_application(const Application& application) {
   if (application.port < 1 || application.port > 65535)
     return refuse("--port must be the port that the program listens on, from 1 to 65535");
   if (application.replicas < 1) return refuse("--replicas must be at least 1");
+  if (!application.volume_path.empty() && application.replicas != 1)
+    return refuse("a volume has one writer, so --volume allows only one replica");
   std::set<std::string> names;
   for (const std::string& each : application.environment) {
     const size_t sign = each.find('=');
@@ -138,6 +159,23 @@ Status check_application(const Application& application) {
       return refuse("--env sets " + each.substr(0, sign) + " twice");
   }
   return {};
+}
+
+Status set_volume(Application& application, const std::string& text) {
+  const auto parts = split_at(text, ':');
+  const auto size = api::Quantity::parse(parts.back());
+  if (parts.size() != 2 || parts[0].size() < 2 || parts[0][0] != '/' || !size.ok() ||
+      size->value() < (1 << 20))
+    return {Code::bad_request, "--volume needs a folder and a size with a unit, such as /data:5Gi"};
+  application.volume_path = parts[0];
+  application.volume_size = parts[1];
+  application.replicas = 1;
+  return {};
+}
+
+std::string claim_path(const Application& application) {
+  return fmt::format("/api/v1/namespaces/{}/persistentvolumeclaims/{}", application.namespace_,
+                     application.claim_name());
 }
 
 std::string deployment_path(const Application& application) {
@@ -154,6 +192,8 @@ std::vector<Object> objects_of(const Application& application) {
       {path_of(application, "/api/v1", "services"), service_of(application)}};
   if (!application.host.empty())
     objects.push_back({ingress_path(application), ingress_of(application)});
+  if (!application.volume_path.empty())
+    objects.insert(objects.begin(), {claim_path(application), claim_of(application)});
   return objects;
 }
 

@@ -50,6 +50,24 @@ TEST_F(Deploy, makes_ordinary_objects) {
   EXPECT_EQ(golden::check_text("testdata/objects.yaml", text), "");
 }
 
+TEST_F(Deploy, only_a_new_claim_gets_the_class_replicated) {
+  for (const char* wrong : {"", "/data", "data:5Gi", "/:5Gi", "/data:5", "/data:5Gi:ro"})
+    EXPECT_FALSE(set_volume(app_, wrong).ok()) << wrong;
+  ASSERT_TRUE(set_volume(app_, "/data:5Gi").ok());
+  const auto chosen = [&] {
+    return complete_application(api(), app_, {.name = true}).ok() ? app_.volume_class : "refused";
+  };
+  EXPECT_EQ(chosen(), "");
+  answer("/storageclasses/replicated", "{}");
+  EXPECT_EQ(chosen(), "replicated");
+  answer("/app-data", R"({"spec": {"storageClassName": "local-path"}})");
+  EXPECT_EQ(chosen(), "refused");
+  answer("/deployments/app", json::print(objects_of(app_).at(1).content));
+  EXPECT_EQ(chosen(), "local-path");
+  app_.volume_path = "";
+  EXPECT_EQ(chosen(), "refused");
+}
+
 TEST_F(Deploy, derives_a_valid_name_from_any_image) {
   EXPECT_EQ(application_name(*oci::parse_name("r.example/team/my_app.v2:1")), "my-app-v2");
   EXPECT_EQ(application_name(*oci::parse_name("2048")), "app-2048");

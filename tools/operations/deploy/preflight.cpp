@@ -4,6 +4,7 @@
 
 #include "node/runtime/images/rules/versions.hpp"
 #include "schema/base/json/lookup.hpp"
+#include "schema/kinds/replicated/replicated_names.hpp"
 #include "tools/operations/push/push.hpp"
 
 namespace shoal::deploy {
@@ -22,7 +23,8 @@ Status check_existing(const json::Value& existing, Application& application,
                         "name with --app",
                         kind, application.name)};
   const json::Value& replicas = json::at(existing, {"spec", "replicas"});
-  if (!explicit_options.replicas && replicas.is_integer() && replicas.integer() > 0)
+  if (!explicit_options.replicas && application.volume_path.empty() && replicas.is_integer() &&
+      replicas.integer() > 0)
     application.replicas = int(replicas.integer());
   return {};
 }
@@ -101,6 +103,39 @@ Status check_host(const json::Value& ingresses, const Application& application) 
   return {};
 }
 
+// A claim that was restored has no labels, but its Deployment mounts it.
+Status complete_volume(const ClusterApi& api, Application& application) {
+  SHOAL_ASSIGN(const json::Value deployment, get_object(api, deployment_path(application)));
+  bool is_mounted = false;
+  for (const auto& volume : json::list_at(deployment, {"spec", "template", "spec", "volumes"}))
+    is_mounted |= json::at(volume, "name") == volume_name;
+  if (application.volume_path.empty()) {
+    if (!is_mounted) return {};
+    return {
+        Code::conflict,
+        application.name + " has a volume. Repeat its --volume, or delete the Deployment first"};
+  }
+  SHOAL_ASSIGN(const json::Value claim, get_object(api, claim_path(application)));
+  if (!claim.is_null()) {
+    application.volume_class = json::text_at(claim, {"spec", "storageClassName"});
+    if (is_mounted || is_deployed(claim)) return {};
+    return {
+        Code::already_exists,
+        fmt::format("the claim {0} exists, and `shoal deploy` has not created it. To use it, "
+                    "run `kubectl -n {1} label pvc {0} {2}={3}`",
+                    application.claim_name(), application.namespace_, manager_label, manager_name)};
+  }
+  const auto found = get_object(api, "/apis/storage.k8s.io/v1/storageclasses/replicated");
+  if (found.status().code() != Code::forbidden) SHOAL_TRY(found);
+  if (found.ok() && !found->is_null())
+    application.volume_class = replicated::pool_name;
+  else
+    api.say(fmt::format(
+        "note: {}, so the volume gets the default class, and may depend on one node",
+        found.ok() ? "`shoal storage enable` has not run" : "you may not read StorageClasses"));
+  return {};
+}
+
 void pin_pushed_image(const ClusterApi& api, Application& application) {
   const auto name = oci::parse_name(application.image);
   if (!name.ok() || !name->digest.empty()) return;
@@ -132,9 +167,11 @@ Status complete_application(const ClusterApi& api, Application& application,
   if (acme.status().code() != Code::forbidden) SHOAL_TRY(acme);
   application.acme = application.tls && (!acme.ok() || !acme->is_null());
   for (const Object& object : objects_of(application)) {
+    if (object.path == claim_path(application)) continue;
     SHOAL_ASSIGN(const json::Value existing, get_object(api, object.path));
     if (!existing.is_null()) SHOAL_TRY(check_existing(existing, application, explicit_options));
   }
+  SHOAL_TRY(complete_volume(api, application));
   if (!explicit_options.name) SHOAL_TRY(check_exposure(api, application));
   return check_host(ingresses, application);
 }
