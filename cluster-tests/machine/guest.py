@@ -116,7 +116,9 @@ def build_package_on(release, package):
 
 
 def dependencies_of(package):
-    needs = output("dpkg-deb", "--show", "--showformat", "${Depends}, ${Recommends}", package)
+    """Includes those of the package shoal-storage."""
+    storage = re.search("Depends: (.*)", (ROOT / "tools/packaging/debian/storage.control").read_text())[1]
+    needs = output("dpkg-deb", "--show", "--showformat", "${Depends}, ${Recommends}, " + storage, package)
     return set(re.findall(r"(?:^|, )([^ ,]+)", needs))
 
 

@@ -35,7 +35,7 @@ echo 'admin ALL=(ALL) NOPASSWD: ALL' > etc/sudoers.d/admin
 ssh-keygen -q -t ed25519 -N '' -f ../key
 install -D -m 600 ../key.pub root/.ssh/authorized_keys
 echo "* $(cat etc/ssh/ssh_host_ed25519_key.pub)" > ../known_hosts
-mke2fs -q -t ext4 -m 0 -E lazy_itable_init=0 -d . ../disk 8G
+mke2fs -q -t ext4 -m 0 -E lazy_itable_init=0 -d . ../disk 24G
 cd ../mirror
 dpkg-scanpackages . > Packages
 """

@@ -71,6 +71,7 @@ Result<install::CreateRequest> request_of(const Arguments& arguments) {
     return Status(Code::bad_request, "--workers must be at least 0 and less than all machines");
   request.workers = static_cast<size_t>(workers);
   request.add = arguments.has("add");
+  request.storage = arguments.has("storage");
   request.skip_checks = arguments.has("skip-checks");
   SHOAL_TRY(read_backup_options(arguments, request));
   return request;
@@ -141,6 +142,7 @@ Command create_command() {
            {"kubeconfig", "FILE", "write to this file (default: $KUBECONFIG or ~/.kube/config)"},
            {"network", "RANGE", "the network between the nodes (default: one that they share)"},
            {"workers", "K", "the last K machines join as workers, which get no keys", "0"},
+           {"storage", "", "also install Ceph for `shoal storage enable`, on old and new nodes"},
            {"from-backup", "NAME",
             "go back to this backup of `shoal backup list`, or to a path on the first machine"},
            {"recovery-key", "FILE", "for a backup from a bucket, or from before a key rotation"},

@@ -92,6 +92,7 @@ class Creation {
 
   Status build() {
     SHOAL_TRY(restores() ? restore() : in_parallel([&](size_t i) { return install(i); }));
+    if (request_.storage) SHOAL_TRY(in_parallel([&](size_t i) { return install_storage(i); }));
     if (addresses_.empty()) {
       SHOAL_TRY(gather_facts());
       SHOAL_TRY(plan_network());
@@ -184,6 +185,11 @@ class Creation {
         installed, fmt::format("The package was built for Debian {}, and the machine has Debian "
                                "{}. apt must be able to fetch its dependencies",
                                package_->release, facts_[i].release));
+  }
+
+  Status install_storage(size_t i) {
+    say_(about(i, "installing shoal-storage"));
+    return remote::install_package(*machines_[i], "/usr/share/shoal/shoal-storage.deb");
   }
 
   // No old log may remain when the new cluster starts, or a majority could continue the old one.

@@ -25,6 +25,7 @@ struct CreateRequest {
   std::string backup;
   std::string recovery_key;  // PEM; may be empty
   bool add = false;
+  bool storage = false;  // also installs the package shoal-storage
   bool skip_checks = false;
 };
 
