@@ -46,6 +46,7 @@ store::ResourceFilter watched_resources() {
        {&pods(), &objects::View::kind_of<core::Node>(), &objects::View::kind_of<core::ConfigMap>(),
         &objects::View::kind_of<core::Secret>()})
     watched.add(store::ResourceFilter::of(objects::prefix_of(*kind, {})));
+  watched.add(store::ResourceFilter::of(replicated_volumes_prefix));
   watched.add(store::ResourceFilter::of(trust_bundles_prefix));
   watched.add(store::ResourceFilter::of(objects::quarantines_prefix));
   watched.add(store::ResourceFilter::of(cluster::keys_record_key));
@@ -447,7 +448,7 @@ void AgentActor::see_references(const store::Snapshot& snapshot) {
       const auto [at, first] = now.try_emplace(key);
       Revision& revision = at->second;
       if (const auto object = first ? snapshot.get(key) : nullptr) revision = object->revision;
-      if (key == trust_bundles_prefix)
+      if (key.ends_with('/'))  // all objects of a kind
         revision = snapshot.last_change(store::ResourceFilter::bit_of(key));
       auto before = references_.find(key);
       changed = changed || before == references_.end() || before->second != revision;

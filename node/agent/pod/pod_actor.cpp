@@ -5,6 +5,7 @@
 #include "node/agent/lifecycle/removed_pod.hpp"
 #include "node/agent/parts/agent_metrics.hpp"
 #include "node/agent/parts/static_pods.hpp"
+#include "node/agent/volumes/claims/claimed_volume.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 #include "schema/kinds/core/lease_bound.hpp"
 #include "storage/objects/codec.hpp"
@@ -186,7 +187,10 @@ void PodActor::prepare(const PodPtr& pod, const objects::View& view) {
   if (drivers_.ask(*pod, view)) volumes_.forget_plans();
   limits_.finish_shutdown(*pod, drivers_.waiting());
   if (!drivers_.waiting() || pod_.runtime_status) volumes_.write(*pod, view);
-  if (!pod_.volumes_error.empty() && !drivers_.waiting())
+  const bool is_routine =
+      pod_.volumes_error.ends_with(mount_pending) &&
+      unix_seconds(context().wall()) - pod->metadata.creationTimestamp.unix_s() < 15;
+  if (!pod_.volumes_error.empty() && !drivers_.waiting() && !is_routine)
     pod_.events.record_problem("FailedMount", pod_.volumes_error);
 }
 

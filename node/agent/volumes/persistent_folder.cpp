@@ -65,6 +65,8 @@ bool share_with_group(const std::string& path, const Walk& walk, int depth) {
 
 Status check_folder_exists(const std::string& path) {
   if (access(path.c_str(), F_OK) == 0 || errno != ENOENT) return {};
+  if (path.find("/.replicated/") != path.npos)
+    return {Code::unavailable, "the replicated volume is not mounted, or waits for a restore"};
   return {Code::unavailable, "the folder " + path +
                                  " does not exist: restore it, or create it to start with an "
                                  "empty volume"};

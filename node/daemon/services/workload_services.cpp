@@ -11,6 +11,8 @@
 #include "node/identity/credentials.hpp"
 #include "node/runtime/images/copies_sync.hpp"
 #include "node/runtime/images/worker_blobs.hpp"
+#include "node/runtime/process/process_runtime.hpp"
+#include "node/storage/syncs.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -46,6 +48,22 @@ void publish_authorities(const Parts& node, ControlPlaneSetup& setup) {
     return node.keys->front_proxy()->publish(std::move(published), client_ca,
                                              true_clock_of(node.clock).wall());
   };
+}
+
+void add_storage_syncs(Parts& node, std::vector<node::SyncSpec>& syncs) {
+  using namespace replicated;
+  const agent::AgentSetup& agent = node.agents->own_setup();
+  const StorageSetup setup{.node = node.options.name,
+                           .program = runtime::beside_own_executable(step_program),
+                           .volumes_dir = node.options.volumes_path(),
+                           .writer = agent.writer,
+                           .runtime = agent.runtime.ref,
+                           .clock = &node.clock,
+                           .reserve = node.images->setup().reserve};
+  if (!node.state->self().worker)
+    for (const auto make : {monitor_sync, disk_sync, pool_sync, image_sync})
+      syncs.push_back(make(setup));
+  syncs.push_back(mount_sync(setup));
 }
 
 }  // namespace
@@ -140,6 +158,7 @@ Status add_machine(Parts& node) {
   else if (node.images)
     others.push_back(
         images::copies_sync(node.images, {node.options.name, node.propose(), &node.clock}));
+  if (node.images) add_storage_syncs(node, others);
   SHOAL_ASSIGN(node.syncs, open_syncs(node.options, setup, *node.state, *node.agents, node.clock,
                                       address, std::move(others)));
   if (node.options.manage_network)

@@ -125,7 +125,7 @@ struct PoolHealth {
 
 struct ReplicatedVolume
     $Api.kind(plural = "replicatedvolumes", clusterScoped = true, status = true, behaviour = true,
-      indexes = [(name = "node", path = "status.writer.node")],
+      indexes = [(name = "writer", path = "status.writer.node")],
       columns = [
         (name = "Name", format = "name"),
         (name = "Writer", cell = ".status.writer.node", none = "<none>"),

@@ -158,7 +158,18 @@ Status no_such_node(const ClusterRecord& record, const std::string& node) {
   return Status(Code::not_found, fmt::format("'{}' has no node '{}'", record.plan.name, node));
 }
 
+// The last process of a node unmounts its volumes. It would wait forever if it also served one.
+void kill_volume_servers(const NodePlan& node) {
+  if (access((data_folder(node) + "-volumes/.replicated").c_str(), F_OK) != 0) return;
+  for (const pid_t pid : marked_processes(node_marker(node))) {
+    const ProcessId process = identify(pid);
+    if (program_of(pid) != "nbdfuse" || kill(pid, SIGKILL) != 0) continue;
+    for (int ms = 0; ms < 1000 && is_alive(process); ++ms) usleep(1000);
+  }
+}
+
 Status kill_everything_in(const NodeRecord& node) {
+  kill_volume_servers(node.plan);
   if (!node.plan.cgroup.empty()) return kill_cgroup(node.plan.cgroup);
   return kill_marked(node_marker(node.plan));
 }

@@ -1,10 +1,23 @@
 #include "node/agent/volumes/claims/claimed_volume.hpp"
 
 #include "actors/controllers/persistent_volume/local_path.hpp"
+#include "actors/controllers/replicated_volume/rules/attachment.hpp"
 #include "node/agent/volumes/claims/bound/bound_volume.hpp"
 #include "storage/objects/key.hpp"
 
 namespace shoal::agent {
+namespace {
+
+Status check_mounted_for(const objects::View& view, const std::string& name, const core::Pod& pod) {
+  const auto volume = view.get<replicated::ReplicatedVolume>("", name);
+  const auto status = volume ? volume->status : replicated::ReplicatedVolumeStatus();
+  if (status.writer.phase == replicated::phase::mounted &&
+      std::ranges::count(status.writer.pods, pod.metadata.uid))
+    return {};
+  return {Code::unavailable, mount_pending + (status.problem.empty() ? "" : ": " + status.problem)};
+}
+
+}  // namespace
 
 Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
                            const core::Volume& volume, const std::string& volumes_dir,
@@ -19,7 +32,8 @@ Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
     return Status(Code::invalid, "persistentvolume \"" + bound->metadata.name + "\" " + what);
   };
   const auto& spec = bound->spec;
-  if (spec.csi && !controllers::local_folder_of(*bound)) return no_drivers;
+  const std::string handle = replicated::handle_of(*bound);
+  if (spec.csi && handle.empty() && !controllers::local_folder_of(*bound)) return no_drivers;
   if (spec.nfs) return no_nfs;
   if (spec.volumeMode == "Block" || !spec.mountOptions.empty())
     return error("is a block device or has mount options, which only CSI drivers support");
@@ -30,6 +44,12 @@ Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
   if (const auto folder = controllers::local_folder_of(*bound)) {
     plan.host_path = volumes_dir + "/" + folder->name;
     plan.host_path_type = controllers::has_folder(*bound) ? "Directory" : "DirectoryOrCreate";
+    plan.read_only |= spec.csi->readOnly;
+  } else if (!handle.empty()) {
+    SHOAL_TRY(check_mounted_for(view, handle, pod));
+    plan.host_path =
+        volumes_dir + "/" + replicated::mount_point(handle) + "/" + replicated::data_folder;
+    plan.host_path_type = "Directory";
     plan.read_only |= spec.csi->readOnly;
   } else if (spec.local) {
     plan.host_path = spec.local->path;
@@ -50,6 +70,7 @@ std::vector<std::string> claim_keys(const core::Pod& pod) {
     if (const auto name = controllers::claim_of(pod, volume); !name.empty())
       keys.push_back(objects::key_of(objects::View::kind_of<core::PersistentVolumeClaim>(),
                                      pod.metadata.namespace_, name));
+  if (!keys.empty()) keys.emplace_back(replicated_volumes_prefix);
   return keys;
 }
 

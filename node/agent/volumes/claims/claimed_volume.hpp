@@ -12,7 +12,11 @@ Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
                            const core::Volume& volume, const std::string& volumes_dir,
                            VolumePlan& plan);
 
-// Returns the keys of the pod's claims in the store.
+// The end of the error while a replicated volume is being attached.
+inline constexpr const char* mount_pending = "the replicated volume is not yet mounted here";
+inline constexpr std::string_view replicated_volumes_prefix = "shoal.dev/replicatedvolumes/";
+
+// Returns the keys of the pod's claims in the store and, if it has any, replicated_volumes_prefix.
 std::vector<std::string> claim_keys(const core::Pod& pod);
 
 }  // namespace shoal::agent

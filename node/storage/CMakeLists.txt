@@ -1,0 +1,11 @@
+# Runs Ceph for the class replicated, and mounts its volumes (docs/internals/replicated-volumes.md).
+shoal_module(node_storage LINKS pool_rules replicated_rules node_sync runtime_mailbox spawn walk json logging)
+shoal_subfolders()
+
+file(GLOB scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} shoal-ceph shoal_ceph/*.py)
+foreach(script IN LISTS scripts)
+  list(APPEND copies ${PROJECT_BINARY_DIR}/bin/${script})
+  add_custom_command(OUTPUT ${PROJECT_BINARY_DIR}/bin/${script} DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${script}
+                     COMMAND ${CMAKE_COMMAND} -E copy ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${PROJECT_BINARY_DIR}/bin/${script})
+endforeach()
+add_custom_target(shoal-ceph DEPENDS ${copies})

@@ -1,0 +1,198 @@
+// The Syncs that supervise the monitor and the disk of a replica.
+
+#include <sys/stat.h>
+
+#include <filesystem>
+
+#include "actors/cluster/rules/member.hpp"
+#include "node/storage/step.hpp"
+#include "schema/base/base64.hpp"
+#include "schema/base/files.hpp"
+#include "schema/base/log/logging.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "storage/objects/operation.hpp"
+
+namespace shoal::replicated {
+namespace {
+
+constexpr Duration daemon_poll_gap = 500ms;
+
+// Runs a daemon's step when its request has changed, the step has failed, or the daemon has ended.
+class DaemonSteps {
+ public:
+  DaemonSteps(std::string kind, const char* step) : kind_(std::move(kind)), name_(step) {}
+
+  std::string folder(const StorageSetup& setup, const StoragePool& pool) const {
+    return setup.volumes_dir + "/.ceph/" + pool.spec.id + "/" + kind_;
+  }
+
+  // Returns the result of the last step, or nothing until one with this request has ended.
+  std::optional<Status> keep(const StorageSetup& setup, const StoragePool& pool,
+                             const json::Value& request) {
+    const MonoTime now = setup.clock->mono();
+    const auto ended = step_.finish(now);
+    const bool runs = check_daemon(folder(setup, pool) + "/ceph-" + kind_);
+    if (ended) {
+      result_ = ended->status();
+      started_ = ended->ok() && json::is_true_at(**ended, {"started"});
+    }
+    const bool changed = request != request_;
+    if (changed) result_.reset();
+    if (step_.running()) return result_;
+    const bool died = started_ && !runs;
+    if (died) log_warning("ceph_daemon_ended", {{"daemon", "ceph-" + kind_}});
+    if (died || !result_ || (!result_->ok() && step_.may_start(now))) {
+      request_ = request;
+      step_.start(setup, name_, request);
+    }
+    return result_;
+  }
+
+  // Stops the daemon after the pool was deleted. Its data stays.
+  void stop(const StorageSetup& setup) {
+    if (std::exchange(started_, false)) Step().start(setup, "stop", {});
+    request_ = {};
+  }
+
+ private:
+  const std::string kind_;
+  const char* const name_;
+  Step step_;
+  json::Value request_;
+  std::optional<Status> result_;
+  bool started_ = false;
+};
+
+std::string own_address(const objects::View& view, const StorageSetup& setup) {
+  return cluster::members_of(view.snapshot())[setup.node].host;
+}
+
+class MonitorSync final : public node::Sync {
+ public:
+  explicit MonitorSync(StorageSetup setup) : setup_(std::move(setup)) {}
+  bool in_progress() const override { return active_; }
+
+  Status run(const objects::View& view, bool) override {
+    const auto pool = current_pool(view);
+    active_ = false;
+    if (!pool) return {};
+    std::string name;
+    for (const PoolMonitor& each : pool->status.monitors)
+      if (each.node == setup_.node) name = each.name;
+    active_ = !name.empty() || !read_file(steps_.folder(setup_, *pool) + "/record.json").empty();
+    if (!active_) return {};
+    SHOAL_ASSIGN(const auto request, request_of(view, *pool, pool_secret(pool->spec.id),
+                                                {{"name", name},
+                                                 {"address", own_address(view, setup_)},
+                                                 {"formed", pool->status.formed}}));
+    return steps_.keep(setup_, *pool, request).value_or(Status());
+  }
+
+ private:
+  const StorageSetup setup_;
+  DaemonSteps steps_{"mon", "run_monitor"};
+  bool active_ = false;
+};
+
+// Ceph's format: the type 1 (AES), a time, the length 16, and the key.
+std::string new_ceph_key() {
+  const uint64_t random[] = {entropy(), entropy()};
+  return encode_base64(std::string("\1\0\0\0\0\0\0\0\0\0\20\0", 12) +
+                       std::string(reinterpret_cast<const char*>(random), sizeof random));
+}
+
+std::vector<objects::Operation> begin_pool(const objects::View& view, StoragePool pool) {
+  pool.status = {};
+  pool.status.id = pool.spec.id;
+  std::vector writes{objects::update_status_of(pool)};
+  core::Secret keys;
+  keys.metadata.namespace_ = secrets_namespace;
+  keys.metadata.name = pool_secret(pool.spec.id);
+  keys.immutable = true;
+  for (const char* name : {"key", "monitor_key"}) keys.data[name] = new_ceph_key();
+  if (!pool.spec.id.empty() && !view.get<core::Secret>(secrets_namespace, keys.metadata.name))
+    writes.push_back(objects::create_of(std::move(keys)));
+  return writes;
+}
+
+// It also writes the node's entry in the status of the pool.
+class DiskSync final : public node::Sync {
+ public:
+  explicit DiskSync(StorageSetup setup) : setup_(std::move(setup)) {}
+  bool in_progress() const override { return active_; }
+
+  Status run(const objects::View& view, bool) override {
+    const auto pool = view.get<StoragePool>("", pool_name);
+    active_ = bool(pool);
+    if (!pool) {
+      steps_.stop(setup_);
+      return {};
+    }
+    // An empty id keeps the status, so that a check that fails can be undone.
+    if (!pool->spec.id.empty() && pool->status.id != pool->spec.id)
+      return writes_.write(setup_, view, pool.revision, begin_pool(view, *pool));
+    StoragePool next = *pool;
+    auto& nodes = next.status.nodes;
+    const auto found = std::ranges::find(nodes, setup_.node, &PoolNode::name);
+    PoolNode& own = found != nodes.end() ? *found : nodes.emplace_back();
+    SHOAL_ASSIGN(const auto request, disk_request(view, *pool, own.disk));
+    const auto result = steps_.keep(setup_, *pool, request);
+    if (!result) return {};
+    own.name = setup_.node;
+    own.observedGeneration = pool->metadata.generation;
+    own.problem = result->message();
+    if (!pool->spec.id.empty())
+      own.disk = json::text_at(
+          json::parse_or_null(read_file(steps_.folder(setup_, *pool) + "/record.json")), "uuid");
+    if (next.status == pool->status) return {};
+    return writes_.write(setup_, view, pool.revision, {objects::update_status_of(std::move(next))});
+  }
+
+ private:
+  Result<json::Value> disk_request(const objects::View& view, const StoragePool& pool,
+                                   const std::string& reported) const {
+    mkdir(setup_.volumes_dir.c_str(), 0700);
+    std::error_code error;
+    const uint64_t disk_bytes = std::filesystem::space(setup_.volumes_dir, error).capacity;
+    const auto device = std::ranges::find(pool.spec.devices, setup_.node, &PoolDevice::node);
+    json::Array known;
+    for (const PoolDisk& disk : pool.status.disks)
+      if (disk.node == setup_.node) known.push_back(disk.uuid);
+    json::Members fields{{"node", setup_.node},
+                         {"address", own_address(view, setup_)},
+                         {"version", pool.metadata.uid + std::to_string(pool.metadata.generation)},
+                         {"device", device == pool.spec.devices.end() ? "" : device->path},
+                         {"bytes", pool.spec.fileBytes},
+                         {"free_min", error ? 0 : int64_t(setup_.reserve(disk_bytes))},
+                         {"wanted", !std::ranges::count(pool.spec.excludedNodes, setup_.node)},
+                         {"formed", pool.status.formed},
+                         {"reported", reported},
+                         {"known", std::move(known)}};
+    if (!pool.spec.id.empty()) return request_of(view, pool, pool_secret(pool.spec.id), fields);
+    fields.push_back({"id", ""});
+    return json::Value(std::move(fields));
+  }
+
+  const StorageSetup setup_;
+  DaemonSteps steps_{"osd", "run_disk"};
+  StatusWrites writes_;
+  bool active_ = false;
+};
+
+}  // namespace
+
+node::SyncSpec monitor_sync(const StorageSetup& setup) {
+  return {.name = "ceph-mon",
+          .sources = {pools_prefix},
+          .make = [setup] { return std::make_unique<MonitorSync>(setup); },
+          .poll_gap = daemon_poll_gap};
+}
+
+node::SyncSpec disk_sync(const StorageSetup& setup) {
+  return {.name = "ceph-osd",
+          .sources = {pools_prefix},
+          .make = [setup] { return std::make_unique<DiskSync>(setup); },
+          .poll_gap = daemon_poll_gap};
+}
+
+}  // namespace shoal::replicated

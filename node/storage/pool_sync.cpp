@@ -1,0 +1,147 @@
+// The Sync that checks the pool, and carries out the decisions of rules/pool.hpp.
+
+#include "node/storage/rules/pool.hpp"
+#include "node/storage/step.hpp"
+#include "schema/base/log/logging.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "storage/objects/operation.hpp"
+
+namespace shoal::replicated {
+namespace {
+
+constexpr Duration check_settled_every = 10s, check_unsettled_every = 2s;
+constexpr Duration replace_after = 10min;  // longer than a reboot
+
+Observation observation_in(const Result<json::Value>& result) {
+  StoragePoolStatus status;
+  const Status read =
+      result.ok() ? schema::decode_json_tree(*result, StoragePoolStatus::descriptor(), &status)
+                  : result.status();
+  Observation seen;
+  seen.health.problem = read.message();
+  if (!read.ok()) return seen;
+  seen = {status.monitors, status.disks, status.health};
+  for (const PoolDisk& disk : seen.disks)
+    seen.shares[disk.uuid] = json::number_at(*result, {"shares", disk.uuid});
+  return seen;
+}
+
+// What the host remembers between its checks.
+struct CheckHistory {
+  std::string pool_id;
+  Step step;
+  MonoTime next_check;
+  int64_t began_s = 0;                 // of the running check
+  std::optional<Observation> pending;  // until the status shows it
+  PoolChanges changes;                 // for the next check
+  std::map<std::string, MonoTime> down_since;
+  MonoTime repair_began;
+  int64_t repair_bytes = 0;  // at that time
+};
+
+class PoolSync final : public node::Sync {
+ public:
+  explicit PoolSync(StorageSetup setup) : setup_(std::move(setup)) {}
+  bool in_progress() const override { return !history_.pool_id.empty(); }
+
+  Status run(const objects::View& view, bool) override {
+    const auto pool = current_pool(view);
+    const auto members = pool ? cluster::members_of(view.snapshot()) : cluster::Members();
+    const std::string id = pool && pool_host(*pool, members) == setup_.node ? pool->spec.id : "";
+    if (id != history_.pool_id) history_ = {id};
+    if (id.empty()) return {};
+    if (!cluster::unreadable_members(view.snapshot()).empty())
+      return {Code::unavailable, "the record of a member cannot be read"};
+    const MonoTime now = setup_.clock->mono();
+    if (const auto result = history_.step.finish(now)) remember(observation_in(*result), now);
+    if (pool->status.monitors.empty()) history_.pending.emplace();
+    if (history_.pending) return record(view, pool, members);
+    const bool is_due = now >= history_.next_check || generation_ != pool->metadata.generation;
+    return is_due && !history_.step.running() ? start_check(view, *pool) : Status();
+  }
+
+ private:
+  Status start_check(const objects::View& view, const StoragePool& pool) {
+    PoolChanges changes = std::exchange(history_.changes, {});
+    if (std::exchange(generation_, pool.metadata.generation) != pool.metadata.generation)
+      changes = {};
+    json::Members weights;
+    for (const auto& [uuid, bytes] : changes.weights) weights.push_back({uuid, bytes});
+    SHOAL_ASSIGN(const auto request, request_of(view, pool, pool_secret(pool.spec.id),
+                                                {{"remove_monitor", changes.remove_monitor},
+                                                 {"weights", std::move(weights)},
+                                                 {"purge_disk", changes.purge_disk}}));
+    history_.began_s = unix_seconds(setup_.clock->wall());
+    history_.step.start(setup_, "check_pool", request);
+    return {};
+  }
+
+  void remember(Observation seen, MonoTime now) {
+    PoolHealth& health = seen.health;
+    health.checkedAt = history_.began_s;
+    const int64_t repaired = history_.repair_bytes - health.repairBytes;
+    if (repaired > 0 && health.repairBytes > 0) {
+      const double seconds = double((now - history_.repair_began) / 1s);
+      health.repairSeconds = 1 + int64_t(seconds * double(health.repairBytes) / double(repaired));
+    } else {
+      history_.repair_began = now;
+      history_.repair_bytes = health.repairBytes;
+    }
+    history_.pending = std::move(seen);
+  }
+
+  Status record(const objects::View& view, const objects::Typed<StoragePool>& pool,
+                const cluster::Members& members) {
+    const MonoTime now = setup_.clock->mono();
+    PoolInput input{*pool, members};
+    for (const auto& volume : view.list<ReplicatedVolume>(""))
+      if (volume->status.pool.empty() || volume->status.pool == pool->spec.id)
+        input.reserved_bytes += volume->status.reservedBytes;
+    input.long_down = long_down(pool->status, *history_.pending, now);
+    const PoolDecision decision = decide_pool(input, *history_.pending);
+    if (decision.status != pool->status) {
+      input.pool.status = decision.status;
+      return writes_.write(setup_, view, pool.revision, {objects::update_status_of(input.pool)});
+    }
+    history_.pending.reset();
+    history_.changes = decision.changes;
+    const bool is_calm = decision.status.health.settled && decision.changes == PoolChanges() &&
+                         std::ranges::all_of(decision.status.monitors, &PoolMonitor::inQuorum);
+    history_.next_check = now + (is_calm ? check_settled_every : check_unsettled_every);
+    return {};
+  }
+
+  // The time counts only while Ceph has a quorum.
+  std::set<std::string> long_down(const StoragePoolStatus& status, const Observation& seen,
+                                  MonoTime now) {
+    std::set<std::string> down;
+    for (const PoolMonitor& monitor : status.monitors)
+      if (!seen.monitors.empty()) down.insert(monitor.name);
+    for (const PoolMonitor& monitor : seen.monitors)
+      if (monitor.inQuorum) down.erase(monitor.name);
+    for (const PoolDisk& disk : seen.disks)
+      if (!disk.up) down.insert(disk.uuid);
+    auto& since = history_.down_since;
+    std::erase_if(since, [&](const auto& each) { return !down.contains(each.first); });
+    std::erase_if(down, [&](const std::string& name) {
+      return now - since.try_emplace(name, now).first->second < replace_after;
+    });
+    return down;
+  }
+
+  const StorageSetup setup_;
+  CheckHistory history_;
+  int64_t generation_ = 0;  // of the pool at the last check
+  StatusWrites writes_;
+};
+
+}  // namespace
+
+node::SyncSpec pool_sync(const StorageSetup& setup) {
+  return {.name = "ceph-pool",
+          .sources = {pools_prefix, cluster::members_prefix},
+          .make = [setup] { return std::make_unique<PoolSync>(setup); },
+          .poll_gap = 250ms};
+}
+
+}  // namespace shoal::replicated

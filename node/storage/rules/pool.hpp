@@ -1,0 +1,51 @@
+#pragma once
+// Decides which nodes run Ceph's monitors, which disks get data, and how much the pool can hold.
+// Pure.
+
+#include <set>
+
+#include "actors/cluster/rules/member.hpp"
+#include "schema/kinds/replicated/replicated.hpp"
+#include "schema/kinds/replicated/replicated_names.hpp"
+
+namespace shoal::replicated {
+
+// What Ceph has reported. If the check has failed, it has only health.problem.
+struct Observation {
+  std::vector<PoolMonitor> monitors;
+  std::vector<PoolDisk> disks;  // the size of a disk that is down is 0
+  PoolHealth health;
+  std::map<std::string, double> shares;  // the part of all data that each disk is to hold, by UUID
+};
+
+struct PoolInput {
+  StoragePool pool;
+  cluster::Members members;
+  int64_t reserved_bytes = 0;
+  // The names of monitors and the UUIDs of disks that have been down for so long that other nodes
+  // should replace them.
+  std::set<std::string> long_down;
+};
+
+struct PoolChanges {
+  std::string remove_monitor;
+  std::map<std::string, int64_t> weights;  // in bytes, by UUID; 0 moves the disk's data away
+  std::string purge_disk;                  // carried out only if the disk has become empty
+  bool operator==(const PoolChanges&) const = default;
+};
+
+struct PoolDecision {
+  StoragePoolStatus status;
+  PoolChanges changes;
+};
+
+// Before the pool has monitors, pass an empty observation.
+PoolDecision decide_pool(const PoolInput& input, const Observation& seen);
+
+// Returns the total size of the volumes that disks of these sizes can be expected to hold.
+int64_t expected_capacity(std::vector<int64_t> disk_bytes);
+
+// Returns the node that checks the pool and creates images, or "" if none can.
+std::string pool_host(const StoragePool& pool, const cluster::Members& members);
+
+}  // namespace shoal::replicated

@@ -1,0 +1,212 @@
+"""Creates, starts and removes the monitor and the disk of this node, in .ceph/ID/mon and .ceph/ID/osd.
+
+The daemons run as the user ceph, which owns only the folder `data`. It cannot pass the parents of that folder, so it uses
+paths below its working directory.
+"""
+import base64
+import contextlib
+import glob
+import json
+import os
+import pathlib
+import shutil
+import stat
+import struct
+import time
+import uuid
+
+from shoal_ceph.cluster import Cluster, configuration, monitor_address
+from shoal_ceph.system import (Failure, await_daemon, enter, opened, pid_of, read_record, run, start_daemon, stop_daemon,
+                               sync_file_system, write_file)
+
+HERE = "/proc/self/cwd"
+OPTIONS = ["--conf", f"{HERE}/ceph.conf", "--setuser", "ceph", "--setgroup", "ceph"]
+GIB = 1 << 30
+DISK_BYTES_MIN = 2 * GIB
+AVAILABLE_MEMORY_MIN = GIB
+LABEL = b"bluestore block device\n"  # followed by the disk's UUID
+STARTUP_S = 2  # a daemon that ends sooner is reported as a problem
+
+
+def enter_daemon(request, kind):
+    for other in glob.glob(f"{glob.escape(request.volumes_dir)}/.ceph/*/{kind}"):
+        if other.split("/")[-2] != request.id:
+            stop_daemon(f"{other}/ceph-{kind}")  # its data stays
+    enter(f"{request.volumes_dir}/.ceph/{request.id}/{kind}")
+    os.chmod(".", 0o755)
+    own = {f"{kind}_data": f"{HERE}/data", "keyring": f"{HERE}/data/keyring", "run_dir": f"{HERE}/data",
+           "admin_socket": f"{HERE}/data/admin"}  # without the socket, a disk answers no commands
+    write_file("ceph.conf", configuration(request, **own), 0o644)
+    return read_record("record.json")
+
+
+def save(record):
+    write_file("record.json", json.dumps(record), synced=True)
+
+
+def start(program, name, *options):
+    if not pid_of(program):
+        start_daemon(program, program, "--foreground", "--id", name, *OPTIONS, *options)
+        settled = time.monotonic() + STARTUP_S
+        await_daemon(program, lambda: time.monotonic() > settled, 60)
+
+
+def empty_data_folder():
+    with contextlib.suppress(FileNotFoundError):
+        shutil.rmtree("data")
+    os.mkdir("data")
+
+
+def give_to_ceph(*paths):
+    for path in paths:
+        shutil.chown(path, "ceph", "ceph")
+
+
+def create_monitor(request):
+    if request.formed:  # a second first map would begin an empty cluster with the same id
+        write_file("monmap", Cluster(request).command("mon getmap"))
+    else:
+        first = [word for each in request.monitors for word in ("--addv", each["name"], monitor_address(each))]
+        run("monmaptool", "--create", "--clobber", "--fsid", request.id, "--enable-all-features", *first, "monmap")
+    write_file("keyring", f'[mon.]\nkey = {request.monitor_key}\ncaps mon = "allow *"\n[client.admin]\nkey = {request.key}\n'
+               + "".join(f'caps {each} = "allow *"\n' for each in ("mon", "osd", "mgr")))
+    empty_data_folder()
+    give_to_ceph("monmap", "keyring", "data")
+    run("ceph-mon", "--mkfs", "--admin-socket=", "--id", request.name, *OPTIONS, "--monmap", "monmap", "--keyring", "keyring")
+    os.remove("keyring")
+    sync_file_system(".")
+    save({"name": request.name})
+
+
+def run_monitor(request):
+    """Runs the monitor `name`, which may be empty. Another one is deleted only after Ceph has removed it."""
+    name = enter_daemon(request, "mon").get("name", "")
+    address = ["--public-addrv", monitor_address(vars(request))]
+    if name and name != request.name:
+        with contextlib.suppress(Failure):
+            start("ceph-mon", name, *address)  # the quorum may need it
+        if any(each["name"] == name for each in Cluster(request).read("mon dump")["mons"]):
+            raise Failure(f"the monitor {name} is still a member of Ceph")
+        stop_daemon("ceph-mon")
+        os.remove("record.json")
+        shutil.rmtree("data")
+    if request.name:
+        if name != request.name:
+            create_monitor(request)
+        start("ceph-mon", request.name, *address)
+    return {"started": bool(request.name)}
+
+
+def owner_of(device):
+    """Returns the UUID of the Ceph disk on this device, or None."""
+    if not os.path.exists(device) or not stat.S_ISBLK(os.stat(device).st_mode):
+        raise Failure(f"{device} is not a block device; `lsblk` lists them")
+    with open(device, "rb") as file:
+        return file.read(36).decode(errors="replace") if file.read(len(LABEL)) == LABEL else None
+
+
+def check_device(device):
+    erase = f"if you no longer need its data, run `wipefs --all {device}`"
+    if owner_of(device):
+        raise Failure(f"{device} belongs to another Ceph cluster, or to an earlier node; {erase}")
+    if found := run("wipefs", "--no-act", "--noheadings", "--output", "TYPE", device).split():
+        raise Failure(f"{device} is not empty: it has a signature of {found[0]}; {erase}")
+    try:
+        with opened(device, os.O_RDONLY | os.O_EXCL) as descriptor:
+            size = os.lseek(descriptor, 0, os.SEEK_END)
+    except OSError as error:
+        raise Failure(f"{device} is in use: {error.strerror}") from error
+    if size < DISK_BYTES_MIN:
+        raise Failure(f"{device} has {size / GIB:.1f} GiB, but a disk needs {DISK_BYTES_MIN // GIB} GiB")
+
+
+def check_machine(request):
+    memory = dict(line.split()[:2] for line in pathlib.Path("/proc/meminfo").read_text().splitlines())
+    if (available := int(memory["MemAvailable:"]) << 10) < AVAILABLE_MEMORY_MIN:
+        raise Failure(f"only {available >> 20} MiB of memory are available, but Ceph needs {AVAILABLE_MEMORY_MIN >> 20} MiB")
+    if request.device:
+        check_device(request.device)
+    elif (room := shutil.disk_usage(request.volumes_dir).free - request.free_min) < request.bytes:
+        raise Failure(f"{request.volumes_dir} has room for {max(room, 0) / GIB:.1f} GiB, not for {request.bytes / GIB:.1f} GiB; "
+                      "pass a smaller --size, or --disk")
+
+
+def erase_disk(record):
+    stop_daemon("ceph-osd")
+    if os.path.exists(record["device"]) and owner_of(record["device"]) == record["uuid"]:
+        run("wipefs", "--all", record["device"])
+    pathlib.Path("block").unlink(missing_ok=True)
+    empty_data_folder()
+
+
+def link_device(device):
+    """udev would undo a change of the device's owner, so Ceph gets a device file of its own."""
+    pathlib.Path("block").unlink(missing_ok=True)
+    os.mknod("block", stat.S_IFBLK | 0o600, os.stat(device).st_rdev)
+    give_to_ceph("block")
+
+
+def create_disk(request, record):
+    erase_disk(record)  # an earlier attempt
+    check_machine(request)
+    record["device"] = request.device
+    save(record)
+    cluster = Cluster(request)
+    number = int(cluster.command("osd new", json.dumps({"cephx_secret": record["key"]}).encode(), uuid=record["uuid"]))
+    cluster.command("osd crush create-or-move", id=number, weight=0.0, args=[f"host=node-{request.node}", "root=default"])
+    if request.device:
+        link_device(request.device)
+    else:
+        with opened("block", os.O_RDWR | os.O_CREAT) as file:
+            os.posix_fallocate(file, 0, request.bytes)
+    os.symlink("../block", "data/block")
+    pathlib.Path("data/keyring").write_text(f"[osd.{number}]\nkey = {record['key']}\n")
+    give_to_ceph("block", "data/keyring", "data")
+    run("ceph-osd", "--mkfs", "--no-mon-config", "--id", number, "--osd-uuid", record["uuid"], "--bluestore-block-size", 0, *OPTIONS)
+    sync_file_system(".")
+    record["number"] = number
+    save(record)
+
+
+def start_disk(request, record):
+    def is_own(device):
+        with contextlib.suppress(Failure, OSError):
+            return owner_of(device) == record["uuid"]
+        return False
+
+    if record["device"]:
+        if request.device != record["device"] and is_own(request.device):
+            record["device"] = request.device
+            save(record)
+        if not is_own(record["device"]):
+            raise Failure(f"{record['device']} no longer has the data of this node; if its name has changed, pass the new one to "
+                          "`shoal storage enable --disk`")
+        if not pid_of("ceph-osd"):
+            link_device(record["device"])
+    start("ceph-osd", record["number"], "--no-mon-config", "--public-addr", request.address, "--cluster-addr", request.address)
+    if request.device != record["device"] and request.wanted:
+        raise Failure(f"the node already stores data in {record['device'] or 'a file'}; to change that, first add it to "
+                      "spec.excludedNodes of the StoragePool, and wait until it has no disk")
+
+
+def run_disk(request):
+    """Without an `id`, only checks the machine. A disk is created once the pool has `reported` its UUID, and erased once Ceph
+    has removed it. `known` lists the UUIDs that Ceph had at the last check."""
+    if not request.id:
+        return check_machine(request)
+    record = enter_daemon(request, "osd")
+    if record and record["uuid"] not in request.known and ("number" in record or not request.wanted):
+        if all(each["uuid"] != record["uuid"] for each in Cluster(request).read("osd dump")["osds"]):
+            erase_disk(record)
+            os.remove("record.json")
+            record = {}
+    if not record and request.wanted:
+        check_machine(request)
+        key = base64.b64encode(struct.pack("<HQH", 1, 0, 16) + os.urandom(16)).decode()
+        record = {"uuid": str(uuid.uuid4()), "key": key, "device": request.device}
+        save(record)
+    if request.wanted and request.formed and "number" not in record and request.reported == record["uuid"]:
+        create_disk(request, record)
+    if "number" in record:
+        start_disk(request, record)
+    return {"started": "number" in record}

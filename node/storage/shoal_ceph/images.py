@@ -1,0 +1,135 @@
+"""Creates, copies and deletes the image of a `volume`, and fences its writer.
+
+An image is far larger than its file system, so these steps list the objects that exist, and never walk through the image.
+Root on a worker can forge all objects of its volumes. Only a user who is confined to that volume interprets them.
+"""
+import collections
+import concurrent.futures
+import contextlib
+
+import rados
+import rbd
+
+from shoal_ceph.cluster import IMAGE, POOL, Cluster, volume_user
+from shoal_ceph.system import Failure
+
+IMAGE_BYTES, OBJECT_BYTES = 1 << 44, 4 << 20
+THREADS = 4
+# A client that was killed can only have bytes in the buffers of its sockets. Any other may return at any time.
+BLOCK_STOPPED_S, BLOCK_RUNNING_S = 3600, 10 * 365 * 86400
+# The attributes of this object name the clients that have worked on a copy, and say whether it is complete.
+COPY_STATE, COMPLETE = "copy", "complete"
+
+
+def key_of(cluster, volume, epoch):
+    """The monitors' profile rbd would allow the user to block other clients."""
+    capabilities = ["mon", "allow r", "osd", f"profile rbd pool={POOL} namespace={volume}"]
+    return cluster.read("auth get-or-create", entity=volume_user(volume, epoch), caps=capabilities)[0]["key"]
+
+
+def block(cluster, address, seconds):
+    cluster.command("osd blocklist", blocklistop="add", addr=address, expire=float(seconds))
+
+
+def fence(request):
+    """Blocks the `client` of an `epoch`, and returns the key of the next one.
+
+    The order matters: a monitor that accepts the new key also hands out a map that blocks the old client."""
+    cluster = Cluster(request, timeout_s=3)
+    if request.client:
+        block(cluster, request.client, BLOCK_STOPPED_S if request.stopped else BLOCK_RUNNING_S)
+    key = key_of(cluster, request.volume, request.epoch + 1)
+    remove_user(cluster, volume_user(request.volume, request.epoch))
+    return {"key": key}
+
+
+def remove_user(cluster, user):
+    cluster.command("auth rm", entity=user)
+
+
+def for_each(items, work):
+    with concurrent.futures.ThreadPoolExecutor(THREADS) as threads:
+        running = collections.deque()
+        for item in items:
+            running.append(threads.submit(work, item))
+            if len(running) > THREADS:
+                running.popleft().result()
+        for each in running:
+            each.result()
+
+
+def source_objects(cluster, request):
+    user = volume_user(request.source, "copy")
+    return Cluster(request, user, key_of(cluster, request.source, "copy"), timeout_s=60).objects_of(request.source)
+
+
+def copy_data(request, source, target):
+    """Each attempt reads the same snapshot, so it does not matter how far an earlier one has come."""
+    with rbd.Image(source, IMAGE) as image, contextlib.suppress(rbd.ImageExists):
+        image.create_snap(request.volume)
+    with rbd.Image(source, IMAGE, snapshot=request.volume, read_only=True) as old, rbd.Image(target, IMAGE) as new:
+        prefix = old.block_name_prefix() + "."
+        offsets = (int(each.key[len(prefix):], 16) * OBJECT_BYTES for each in source.list_objects() if each.key.startswith(prefix))
+
+        def copy_object(offset):
+            if data := old.read(offset, OBJECT_BYTES).rstrip(b"\0"):
+                if offset >= request.bytes:
+                    raise Failure("the source has grown beyond the size of its copy; delete the copy, and create it again")
+                new.write(data, offset)
+
+        for_each(offsets, copy_object)
+        new.flush()
+
+
+def end_copy(cluster, request, objects):
+    """A client registers before it looks for the mark. So each one either sees the mark, or is blocked here."""
+    objects.set_xattr(COPY_STATE, COMPLETE, b"1")
+    for address, _ in list(objects.get_xattrs(COPY_STATE)):
+        if address not in (COMPLETE, cluster.rados.get_addrs()):
+            block(cluster, address, BLOCK_RUNNING_S)
+    if rbd.RBD().namespace_exists(objects, request.source):
+        with contextlib.suppress(rbd.ImageNotFound), rbd.Image(source_objects(cluster, request), IMAGE) as image:
+            image.remove_snap(request.volume)
+
+
+def create(request):
+    """Creates an empty image, or a copy of `source`. Returns the key of the `epoch`."""
+    cluster = Cluster(request, timeout_s=60)
+    with contextlib.suppress(rbd.ImageExists):
+        rbd.RBD().namespace_create(cluster.objects_of(""), request.volume)
+    objects = cluster.objects_of(request.volume)
+    try:
+        rbd.RBD().create(objects, IMAGE, IMAGE_BYTES, old_format=False, features=rbd.RBD_FEATURE_LAYERING)
+    except rbd.ImageExists:
+        try:
+            rbd.Image(objects, IMAGE, read_only=True).close()
+        except rbd.ImageNotFound:  # an earlier attempt has left a name without an image
+            for name in (f"rbd_id.{IMAGE}", "rbd_directory"):
+                remove_object(objects, name)
+            raise
+    if request.source:
+        objects.set_xattr(COPY_STATE, cluster.rados.get_addrs(), b"1")
+        if COMPLETE not in dict(objects.get_xattrs(COPY_STATE)):
+            copy_data(request, source_objects(cluster, request), objects)
+        end_copy(cluster, request, objects)
+    return {"key": key_of(cluster, request.volume, request.epoch)}
+
+
+def remove_object(objects, name):
+    with contextlib.suppress(rados.ObjectNotFound):
+        objects.remove_object(name)
+
+
+def delete(request):
+    """`source` is set if the volume is a copy that was never finished."""
+    cluster = Cluster(request, timeout_s=60)
+    objects = cluster.objects_of(request.volume)
+    if request.source:
+        end_copy(cluster, request, objects)
+    for each in cluster.read("auth ls")["auth_dump"]:
+        if each["entity"].startswith(volume_user(request.volume, "")):
+            remove_user(cluster, each["entity"])
+    for_each((each.key for each in objects.list_objects()), lambda name: remove_object(objects, name))
+    with contextlib.suppress(rbd.ImageNotFound):
+        rbd.RBD().namespace_remove(cluster.objects_of(""), request.volume)
+    remove_object(objects, "rbd_directory")

@@ -1,0 +1,103 @@
+"""Changes the members of Ceph, and reports its state.
+
+The state comes from the disks themselves, so Ceph needs no manager daemon.
+"""
+import json
+
+from shoal_ceph.cluster import PLACEMENT_GROUPS, POOL, Cluster, output_of
+from shoal_ceph.system import Failure
+
+COPIES = 3
+WARNINGS = ["MON_CLOCK_SKEW", "MON_DISK_CRIT", "OSD_FULL", "OSD_BACKFILLFULL", "OSD_NEARFULL"]
+OBJECT_BYTES = 4 << 20
+
+
+def remove_monitor(cluster, name):
+    status = cluster.read("quorum_status")
+    others = {each["name"] for each in status["monmap"]["mons"]} - {name}
+    if 2 * len(others & set(status["quorum_names"])) > len(others):
+        cluster.command("mon rm", name=name)
+
+
+def purge_disk(cluster, number):
+    cluster.command("osd set-group", flags="noup", who=[f"osd.{number}"])
+    cluster.command("osd down", ids=[str(number)])
+    cluster.command("osd purge-actual", id=number, yes_i_really_mean_it=True)
+
+
+def create_pool(cluster):
+    cluster.command("osd pool create", pool=POOL, pg_num=PLACEMENT_GROUPS, pgp_num=PLACEMENT_GROUPS, size=COPIES, autoscale_mode="off")
+
+
+def read_disks(cluster, osd_map):
+    tree = cluster.read("osd tree")["nodes"]
+    nodes = {child: each["name"].removeprefix("node-") for each in tree if each["type"] == "host" for child in each["children"]}
+    weights = {each["id"]: each.get("crush_weight", 0) for each in tree}
+    return {each["osd"]: {"number": each["osd"], "uuid": each["uuid"], "node": nodes.get(each["osd"], ""), "up": bool(each["up"]),
+                          "draining": not weights.get(each["osd"]), "groups": 0} for each in osd_map["osds"]}
+
+
+def measure_disk(cluster, disk):
+    command = json.dumps({"prefix": "perf dump", "logger": "osd", "format": "json"})
+    code, output, _ = cluster.rados.osd_command(disk["number"], command, b"")
+    if code == 0:
+        counters = json.loads(output)["osd"]
+        disk.update(bytes=counters["stat_bytes"], usedBytes=counters["stat_bytes_used"])
+    else:
+        disk["up"] = False
+
+
+def read_group(cluster, name, disks):
+    """Returns the state of one placement group."""
+    command = json.dumps({"prefix": "query", "pgid": name, "format": "json"})
+    group = json.loads(output_of("query", cluster.rados.pg_command(name, command, b"")))
+    states, stats = set(group["state"].split("+")), group["info"]["stats"]
+    for number in group["up"]:
+        disks[number]["groups"] += 1
+    complete = map(int, stats["avail_no_missing"]) if "degraded" in states else group["acting"]
+    copies = sum(disks[number]["up"] for number in complete)
+    objects = stats["stat_sum"]["num_objects_degraded"] + stats["stat_sum"]["num_objects_misplaced"]
+    return {"copies": copies if "active" in states else min(copies, 1), "repair_bytes": objects * OBJECT_BYTES,
+            "settled": copies >= COPIES and "clean" in states and "remapped" not in states, "damaged": "inconsistent" in states}
+
+
+def read_health(cluster, pool, disks):
+    try:
+        groups = [read_group(cluster, f"{pool['pool']}.{number:x}", disks) for number in range(pool["pg_num"])]
+    except Failure:
+        return {"problem": "a disk does not answer, so the number of copies is unknown"}
+    checks = cluster.read("health")["checks"]
+    problems = ["Ceph reports: " + checks[name]["summary"]["message"] for name in WARNINGS if name in checks]
+    if any(each["damaged"] for each in groups):
+        problems.append("a disk has returned damaged data; see the kernel logs of the nodes, and replace that disk")
+    return {"copies": min(each["copies"] - each["damaged"] for each in groups),
+            "settled": all(each["settled"] and not each["damaged"] for each in groups),
+            "repairBytes": sum(each["repair_bytes"] for each in groups), "problem": "; ".join(problems)}
+
+
+def check_pool(request):
+    """Carries out the PoolChanges of node/storage/rules/pool.hpp, and returns an Observation."""
+    cluster = Cluster(request, timeout_s=4)
+    if request.remove_monitor:
+        remove_monitor(cluster, request.remove_monitor)
+    for disk in cluster.read("osd dump")["osds"] if request.weights else []:
+        if disk["uuid"] in request.weights:
+            cluster.command("osd crush reweight", name=f"osd.{disk['osd']}", weight=request.weights[disk["uuid"]] / (1 << 40))
+    osd_map = cluster.read("osd dump")
+    disks = read_disks(cluster, osd_map)
+    for disk in disks.values():
+        if disk["up"]:
+            measure_disk(cluster, disk)
+    health = {}
+    if pool := next((each for each in osd_map["pools"] if each["pool_name"] == POOL), None):
+        health = read_health(cluster, pool, disks)
+    elif sum(not each["draining"] for each in disks.values()) >= COPIES:
+        create_pool(cluster)
+    for disk in list(disks.values()):
+        if disk["uuid"] == request.purge_disk and health.get("settled") and disk["draining"] and not disk["groups"]:
+            purge_disk(cluster, disks.pop(disk["number"])["number"])
+    status = cluster.read("quorum_status")
+    monitors = [{"name": each["name"], "node": each["name"].rpartition(".")[0], "address": each["public_addr"].split(":")[0],
+                 "inQuorum": each["name"] in status["quorum_names"]} for each in status["monmap"]["mons"]]
+    return {"monitors": monitors, "disks": list(disks.values()), "health": health,
+            "shares": {each["uuid"]: each["groups"] / PLACEMENT_GROUPS for each in disks.values()}}

@@ -1,0 +1,32 @@
+#pragma once
+// The Syncs of replicated volumes (docs/internals/replicated-volumes.md). They do nothing while the
+// cluster has no StoragePool.
+
+#include "node/base/sync/sync.hpp"
+#include "node/base/writer/node_writer.hpp"
+#include "node/runtime/mailbox/runtime_ref.hpp"
+
+namespace shoal::replicated {
+
+inline constexpr const char* step_program = "shoal-ceph";
+
+struct StorageSetup {
+  NodeName node;
+  std::string program;  // the path of step_program
+  std::string volumes_dir;
+  node::NodeWriter writer;
+  runtime::RuntimeRef runtime;
+  const Clock* clock = nullptr;  // must outlive the Syncs
+  // Returns the bytes that must stay free on a disk of this size.
+  std::function<uint64_t(uint64_t disk_bytes)> reserve;
+};
+
+// Only for replicas.
+node::SyncSpec monitor_sync(const StorageSetup& setup);
+node::SyncSpec disk_sync(const StorageSetup& setup);
+node::SyncSpec pool_sync(const StorageSetup& setup);
+node::SyncSpec image_sync(const StorageSetup& setup);
+// For all nodes.
+node::SyncSpec mount_sync(const StorageSetup& setup);
+
+}  // namespace shoal::replicated
