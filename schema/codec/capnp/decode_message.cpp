@@ -58,6 +58,13 @@ T parsed(Result<T> result) {
   return std::move(*result);
 }
 
+// Limits a time to about 30,000 years around 1970, so that converting it cannot overflow. It is not
+// refused, because everything that was encoded must remain readable.
+int64_t bounded_time(const Source& in, int64_t units_per_second) {
+  const int64_t limit = 1'000'000'000'000 * units_per_second;
+  return std::clamp(in.get<int64_t>(0), -limit, limit);
+}
+
 void decode_struct(const Struct& type, const Source& in, void* value);
 
 // Decodes one element from the struct that represents it.
@@ -78,10 +85,10 @@ void decode_element(const Field& field, const Source& in, void* value) {
       if (!text().empty()) element_as<api::Json>(value) = parsed(api::Json::parse(text()));
       return;
     case Type::time:
-      element_as<api::Time>(value) = api::Time::from_unix_s(in.get<int64_t>(0));
+      element_as<api::Time>(value) = api::Time::from_unix_s(bounded_time(in, 1));
       return;
     case Type::micro_time:
-      element_as<api::MicroTime>(value) = api::MicroTime::from_unix_us(in.get<int64_t>(0));
+      element_as<api::MicroTime>(value) = api::MicroTime::from_unix_us(bounded_time(in, 1'000'000));
       return;
     case Type::duration:
       element_as<api::Duration>(value) = api::Duration::from_ns(in.get<int64_t>(0));

@@ -97,6 +97,15 @@ TEST(Message, damaged_bytes_are_refused_and_never_crash) {
   EXPECT_GT(refused, packed.size() / 2);
 }
 
+TEST(Message, the_largest_time_does_not_overflow) {
+  Meta meta, read;
+  meta.creationTimestamp = api::Time::from_unix_s(0x4141'4141'4141'4141);
+  std::string message(encode_message(Meta::descriptor(), &meta).view());
+  message.replace(message.find("AAAAAAAA"), 8, "\xff\xff\xff\xff\xff\xff\xff\x7f");
+  ASSERT_EQ(decode_message(Meta::descriptor(), Bytes::copy(message), &read), Status());
+  EXPECT_EQ(read.creationTimestamp.unix_s(), 1'000'000'000'000);
+}
+
 TEST(Message, reading_stops_at_its_limits) {
   const Box box = Arbitrary(7).box(Sample::descriptor());
   const Bytes message = encode_message(box.type(), box.get());
