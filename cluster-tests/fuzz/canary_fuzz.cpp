@@ -1,12 +1,17 @@
-// A planted bug, which the engine finds within seconds only if coverage guides it and the sanitizer
-// works. Only the program with sanitizers contains this file.
+// A planted bug for each sanitizer. The engine finds the second within seconds only if coverage
+// guides it. Only the program with sanitizers contains this file.
 
+#include <climits>
 #include <memory>
 #include <string_view>
 
 namespace shoal::fuzz {
 
 void read_canary(std::string_view bytes) {
+  if (bytes == "undefined") {
+    volatile int number = INT_MAX;
+    number = number + 1;
+  }
   if (bytes.size() < 6) return;
   // Prevents the compiler from combining the comparisons.
   const volatile char* text = bytes.data();

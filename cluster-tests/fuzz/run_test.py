@@ -12,7 +12,8 @@ from catalog import FUZZERS
 
 HERE = pathlib.Path(__file__).resolve().parent
 SEEDS = pathlib.Path(sys.argv.pop(1)).resolve() / "fuzz-seeds"
-FINDS_CANARY = 'case "$*" in *-seed=1*) echo "ERROR: AddressSanitizer: heap-buffer-overflow"; exit 1;; esac\n'
+FINDS_CANARY = ('case "$*" in *-seed=1*) echo "heap-buffer-overflow, signed integer overflow"\n'
+                'echo "Test unit written to ./crash-0"; exit 1;; esac\n')
 PROGRESS = "printf '#512\\tDONE   ft: 40 corp: 7/90b lim: 4096\\n'\n"
 
 
