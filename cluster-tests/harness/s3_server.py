@@ -37,6 +37,8 @@ class S3Server:
                  *(f"-{name}={port}" for name, port in self.ports.items())], cwd=self.folder, stdout=log, stderr=log)
         until("the S3 server stores objects", lambda: self.send("PUT", "") in ("200", "409") and self.send("PUT", "/probe", "x") == "200",
               timeout_s=180)
+        # The first object makes SeaweedFS create volumes. Soon after its start, that blocks further writes for over 10 s.
+        until("the S3 server has created its volumes", lambda: self.send("PUT", "/probe", "x") == "200", timeout_s=180)
         return self
 
     def send(self, method, path, body=""):
