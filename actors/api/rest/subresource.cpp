@@ -10,6 +10,7 @@
 #include "schema/kinds/autoscaling/autoscaling.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/lease_bound.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -72,6 +73,10 @@ Result<std::string> print_scale(const schema::Kind& kind, const schema::Box& obj
 
 namespace {
 
+// Admission refuses an update that changes one of these annotations of a pod.
+constexpr std::string_view immutable_annotations[] = {backup::command_annotation,
+                                                      core::lease_bound_annotation};
+
 Status check_binding(const core::Binding& asked, const std::string& name) {
   if (asked.metadata.name != name)
     return bad_request("name in URL does not match name in Binding object");
@@ -111,8 +116,9 @@ Result<PlannedWrite> plan_binding(const WriteContext& context, const objects::Vi
   auto name = call.target.name.empty() ? asked.metadata.name : call.target.name;
   SHOAL_TRY(check_binding(asked, name));
   // The pod gets the annotations without admission.
-  if (asked.metadata.annotations.contains(backup::command_annotation))
-    return forbidden(resource, name, "a binding cannot set shoal.dev/backup-command");
+  for (const std::string_view key : immutable_annotations)
+    if (asked.metadata.annotations.contains(key))
+      return forbidden(resource, name, "a binding cannot set " + std::string(key));
   auto existing = view.get(pods, call.target.namespace_, name);
   if (!existing) return not_found(resource, name);
   schema::Box next = existing->clone();

@@ -1,5 +1,5 @@
 // The plugin LeaseBoundPods, which Kubernetes does not have. A node decides whether to fence a pod
-// when it starts the pod, so the annotation must not change later.
+// when it starts the pod, so the annotation must not change later. plan_binding() checks bindings.
 
 #include "schema/kinds/core/lease_bound.hpp"
 #include "actors/api/writes/admission/plugins.hpp"
