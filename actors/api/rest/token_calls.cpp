@@ -95,7 +95,10 @@ Result<Uid> bind(const objects::View& view, const authentication::BoundObjectRef
   const std::string group = slash == std::string::npos ? "" : reference.apiVersion.substr(0, slash);
   const std::string version =
       reference.apiVersion.substr(slash == std::string::npos ? 0 : slash + 1);
-  auto missing = [&](const char* plural) { return not_found({"", plural, ""}, name); };
+  auto missing = [&](const char* plural) {
+    return name.empty() ? bad_request("Name parameter required.")
+                        : not_found({"", plural, ""}, name);
+  };
   if (group.empty() && reference.kind == "Pod") {
     const auto pod = view.get<core::Pod>(namespace_, name);
     if (!pod) return missing("pods");
