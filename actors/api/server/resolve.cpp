@@ -183,7 +183,8 @@ Answer not_served(const Call& call, const Status& status) {
     return kind.group == call.target.group;
   });
   Answer answer = status_answer(status, call.response_format);
-  if (call.kind && custom::as_custom(*call.kind)) add_kind_warnings(call, answer);
+  const bool is_custom = call.kind && custom::as_custom(*call.kind);
+  if (is_custom || status.code() == Code::not_acceptable) add_kind_warnings(call, answer);
   if (known_group || status.code() != Code::not_found || !status.details().name.empty())
     return answer;
   answer.status = 404;
