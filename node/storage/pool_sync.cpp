@@ -3,6 +3,7 @@
 #include "node/storage/rules/pool.hpp"
 #include "node/storage/step.hpp"
 #include "schema/base/log/logging.hpp"
+#include "schema/base/metrics/metrics.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "storage/objects/operation.hpp"
 
@@ -136,6 +137,19 @@ class PoolSync final : public node::Sync {
 };
 
 }  // namespace
+
+void measure_pool(metrics::Registry& metrics, std::function<objects::View()> view,
+                  const Clock& clock) {
+  const auto read = [view, &clock](const metrics::Registry::Emit& emit) {
+    const auto pool = current_pool(view());
+    if (!pool || pool->spec.id.empty()) return;
+    const PoolHealth& health = pool->status.health;
+    emit({}, std::abs(unix_seconds(clock.wall()) - health.checkedAt) <= 60 ? health.copies : 0);
+  };
+  metrics.gauges_read("shoal_storage_copies",
+                      "Current copies of replicated volumes; 0: not counted in the last minute", {},
+                      read);
+}
 
 node::SyncSpec pool_sync(const StorageSetup& setup) {
   return {.name = "ceph-pool",

@@ -29,4 +29,7 @@ node::SyncSpec image_sync(const StorageSetup& setup);
 // For all nodes.
 node::SyncSpec mount_sync(const StorageSetup& setup);
 
+void measure_pool(metrics::Registry& metrics, std::function<objects::View()> view,
+                  const Clock& clock);
+
 }  // namespace shoal::replicated

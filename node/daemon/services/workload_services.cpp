@@ -159,6 +159,7 @@ Status add_machine(Parts& node) {
     others.push_back(
         images::copies_sync(node.images, {node.options.name, node.propose(), &node.clock}));
   if (node.images) add_storage_syncs(node, others);
+  if (!node.state->self().worker) replicated::measure_pool(node.metrics, node.view(), node.clock);
   SHOAL_ASSIGN(node.syncs, open_syncs(node.options, setup, *node.state, *node.agents, node.clock,
                                       address, std::move(others)));
   if (node.options.manage_network)

@@ -152,6 +152,13 @@ additionalPrometheusRulesMap:
         annotations:
           summary: The claim {{ $labels.persistentvolumeclaim }} has no recent backup.
           description: 'shoal volume list says why.'
+      - alert: ShoalStorageDegraded
+        expr: max(shoal_storage_copies) < 3
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Replicated volumes have fewer than three copies.
+          description: 'shoal storage status says why.'
       - alert: ShoalRecoveryKeyNotSaved
         expr: min(shoal_backup_key_unsaved) == 1
         for: 1h
