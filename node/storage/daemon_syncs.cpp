@@ -104,7 +104,7 @@ std::string new_ceph_key() {
 std::vector<objects::Operation> begin_pool(const objects::View& view, StoragePool pool) {
   pool.status = {};
   pool.status.id = pool.spec.id;
-  std::vector writes{objects::update_status_of(pool)};
+  auto writes = only(objects::update_status_of(pool));
   core::Secret keys;
   keys.metadata.namespace_ = secrets_namespace;
   keys.metadata.name = pool_secret(pool.spec.id);
@@ -145,7 +145,8 @@ class DiskSync final : public node::Sync {
       own.disk = json::text_at(
           json::parse_or_null(read_file(steps_.folder(setup_, *pool) + "/record.json")), "uuid");
     if (next.status == pool->status) return {};
-    return writes_.write(setup_, view, pool.revision, {objects::update_status_of(std::move(next))});
+    return writes_.write(setup_, view, pool.revision,
+                         only(objects::update_status_of(std::move(next))));
   }
 
  private:

@@ -76,7 +76,7 @@ std::vector<objects::Operation> record_work(const objects::View& view, const Sto
   const std::string name = volume.metadata.name;
   if (work == ImageWork::remove || work == ImageWork::forget) {
     std::erase(volume.metadata.finalizers, data_finalizer);
-    std::vector writes{objects::update_of(std::move(volume))};
+    auto writes = only(objects::update_of(std::move(volume)));
     if (const auto secret = view.get<core::Secret>(secrets_namespace, volume_secret(name)))
       writes.push_back(objects::remove_of(*secret));
     return writes;
@@ -87,7 +87,9 @@ std::vector<objects::Operation> record_work(const objects::View& view, const Sto
     volume.status.pool = pool.spec.id;
     volume.status.problem.clear();
   }
-  return {objects::update_status_of(std::move(volume)), store_key(view, name, key)};
+  auto writes = only(objects::update_status_of(std::move(volume)));
+  writes.push_back(store_key(view, name, key));
+  return writes;
 }
 
 struct ImageJob {
@@ -143,7 +145,8 @@ class ImageSync final : public node::Sync {
       if (!job.result->ok() && volume->status.problem != job.result->status().message()) {
         ReplicatedVolume next = *volume;
         next.status.problem = job.result->status().message();
-        return job.writes.write(setup_, view, volume.revision, {objects::update_status_of(next)});
+        return job.writes.write(setup_, view, volume.revision,
+                                only(objects::update_status_of(next)));
       }
     }
     if (job.result && job.result->ok())

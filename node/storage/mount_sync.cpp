@@ -135,7 +135,7 @@ class MountSync final : public node::Sync {
     } else if (decision.step == NodeStep::report) {
       ReplicatedVolume next = *volume;
       next.status = decision.status;
-      return job.writes.write(setup_, view, volume.revision, {objects::update_status_of(next)});
+      return job.writes.write(setup_, view, volume.revision, only(objects::update_status_of(next)));
     } else if (decision.step == NodeStep::connect) {
       connect(view, *volume, job, now);
     } else if (job.step.may_start(now)) {

@@ -101,7 +101,8 @@ class PoolSync final : public node::Sync {
     const PoolDecision decision = decide_pool(input, *history_.pending);
     if (decision.status != pool->status) {
       input.pool.status = decision.status;
-      return writes_.write(setup_, view, pool.revision, {objects::update_status_of(input.pool)});
+      return writes_.write(setup_, view, pool.revision,
+                           only(objects::update_status_of(input.pool)));
     }
     history_.pending.reset();
     history_.changes = decision.changes;

@@ -99,6 +99,12 @@ bool check_daemon(const std::string& path) {
   return fcntl(file.get(), F_GETLK, &lock) != 0 || lock.l_type != F_UNLCK;
 }
 
+std::vector<objects::Operation> only(objects::Operation operation) {
+  std::vector<objects::Operation> all;
+  all.push_back(std::move(operation));
+  return all;
+}
+
 Status StatusWrites::write(const StorageSetup& setup, const objects::View& view, Revision version,
                            std::vector<objects::Operation> operations) {
   const MonoTime now = setup.clock->mono();

@@ -41,6 +41,9 @@ Result<json::Value> request_of(const objects::View& view, const StoragePool& poo
 // Whether the daemon with the files `path`.lock and `path`.log runs. Also bounds that log.
 bool check_daemon(const std::string& path);
 
+// An operation cannot be copied out of a list in braces.
+std::vector<objects::Operation> only(objects::Operation operation);
+
 // Writes the operations together, and does not wait for the outcome.
 class StatusWrites {
  public:

@@ -1,0 +1,143 @@
+#include "node/storage/rules/pool.hpp"
+
+#include <gtest/gtest.h>
+
+namespace shoal::replicated {
+namespace {
+
+constexpr int64_t gib = 1 << 30;
+using Weights = std::map<std::string, int64_t>;
+
+// A healthy pool on a, b and c.
+class Pool : public testing::Test {
+ protected:
+  Pool() {
+    for (const char* name : {"a", "b", "c"}) add_node(name);
+    status = decide_pool(input, {}).status;
+    seen.health.settled = true;
+    start_monitors();
+    decide();
+  }
+
+  PoolDisk& add_node(const std::string& name) {
+    input.members[name] = {.name = name, .host = "address-" + name};
+    status.nodes.push_back({.name = name, .disk = "disk-" + name});
+    seen.shares["disk-" + name] = 1;
+    return seen.disks.emplace_back(
+        PoolDisk{.uuid = "disk-" + name, .node = name, .up = true, .bytes = 10 * gib});
+  }
+  void start_monitors() {
+    seen.monitors = status.monitors;
+    for (auto& each : seen.monitors) each.inQuorum = true;
+  }
+  void fail_a() {
+    seen.monitors[0].inQuorum = seen.disks[0].up = seen.health.settled = false;
+    seen.disks[0].bytes = 0;
+  }
+  // The Sync repeats a decision until the status shows it.
+  PoolChanges decide() {
+    status = decide_pool(input, seen).status;
+    const PoolDecision again = decide_pool(input, seen);
+    EXPECT_TRUE(again.status == status);
+    return again.changes;
+  }
+  std::string monitors() const {
+    std::string names;
+    for (const auto& each : status.monitors) names += each.name + " ";
+    return names;
+  }
+
+  PoolInput input;
+  StoragePoolStatus& status = input.pool.status;
+  Observation seen;
+};
+
+TEST_F(Pool, BeginsOnlyWithThreeNodes) {
+  EXPECT_EQ(monitors(), "a.1 b.2 c.3 ");
+  EXPECT_EQ(status.capacityBytes, 8 * gib - gib / 4);
+  status.monitors.clear();
+  status.nodes[1].problem = "no room";
+  EXPECT_TRUE(decide_pool(input, {}).status.monitors.empty());
+}
+
+TEST_F(Pool, AFailedCheckChangesNothingAndClaimsNoHealth) {
+  add_node("d");
+  input.members.erase("a");
+  seen = {};
+  EXPECT_EQ(decide(), PoolChanges());
+  EXPECT_EQ(monitors(), "a.1 b.2 c.3 ");
+  EXPECT_FALSE(status.health.settled || status.monitors[1].inQuorum);
+}
+
+TEST_F(Pool, ARunningNodeLeavesAfterItsSuccessorHasJoined) {
+  input.pool.spec.excludedNodes = {"a"};
+  EXPECT_EQ(decide(), PoolChanges());
+  EXPECT_NE(status.health.problem.find("add a node"), std::string::npos);
+  add_node("d");
+  EXPECT_EQ(decide(), (PoolChanges{.weights = {{"disk-a", 0}}}));
+  EXPECT_EQ(monitors(), "a.1 b.2 c.3 d.4 ");
+  EXPECT_FALSE(status.health.settled);
+  start_monitors();
+  seen.disks[0].draining = true;
+  seen.health.settled = false;
+  EXPECT_EQ(decide(), (PoolChanges{.remove_monitor = "a.1"}));
+  seen.monitors.erase(seen.monitors.begin());
+  seen.health.settled = true;
+  EXPECT_EQ(decide(), (PoolChanges{.purge_disk = "disk-a"}));
+  EXPECT_EQ(monitors(), "b.2 c.3 d.4 ");
+}
+
+TEST_F(Pool, ADeadNodeIsReplacedLateAndKeepsItsDisk) {
+  add_node("d");
+  fail_a();
+  EXPECT_EQ(decide(), PoolChanges());
+  EXPECT_EQ(status.disks[0].bytes, 10 * gib);
+  input.members["a"].dead = true;
+  input.long_down = {"a.1", "disk-a"};
+  EXPECT_EQ(decide(), (PoolChanges{"a.1", {{"disk-a", 0}}}));
+  EXPECT_EQ(monitors(), "a.1 b.2 c.3 ");
+  seen.monitors.erase(seen.monitors.begin());
+  seen.disks[0].draining = seen.health.settled = true;
+  EXPECT_EQ(decide(), PoolChanges());
+  EXPECT_EQ(monitors(), "b.2 c.3 d.4 ");
+  seen.disks[0].up = true;
+  EXPECT_EQ(decide().weights, (Weights{{"disk-a", 10 * gib}}));
+}
+
+TEST_F(Pool, WithoutASpareNodeADeadOneStays) {
+  fail_a();
+  input.long_down = {"a.1", "disk-a"};
+  EXPECT_EQ(decide(), PoolChanges());
+}
+
+TEST_F(Pool, ANewAddressNeedsANewMonitor) {
+  input.members["a"].host = "moved";
+  seen.monitors[0].inQuorum = false;
+  EXPECT_EQ(decide().remove_monitor, "a.1");
+  seen.monitors.erase(seen.monitors.begin());
+  decide();
+  EXPECT_EQ(monitors(), "b.2 c.3 a.4 ");
+}
+
+TEST_F(Pool, DataMovesOnlyWhereItFits) {
+  input.reserved_bytes = 7 * gib;
+  fail_a();
+  input.members.erase("a");
+  PoolDisk& small = add_node("d");
+  small.bytes = 4 * gib;
+  for (const bool has_no_weight : {true, false}) {
+    small.draining = has_no_weight;
+    EXPECT_EQ(decide().weights, Weights());
+  }
+  input.reserved_bytes = 2 * gib;
+  EXPECT_EQ(decide().weights, (Weights{{"disk-a", 0}}));
+}
+
+TEST(PoolCapacity, ALargeDiskHoldsOnlyOneCopy) {
+  EXPECT_EQ(expected_capacity({10 * gib, 10 * gib}), 0);
+  EXPECT_EQ(expected_capacity({10 * gib, 900 * gib, 900 * gib}), 8 * gib - gib / 4);
+  EXPECT_GT(expected_capacity(std::vector(6, 10 * gib)), 11 * gib);
+}
+
+}  // namespace
+}  // namespace shoal::replicated
