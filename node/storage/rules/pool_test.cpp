@@ -21,10 +21,14 @@ class Pool : public testing::Test {
 
   PoolDisk& add_node(const std::string& name) {
     input.members[name] = {.name = name, .host = "address-" + name};
-    status.nodes.push_back({.name = name, .disk = "disk-" + name});
-    seen.shares["disk-" + name] = 1;
-    return seen.disks.emplace_back(
-        PoolDisk{.uuid = "disk-" + name, .node = name, .up = true, .bytes = 10 * gib});
+    PoolNode& node = status.nodes.emplace_back();
+    PoolDisk& disk = seen.disks.emplace_back();
+    node.name = disk.node = name;
+    node.disk = disk.uuid = "disk-" + name;
+    disk.up = true;
+    disk.bytes = 10 * gib;
+    seen.shares[disk.uuid] = 1;
+    return disk;
   }
   void start_monitors() {
     seen.monitors = status.monitors;
