@@ -4,6 +4,7 @@
 
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "schema/base/sha256.hpp"
+#include "schema/kinds/replicated/replicated_names.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -23,7 +24,8 @@ struct AttachmentIndex {
 }  // namespace
 
 bool has_csi_driver(const core::PersistentVolume& volume) {
-  return volume.spec.csi && !local_folder_of(volume);
+  return volume.spec.csi && !local_folder_of(volume) &&
+         volume.spec.csi->driver != replicated::driver_name;
 }
 
 bool needs_attachment(const objects::View& view, const core::PersistentVolume& volume) {

@@ -7,7 +7,7 @@
 
 namespace shoal::controllers {
 
-// False for local-path volumes, which have a `csi` source but no driver.
+// False for local-path and replicated volumes, which have a `csi` source but no driver.
 bool has_csi_driver(const core::PersistentVolume& volume);
 // True for a volume of a driver, unless its CSIDriver says attachRequired: false.
 bool needs_attachment(const objects::View& view, const core::PersistentVolume& volume);

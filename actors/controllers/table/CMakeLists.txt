@@ -6,7 +6,7 @@ shoal_module(controller_table PURE
                load_balancer_controller namespace_controller node_lifecycle persistent_volume pod_garbage public_row
                replicaset_controller resource_claim_controller device_taint_controller resource_quota_controller
                role_aggregation service_account_controller service_cidr_controller statefulset_controller
-               storage_migration_controller token_secret_controller volume_protection
+               storage_migration_controller token_secret_controller volume_protection replicated_volume
              TEST_LINKS controllers_testing
              TEST_EXTERNAL jemalloc
              LONG_TESTS *.may_* *half_of_its_writes_conflict* *outcomes_are_unknown* *owners_are_deleted_early*

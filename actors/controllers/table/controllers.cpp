@@ -28,6 +28,7 @@
 #include "actors/controllers/pod_garbage/pod_garbage.hpp"
 #include "actors/controllers/public_row/public_row.hpp"
 #include "actors/controllers/replicaset/replicaset.hpp"
+#include "actors/controllers/replicated_volume/replicated_volume.hpp"
 #include "actors/controllers/resource_claim/resource_claim.hpp"
 #include "actors/controllers/resource_quota/resource_quota.hpp"
 #include "actors/controllers/role_aggregation/role_aggregation.hpp"
@@ -91,6 +92,7 @@ std::span<const ControllerRow> all_controllers() {
       row<OrphanPodController>(),
       row<PodGarbageController>(),
       row<ReplicaSetController>(),
+      row<ReplicatedVolumeController>(),
       row<ReplicationController>(),
       row<ResourceClaimController>(),
       row<ResourceClaimTemplateController>(),

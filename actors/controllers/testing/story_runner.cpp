@@ -156,7 +156,7 @@ std::string StoryRunner::show(const Words& words) {
   std::string out;
   world_.model().view().each(kind, "", [&](const objects::BoxPtr& box) {
     std::string name = full_name(objects::metadata_of(kind, *box));
-    if (first_path == 2 && name != words[1]) return true;
+    if (first_path == 2 && name != words[1] && words[1] != "*") return true;
     out += name + "\n";
     for (const auto& [path, value] : leaves(tree_of(kind, *box))) {
       bool wanted = first_path == words.size();

@@ -1,0 +1,45 @@
+#pragma once
+// The parts of ReplicatedVolumeController. Not for other modules.
+
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/persistent_volume/binder.hpp"
+#include "actors/controllers/persistent_volume/volume_claims.hpp"
+#include "actors/controllers/replicated_volume/rules/space.hpp"
+#include "schema/kinds/core/node.hpp"
+
+namespace shoal::controllers::replicated_parts {
+
+using namespace replicated;
+using Claim = core::PersistentVolumeClaim;
+using core::PersistentVolume;
+using objects::Plan;
+using objects::Typed;
+using objects::View;
+
+// NAMESPACE/NAME of the claim, on a ReplicatedVolume that has never had a PersistentVolume. Only
+// such a volume is deleted just because its claim is gone.
+inline constexpr const char* pending_claim_key = "shoal.dev/pending-claim";
+
+// Returns the PersistentVolumes with this handle. An administrator can give them any name.
+std::vector<Typed<PersistentVolume>> persistent_volumes_of(const View& view,
+                                                           const std::string& handle);
+// These two return nothing unless the claim and the volume name each other.
+Typed<Claim> bound_claim(const View& view, const PersistentVolume& volume);
+Typed<PersistentVolume> bound_volume(const View& view, const Claim& claim);
+
+// Rounds the size up to a valid one.
+ReplicatedVolume new_replicated_volume(const std::string& name, int64_t bytes);
+// Returns the usable volume of a claim, as the source of a copy.
+Result<ReplicatedVolume> data_of_claim(const View& view, const std::string& namespace_,
+                                       const std::string& name);
+
+inline Plan plan_of(objects::Operation operation, std::string why) {
+  return plan_with(objects::unit_of(std::move(operation), std::move(why)));
+}
+
+Plan plan_claim(const View& view, const Claim& claim, WallTime now);
+Plan plan_persistent_volume(const View& view, const PersistentVolume& volume);
+Plan plan_writer(const View& view, ReplicatedVolume data, const Inputs& inputs);
+bool is_alive(const core::Node& node);
+
+}  // namespace shoal::controllers::replicated_parts

@@ -1,0 +1,19 @@
+#include "actors/controllers/replicated_volume/replicated_volume.hpp"
+
+#include <gtest/gtest.h>
+
+#include "actors/controllers/persistent_volume/binder.hpp"
+#include "actors/controllers/testing/story.hpp"
+#include "actors/controllers/volume_protection/volume_protection.hpp"
+
+namespace shoal::controllers {
+namespace {
+
+TEST(ReplicatedVolumes, do_what_the_stories_say) {
+  const std::vector<ControllerRow> rows{row<ReplicatedVolumeController>(), row<VolumeBinder>(),
+                                        row<VolumeProtectionController>()};
+  EXPECT_EQ(testing::failed_stories("testdata", rows), "");
+}
+
+}  // namespace
+}  // namespace shoal::controllers

@@ -1,0 +1,40 @@
+#pragma once
+// The controller's transitions of the state machine in attachment.hpp, and the pods that may fail
+// over because of it. Pure.
+
+#include "actors/controllers/replicated_volume/rules/attachment.hpp"
+#include "storage/objects/view.hpp"
+
+namespace shoal::core {
+struct Pod;
+}
+
+namespace shoal::replicated {
+
+// While a PersistentVolume has this annotation, it is attached although no pod uses it.
+inline constexpr const char* backup_due_annotation = "shoal.dev/backup-due";
+
+// Who wants a volume.
+struct Demand {
+  struct Pod {
+    std::string uid, node;
+    bool can_start = true;  // it is not terminating, and its node is alive
+  };
+  std::vector<Pod> pods;  // scheduled and unfinished; the oldest first
+  bool one_pod = false;   // ReadWriteOncePod
+  // A job needs no pod. Pods on other nodes interrupt a backup, and wait for a restore.
+  enum class Job : uint8_t { none, backup, restore } job = Job::none;
+  std::string job_node;  // empty: no node can run it
+
+  bool writer_is_alive = true;  // its Node exists, and is neither lost nor stalled
+  bool release_is_overdue = false;
+};
+
+// Returns the same writer if nothing must change.
+VolumeWriter next_writer(VolumeWriter writer, const Demand& demand);
+
+// Whether controllers may treat the pod as lease-bound although its node does not kill it: it has a
+// replicated volume, can write to no other lasting volume, and has not opted out.
+bool is_fenced_by_storage(const objects::View& view, const core::Pod& pod);
+
+}  // namespace shoal::replicated
