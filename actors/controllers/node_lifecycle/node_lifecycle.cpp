@@ -10,6 +10,7 @@
 #include "actors/controllers/framework/unreachable_pods.hpp"
 #include "actors/controllers/node_lifecycle/eviction_timers.hpp"
 #include "actors/controllers/node_lifecycle/node_condition.hpp"
+#include "actors/controllers/replicated_volume/rules/writer.hpp"
 #include "storage/objects/operation.hpp"
 #include "storage/objects/outline.hpp"
 #include "storage/objects/pod_move.hpp"
@@ -144,13 +145,29 @@ struct Reconciliation {
     return times.began("arrival of " + pod.metadata.uid, stamped_arrival(pod));
   }
 
+  bool is_lease_bound(const core::Pod& pod) const {
+    return core::is_lease_bound(pod) || observed.fenced_by_storage.contains(pod.metadata.uid);
+  }
+
+  // Admission shortens the default toleration only for the annotation, because the claim of a pod
+  // need not exist by then.
+  std::vector<core::Toleration> tolerations_of(const core::Pod& pod) const {
+    auto tolerations = pod.spec.tolerations;
+    if (core::is_lease_bound(pod) || !is_lease_bound(pod)) return tolerations;
+    const int64_t usual_s = inputs.failover.default_toleration / std::chrono::seconds(1);
+    for (auto& each : tolerations)
+      if (each.key == unreachable_taint && each.tolerationSeconds == usual_s)
+        each.tolerationSeconds = std::min<int64_t>(usual_s, core::pod_lease_duration.count());
+    return tolerations;
+  }
+
   // Returns when the pod's toleration of the node's taints ends. Nothing: never.
   std::optional<WallTime> tolerated_until(const core::Pod& pod) const {
     const WallTime arrival = arrival_of(pod);
-    const bool fenced = readiness == Readiness::lost && core::is_lease_bound(pod);
+    const bool fenced = readiness == Readiness::lost && is_lease_bound(pod);
     auto own = fenced ? timed_for_leases : timed;
     for (auto& one : own) one.since = std::max(one.since, arrival);
-    const auto until = must_leave_at(pod.spec.tolerations, own);
+    const auto until = must_leave_at(tolerations_of(pod), own);
     if (planted::on(planted::Bug::pods_evicted_at_once) && until)
       return std::min(*until, times.seen("planted") + planted_toleration);
     return until;
@@ -160,7 +177,7 @@ struct Reconciliation {
   bool may_force(const core::Pod& pod) const {
     if (readiness != Readiness::lost) return false;
     const auto* owner = controller_of(pod.metadata);
-    if (!owner || owner->kind != "StatefulSet" || core::is_lease_bound(pod)) return true;
+    if (!owner || owner->kind != "StatefulSet" || is_lease_bound(pod)) return true;
     return std::any_of(taints.begin(), taints.end(), [](const core::Taint& taint) {
       return taint.key == "node.kubernetes.io/out-of-service";
     });
@@ -239,7 +256,7 @@ struct Reconciliation {
     const WallTime since = std::max(*stalled_since, arrival_of(pod));
     const auto dead = no_execute_taint(unreachable_taint, since);
     if (!core::is_lease_suspended(pod) && expired > now) return requeue_at(expired);
-    remove_after_lease(pod, must_leave_at(pod.spec.tolerations, {dead}), inputs, plan);
+    remove_after_lease(pod, must_leave_at(tolerations_of(pod), {dead}), inputs, plan);
   }
 
   void evict(const core::Pod& pod) {
@@ -289,11 +306,11 @@ struct Reconciliation {
     pods_wait |= leaves || given_up;
     if (full()) return requeue_at(now);
     if (observed.has_left && drop_stale_address(pod, now, plan)) return;
-    if (readiness == Readiness::lost && core::is_lease_bound(pod))
+    if (readiness == Readiness::lost && is_lease_bound(pod))
       return remove_after_lease(pod, leaves, inputs, plan);
     if (leaves && *leaves <= now) return evict(pod);
     if (leaves) requeue_at(*leaves);
-    if (stalled_since && core::is_lease_bound(pod) && !is_finished(pod))
+    if (stalled_since && is_lease_bound(pod) && !is_finished(pod))
       return fence_on_stalled_node(pod);
     if (given_up && *given_up <= now) return give_up(pod);
     if (replaced && *replaced <= now) return replace(pod);
@@ -340,6 +357,9 @@ NodeLifecycleController::Observed NodeLifecycleController::observe(const objects
   if (observed.node && concerns_pods(*observed.node))
     observed.pods = view.by_index<core::Pod>("node", object.name);
   if (observed.pods.empty()) return observed;
+  for (const auto& pod : observed.pods)
+    if (!is_finished(*pod) && replicated::is_fenced_by_storage(view, *pod))
+      observed.fenced_by_storage.insert(pod->metadata.uid);
   const Readiness readiness = readiness_of(*observed.node);
   if (readiness == Readiness::not_ready || readiness == Readiness::lost) {
     observed.health = view.derived<NodeHealthSummary>();

@@ -16,12 +16,14 @@
 //   not ready, and their timers start again afterwards. Nodes that fail together take turns
 //   (node_health_summary.hpp). Timers outlast a move of the controller (eviction_timers.hpp).
 // - A lease-bound pod on a dead or stalled node is deleted after its lease has expired. It does not
-//   wait for other nodes, because it has been killed by then.
+//   wait for other nodes, because it has been killed by then. A pod with a replicated volume is
+//   treated alike: it may still run, but it loses the volume before its replacement gets that.
 // - Any other pod of a StatefulSet may still be running there. It stays terminating until the node
 //   returns or gets the taint node.kubernetes.io/out-of-service.
 //
 // Pods of deleted nodes are handled by pod_garbage. Pure.
 
+#include <set>
 #include <vector>
 
 #include "actors/controllers/framework/controller.hpp"
@@ -44,6 +46,7 @@ struct NodeLifecycleController {
     std::shared_ptr<const NodeHealthSummary> health;  // set if the node is not ready and has pods
     ReplaceablePods replaceable;                      // empty if the node is ready and not stalled
     bool has_left = false;                            // the node is a former member of the cluster
+    std::set<Uid> fenced_by_storage;
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);

@@ -6,6 +6,7 @@
 #include "actors/controllers/framework/pod_removal.hpp"
 #include "actors/controllers/framework/stable_pods.hpp"
 #include "actors/controllers/framework/unreachable_pods.hpp"
+#include "actors/controllers/replicated_volume/rules/writer.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/operation.hpp"
@@ -74,19 +75,21 @@ void enqueue_pods_of_node(const ObjectChange& seen, const objects::View& view,
     push_pod_namespace(pod->metadata.namespace_, out);
 }
 
-void plan_without_node(core::Pod pod, Membership membership, const Inputs& inputs,
-                       objects::Plan& plan) {
+void plan_without_node(core::Pod pod, const PodGarbageController::Observed& observed,
+                       const Inputs& inputs, objects::Plan& plan) {
   const auto has_come = [&](WallTime when) {
     const Duration left = when - inputs.now;
     if (left > Duration(0)) plan.requeue_after = std::min(plan.requeue_after.value_or(left), left);
     return left <= Duration(0);
   };
   const std::string name = pod.metadata.name, node = pod.spec.nodeName;
+  const Membership membership = observed.absent_nodes.at(node);
+  const bool is_lease_bound =
+      core::is_lease_bound(pod) || observed.fenced_by_storage.contains(pod.metadata.uid);
   const WallTime absent = inputs.times->seen(absence_prefix + node);
   WallTime since = inputs.times->stamped("creation of " + pod.metadata.uid,
                                          wall_of(pod.metadata.creationTimestamp));
-  if (membership != Membership::former && !core::is_lease_bound(pod))
-    since = std::max(since, absent);
+  if (membership != Membership::former && !is_lease_bound) since = std::max(since, absent);
   if (!has_come(since + absent_node_grace)) {
     if (membership == Membership::former && drop_stale_address(pod, inputs.now, plan)) return;
     if (membership == Membership::none || !is_ready(pod) ||
@@ -96,7 +99,7 @@ void plan_without_node(core::Pod pod, Membership membership, const Inputs& input
     return plan.units.push_back(objects::unit_of(objects::update_status_of(std::move(pod)),
                                                  name + " is not ready: its node does not exist"));
   }
-  if (core::is_lease_bound(pod)) return remove_after_lease(pod, inputs.now, inputs, plan);
+  if (is_lease_bound) return remove_after_lease(pod, inputs.now, inputs, plan);
   constexpr Disruption node_is_absent{"DeletionByPodGC", "The node of the pod does not exist"};
   plan.units.push_back(objects::unit_of(remove_abandoned(pod, node_is_absent, inputs.now),
                                         name + " is of node " + node + ", which does not exist"));
@@ -130,6 +133,9 @@ PodGarbageController::Observed PodGarbageController::observe(const objects::View
   for (const auto& pod : observed.lost)
     if (const auto& node = pod->spec.nodeName; !node.empty())
       observed.absent_nodes[node] = membership_of(view.snapshot(), node);
+  for (const auto& pod : observed.lost)
+    if (replicated::is_fenced_by_storage(view, *pod))
+      observed.fenced_by_storage.insert(pod->metadata.uid);
   find_surplus(view, object.name, observed);
   return observed;
 }
@@ -144,7 +150,7 @@ objects::Plan PodGarbageController::reconcile(const Observed& observed, const In
       plan.units.push_back(objects::unit_of(remove_abandoned(*pod, {}, inputs.now),
                                             pod->metadata.name + " will never have a node"));
     else
-      plan_without_node(*pod, observed.absent_nodes.at(pod->spec.nodeName), inputs, plan);
+      plan_without_node(*pod, observed, inputs, plan);
   }
   for (const auto& pod : observed.surplus)
     plan.units.push_back(

@@ -5,6 +5,7 @@
 // keep. If a namespace has too many pods that have ended, it deletes the oldest ones. Pure.
 
 #include <map>
+#include <set>
 #include <vector>
 
 #include "actors/controllers/framework/controller.hpp"
@@ -34,6 +35,7 @@ struct PodGarbageController {
     std::vector<objects::Typed<core::Pod>> surplus = {};
     bool more = false;
     std::map<NodeName, Membership> absent_nodes = {};  // those of `lost`
+    std::set<Uid> fenced_by_storage = {};              // these count as lease-bound
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
