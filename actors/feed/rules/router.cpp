@@ -135,7 +135,7 @@ void Router::route_grants(const std::set<std::string>& keys) {
     const auto& owners = by_node_.of(node);
     for (const auto& [worker, count] : Relation::Values(by_source_.of(key)))
       if (!owners.contains(worker)) set_grant(worker, key, {});
-    for (const auto& [worker, count] : owners) set_grant(worker, key, {{key}});
+    for (const auto& [worker, count] : owners) set_grant(worker, key, grant_of_owned(view_, key));
     if (!owners.empty() && key.starts_with(pods_prefix)) groups.insert(group_source(node, key));
   }
   for (const std::string& source : groups)
@@ -241,7 +241,7 @@ Result<Transfer> Router::open(const cluster::Member& worker, std::vector<uint64_
     set_grant(worker.name, node, grant_of_node(node));
     std::set<std::string> groups;
     for (const std::string& key : catalog_.objects_of(view_, node)) {
-      set_grant(worker.name, key, {{key}});
+      set_grant(worker.name, key, grant_of_owned(view_, key));
       if (key.starts_with(pods_prefix)) groups.insert(group_source(node, key));
     }
     for (const std::string& source : groups) update_group(worker.name, source);

@@ -33,6 +33,8 @@ const Template templates[] = {
      "csi: {nodeStageSecretRef: {namespace: $N, name: $X}}}"},
     {"resource.k8s.io/resourceclaims/$N/$X", "status: {reservedFor: [{uid: /pods/$N/$X$X}]}"},
     {"resource.k8s.io/resourceslices/$X", "spec: {nodeName: $H}"},
+    {"shoal.dev/replicatedvolumes/$X", "status: {writer: {node: $H}}"},
+    {"/secrets/kube-system/shoal-volume-$X", "metadata: {labels: {n: n$R}}"},
     {"/namespaces/$N", "metadata: {labels: {team: $X}}"},
     {"/nodes/$H", "metadata: {labels: {n: n$R}, annotations: {shoal.dev/networks: $X}}"},
     {"/services/$N/$X", "metadata: {labels: {n: n$R}}"},

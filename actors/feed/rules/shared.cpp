@@ -14,6 +14,7 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/images/image_constants.hpp"
+#include "schema/kinds/replicated/replicated.hpp"
 #include "storage/objects/quarantine_records.hpp"
 #include "storage/store/object_body.hpp"
 
@@ -105,6 +106,18 @@ ObjectPtr share_rotation(const View&, const ObjectPtr& object) {
   return reduced_form(*object, Bytes::copy(std::to_string(object->revision.value)));
 }
 
+// A client of Ceph only has to find the monitors.
+ObjectPtr share_pool(const View& view, const ObjectPtr& object) {
+  const auto whole = read_as<replicated::StoragePool>(view, object->key);
+  if (!whole) return unreadable_form(*object);
+  auto reduced = named_like(*whole);
+  reduced.spec.id = whole->spec.id;
+  reduced.status.id = whole->status.id;
+  reduced.status.formed = whole->status.formed;
+  reduced.status.monitors = whole->status.monitors;
+  return encode_reduced(*object, std::move(reduced));
+}
+
 struct Sharing {
   std::string_view prefix;
   ObjectPtr (*form)(const View& view, const ObjectPtr& object);
@@ -125,6 +138,7 @@ constexpr Sharing sharings[] = {{"/configmaps/", share_settings},
                                 {cluster::members_prefix, share_whole},
                                 {"shoal.dev/pushedimages/", share_public_image},
                                 {objects::quarantines_prefix, share_quarantine},
+                                {"shoal.dev/storagepools/", share_pool},
                                 {"storage.k8s.io/csidrivers/", share_whole}};
 static_assert(cluster::keys_record_key.starts_with("shoal.dev/keys/") &&
               cluster::level_hold_key.starts_with("shoal.dev/levelholds/"));

@@ -10,6 +10,8 @@
 #include "actors/feed/rules/peer_index.hpp"
 #include "actors/feed/rules/reduce.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
+#include "schema/kinds/replicated/replicated.hpp"
+#include "schema/kinds/replicated/replicated_names.hpp"
 #include "schema/kinds/resource/resource.hpp"
 #include "storage/store/object_body.hpp"
 
@@ -20,6 +22,7 @@ constexpr std::string_view volumes_prefix = "/persistentvolumes/";
 constexpr std::string_view requests_prefix = "certificates.k8s.io/podcertificaterequests/";
 constexpr std::string_view device_slices_prefix = "resource.k8s.io/resourceslices/";
 constexpr std::string_view attachments_prefix = "storage.k8s.io/volumeattachments/";
+constexpr std::string_view replicated_prefix = "shoal.dev/replicatedvolumes/";
 
 constexpr std::string_view resources_in_feed[] = {"/configmaps/",
                                                   namespaces_prefix,
@@ -46,6 +49,8 @@ constexpr std::string_view resources_in_feed[] = {"/configmaps/",
                                                   cluster::members_prefix,
                                                   "shoal.dev/pushedimages/",
                                                   objects::quarantines_prefix,
+                                                  replicated_prefix,
+                                                  "shoal.dev/storagepools/",
                                                   "storage.k8s.io/csidrivers/",
                                                   "storage.k8s.io/csinodes/",
                                                   attachments_prefix};
@@ -146,7 +151,7 @@ std::vector<Grant> grants_of(const objects::View& view, const objects::Quarantin
   view.snapshot().scan("", {}, [&](const store::ObjectPtr& object) {
     const NodeName owner = owner_of(view, *object);
     if (!std::ranges::count(nodes, owner)) return true;
-    grants.push_back({{object->key}});
+    grants.push_back(grant_of_owned(view, object->key));
     if (object->key.starts_with(pods_prefix))
       groups.emplace(owner, store::split_key(object->key).namespace_);
     return true;
@@ -166,12 +171,13 @@ std::span<const std::string_view> fed_resources() {
 
 bool may_have_owner(std::string_view key) {
   return key.starts_with(volumes_prefix) || key.starts_with(requests_prefix) ||
-         key.starts_with(device_slices_prefix) || key.starts_with(attachments_prefix);
+         key.starts_with(device_slices_prefix) || key.starts_with(attachments_prefix) ||
+         key.starts_with(replicated_prefix);
 }
 
 NodeName owner_of(const objects::View& view, const store::Object& object) {
   const std::string& key = object.key;
-  if (key.starts_with(pods_prefix)) {
+  if (key.starts_with(pods_prefix) || key.starts_with(replicated_prefix)) {
     const auto found = std::ranges::find(object.indexes, node_index, &log::IndexKey::index);
     return found == object.indexes.end() ? "" : found->value;
   }
@@ -196,6 +202,17 @@ NodeName owner_of(const objects::View& view, const store::Object& object) {
 Grant grant_of_node(const NodeName& node) {
   return {{std::string(nodes_prefix) + node, "coordination.k8s.io/leases/kube-node-lease/" + node,
            "storage.k8s.io/csinodes/" + node}};
+}
+
+Grant grant_of_owned(const objects::View& view, const std::string& key) {
+  Grant grant{{key}};
+  if (!key.starts_with(replicated_prefix)) return grant;
+  // While a writer is fenced, the Secret gets the key of the next one.
+  const auto volume = read_as<replicated::ReplicatedVolume>(view, key);
+  if (volume && volume->status.writer.phase != replicated::phase::fencing)
+    grant.keys.push_back(store::object_key("", "secrets", replicated::secrets_namespace,
+                                           replicated::volume_secret(volume->metadata.name)));
+  return grant;
 }
 
 Grant grant_of_pods(const objects::View& view, const objects::Quarantine& quarantine,

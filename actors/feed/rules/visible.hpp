@@ -50,6 +50,8 @@ struct Grant {
   bool operator==(const Grant&) const = default;
 };
 Grant grant_of_node(const NodeName& node);
+// The grant for the owner_of() an object. It depends only on that object.
+Grant grant_of_owned(const objects::View& view, const std::string& key);
 
 // The budget of the pods of one namespace on one node. Unfinished pods count first, and among equal
 // ones the oldest. A pod beyond the first limit gets no other objects, and an object beyond the

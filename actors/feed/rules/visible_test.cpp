@@ -2,6 +2,7 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/networking/networking.hpp"
+#include "schema/kinds/replicated/replicated.hpp"
 
 namespace shoal::feed::testing {
 namespace {
@@ -77,6 +78,24 @@ TEST_F(Visible, a_volume_and_its_secret_need_a_claim_that_is_bound_in_both_direc
   EXPECT_EQ(under("/persistentvolumes/") + under("/secrets/"), "");
   replica_.put("/persistentvolumes/v", "spec: {claimRef: {namespace: a, name: c}, " + source);
   EXPECT_EQ(under("/persistentvolumes/") + " " + under("/secrets/"), "v storage/login");
+}
+
+TEST_F(Visible, only_the_writer_gets_a_replicated_volume_and_its_key) {
+  for (const char* name : {"pool-p", "volume-own", "volume-fenced", "volume-other"})
+    replica_.put(std::string("/secrets/kube-system/shoal-") + name);
+  const std::string volumes = "shoal.dev/replicatedvolumes/";
+  replica_.put(volumes + "own", "status: {writer: {node: w, phase: Assigned}}");
+  replica_.put(volumes + "fenced", "status: {writer: {node: w, phase: Fencing}}");
+  replica_.put(volumes + "other", "status: {writer: {node: x, phase: Assigned}}");
+  replica_.put("shoal.dev/storagepools/replicated",
+               "spec: {id: p}, status: {monitors: [{address: a}], disks: [{node: x}]}");
+  EXPECT_EQ(under(volumes), "fenced own");
+  EXPECT_EQ(under("/secrets/"), "kube-system/shoal-volume-own");
+  const auto view = on_worker();
+  EXPECT_EQ(view.by_index<replicated::ReplicatedVolume>("node", "w").size(), 2u);
+  const auto pool = view.get<replicated::StoragePool>("", "replicated");
+  EXPECT_EQ(pool->spec.id + pool->status.monitors.at(0).address, "pa");
+  EXPECT_TRUE(pool->status.disks.empty());
 }
 
 TEST_F(Visible, the_status_of_a_pod_opens_only_claims_that_are_reserved_for_it) {

@@ -3,6 +3,7 @@
 
 #include "actors/controllers/framework/event_aggregator.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
+#include "actors/controllers/replicated_volume/rules/attachment.hpp"
 #include "node/operations/quarantine/rules/rules.hpp"
 #include "node/workers/writes/rules/confine.hpp"
 #include "node/workers/writes/test_world.hpp"
@@ -433,6 +434,39 @@ TEST_F(HostileWorker, harms_nothing_with_malformed_bytes) {
   }
   EXPECT_EQ(answers, 1000);
   EXPECT_TRUE(stored<core::Pod>("theirs") == theirs);
+}
+
+TEST_F(HostileWorker, reports_only_the_next_step_of_its_own_attachment) {
+  using Volume = replicated::ReplicatedVolume;
+  add<Volume>("{metadata: {name: v}, spec: {bytes: 67108864}}");
+  Volume volume = stored<Volume>("v");
+  volume.status =
+      from_yaml<Volume>("status: {reservedBytes: 8, writer: {node: w1, phase: Assigned}}").status;
+  administer(update_status_of(volume));
+  const auto may = [&](const std::string& writer, const std::string& rest = "",
+                       const NodeName& as = "w1") {
+    const Code code = report<Volume>(
+        "v", "reservedBytes: 8, writer: {node: " + as + ", " + writer + "}, " + rest, as);
+    EXPECT_NE(code, Code::bad_request) << last_.message();
+    return code == Code::ok;
+  };
+  const std::string own = "client: '192.168.0.1:0/7', phase: ";
+  for (const std::string client : {"192.168.0.2:0/7", "192.168.0.1:0/0", "x"})
+    EXPECT_FALSE(may("phase: Connected, client: '" + client + "'")) << client;
+  for (const char* forged : {"Mounted", "Connected, epoch: 1", "Connected, pods: [p]"})
+    EXPECT_FALSE(may(own + forged)) << forged;
+  EXPECT_FALSE(may(own + "Connected", "pool: other"));
+  EXPECT_FALSE(may(own + "Connected", "", "w1-sim-0"));
+  EXPECT_TRUE(may(own + "Connected")) << last_.message();
+  EXPECT_FALSE(may(own + "Mounted", "fileSystemBytes: 9"));
+  const std::string size = "fileSystemBytes: 8";
+  EXPECT_TRUE(may(own + "Mounted", size));
+  EXPECT_FALSE(may("client: '192.168.0.1:0/8', phase: Mounted", size));
+  EXPECT_FALSE(may("phase: Fencing, stopped: true", size));
+  EXPECT_TRUE(may(own + "Fencing, stopped: true", size + ", problem: failed"));
+  EXPECT_FALSE(may(own + "Mounted", size));
+  EXPECT_FALSE(may("epoch: 1", size));
+  EXPECT_EQ(write(remove_of(stored<Volume>("v"))), Code::forbidden);
 }
 
 }  // namespace

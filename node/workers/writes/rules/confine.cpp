@@ -13,6 +13,7 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/kinds.hpp"
+#include "schema/kinds/replicated/replicated.hpp"
 #include "schema/kinds/resource/resource.hpp"
 #include "schema/model/walk/element_access.hpp"
 #include "storage/objects/codec.hpp"
@@ -44,6 +45,9 @@ bool has_folder_here(const Requester& by, const objects::Operation&, const schem
   const auto folder = controllers::local_folder_of(volume.as<core::PersistentVolume>());
   return folder && check_node({by.worker, folder->node, by.view}).ok();
 }
+bool is_writer(const Requester& by, const objects::Operation&, const schema::Box& volume) {
+  return volume.as<replicated::ReplicatedVolume>().status.writer.node == by.node;
+}
 bool is_checked_elsewhere(const Requester&, const objects::Operation&, const schema::Box&) {
   return true;
 }
@@ -73,6 +77,7 @@ constexpr KindRule kind_rules[] = {
     {"storage.k8s.io", "v1", "csinodes", creates | updates, ~0u, has_node_name, part_of_node, 32},
     {"", "v1", "persistentvolumeclaims", reports, ~0u, is_checked_elsewhere, claim_rule, 16},
     {"", "v1", "persistentvolumes", updates, 0, has_folder_here, volume_rule, 256},
+    {"shoal.dev", "v1alpha1", "replicatedvolumes", reports, 0, is_writer, writer_rule, 64},
     {"resource.k8s.io", "v1", "resourceslices", removes, 0,
      is_on_node<resource::ResourceSlice>, no_further_rule, 0},
     {"certificates.k8s.io", "", "podcertificaterequests", creates | removes, 0,

@@ -28,6 +28,7 @@ Reason pod_rule(const Write& write);
 Reason certificate_rule(const Write& write);
 Reason claim_rule(const Write& write);
 Reason volume_rule(const Write& write);
+Reason writer_rule(const Write& write);
 Reason event_rule(const Write& write);
 
 // Limits the encoded size of the object that the worker has sent.

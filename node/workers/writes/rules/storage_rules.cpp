@@ -1,6 +1,7 @@
 // The rules for the volumes of a worker.
 
 #include "actors/controllers/persistent_volume/local_path.hpp"
+#include "actors/controllers/replicated_volume/rules/attachment.hpp"
 #include "node/workers/writes/rules/kind_rules.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 
@@ -30,6 +31,27 @@ Reason volume_rule(const Write& write) {
   return write.next<core::PersistentVolume>() == expected
              ? ""
              : "can only report that it has created or deleted the folder of a volume";
+}
+
+// The report must be the decision of an honest node that has what the report claims.
+Reason writer_rule(const Write& write) {
+  using namespace replicated;
+  const auto& old = write.old->as<ReplicatedVolume>();
+  const auto& next = write.next<ReplicatedVolume>().status;
+  const auto follows_from = [&](const std::optional<Attachment>& attachment) {
+    const NodeDecision decision = decide_on_node(write.by.node, &old, attachment, next.problem);
+    return decision.step == NodeStep::report && decision.status == next;
+  };
+  const std::string& client = next.writer.client;
+  const Attachment claimed{old.metadata.uid, old.status.writer.epoch, client, next.fileSystemBytes};
+  if (!follows_from(claimed) && !follows_from(std::nullopt))
+    return "can only report the next step of its attachment";
+  if (next.fileSystemBytes < 0 || next.fileSystemBytes > next.reservedBytes)
+    return "cannot report a file system that does not fit into the volume";
+  if (client == old.status.writer.client) return "";
+  // Ceph will block this address.
+  const auto address = parse_ipv4(client.substr(0, client.find(':')));
+  return address ? other_owner(write.by, {*address, 32}, true) : "must report an IP address";
 }
 
 }  // namespace shoal::workers
