@@ -76,8 +76,9 @@ class MountSync final : public node::Sync {
     if (verify)
       for (const auto& entry : std::filesystem::directory_iterator(folder(""), missing))
         jobs_.try_emplace(entry.path().filename());
-    for (const auto& volume : view.by_index<ReplicatedVolume>("writer", setup_.node))
-      jobs_.try_emplace(volume->metadata.name);
+    // A worker has no index of writers.
+    for (const auto& volume : view.list<ReplicatedVolume>(""))
+      if (volume->status.writer.node == setup_.node) jobs_.try_emplace(volume->metadata.name);
     const MonoTime now = setup_.clock->mono();
     Status first;
     for (auto& [name, job] : jobs_)

@@ -178,7 +178,8 @@ bool may_have_owner(std::string_view key) {
 NodeName owner_of(const objects::View& view, const store::Object& object) {
   const std::string& key = object.key;
   if (key.starts_with(pods_prefix) || key.starts_with(replicated_prefix)) {
-    const auto found = std::ranges::find(object.indexes, node_index, &log::IndexKey::index);
+    const std::string_view index = key.starts_with(pods_prefix) ? node_index : "writer";
+    const auto found = std::ranges::find(object.indexes, index, &log::IndexKey::index);
     return found == object.indexes.end() ? "" : found->value;
   }
   if (key.starts_with(volumes_prefix)) {

@@ -92,7 +92,7 @@ TEST_F(Visible, only_the_writer_gets_a_replicated_volume_and_its_key) {
   EXPECT_EQ(under(volumes), "fenced own");
   EXPECT_EQ(under("/secrets/"), "kube-system/shoal-volume-own");
   const auto view = on_worker();
-  EXPECT_EQ(view.by_index<replicated::ReplicatedVolume>("node", "w").size(), 2u);
+  EXPECT_EQ(view.list<replicated::ReplicatedVolume>("").size(), 2u);
   const auto pool = view.get<replicated::StoragePool>("", "replicated");
   EXPECT_EQ(pool->spec.id + pool->status.monitors.at(0).address, "pa");
   EXPECT_TRUE(pool->status.disks.empty());
