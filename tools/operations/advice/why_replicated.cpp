@@ -39,6 +39,7 @@ struct ReplicatedCase {
   const core::PersistentVolumeClaim& claim;
   const core::Pod* pod;  // may be null
   const replicated::Redundancy& pool;
+  const replicated::Space& space;
   const std::string subject = "claim " + claim.metadata.name;
   const objects::Typed<core::PersistentVolume> bound =
       view.get<core::PersistentVolume>("", claim.spec.volumeName);
@@ -66,7 +67,7 @@ struct ReplicatedCase {
       return Diagnosis{"VolumeUnavailable",
                        subject + " needs replicated storage, which is not enabled",
                        {"Run: shoal storage enable"}};
-    if (volume && has_lost_data(view, *volume))
+    if (volume && space.is_lost(*volume))
       return Diagnosis{"VolumeLost",
                        "the data of " + subject + " was in a pool that has been replaced",
                        {"Restore it from a backup: " + restore_command(claim)}};
@@ -77,13 +78,11 @@ struct ReplicatedCase {
                         "If their disks are gone for good: shoal storage enable --new, and then " +
                             restore_command(claim)}};
     if (!volume) return std::nullopt;
-    const int64_t reserved = volume->status.reservedBytes;
-    if (volume->spec.bytes - reserved > replicated::unreserved_bytes(view) &&
-        volume->spec.bytes > reserved && (reserved == 0 || !pod))
-      return Diagnosis{"PoolFull",
-                       "the pool has no room for the size of " + subject,
-                       {"Delete other claims or snapshots, or add a node with a disk."},
-                       {replicated::reservations_text(view)}};
+    // A pod does not wait for an expansion.
+    if (space.awaits_room(*volume) && (volume->status.reservedBytes == 0 || !pod))
+      if (const std::string refusal = space.refusal(*volume); !refusal.empty())
+        return Diagnosis{mentions(refusal, "is full") ? "PoolFull" : "VolumeUnavailable",
+                         subject + " does not get its space: " + refusal};
     if (bound && bound->metadata.annotations.contains(backup::restore_annotation))
       return Diagnosis{"Starting", "the data of " + subject + " is being restored"};
     return writer_problem();
@@ -101,15 +100,16 @@ Diagnosis with_pool(const objects::View& view, const std::string& namespace_, Di
                     int64_t now_s) {
   const auto pool = replicated::redundancy_of(view, now_s);
   const auto pod = on_path<core::Pod>(view, namespace_, diagnosis, "pod/");
+  const auto space = view.derived<replicated::Space>();
   bool is_final = diagnosis.cause == "Terminating" || diagnosis.cause == "Quarantined" ||
                   diagnosis.cause == "NodeNotReady";
   for (const auto& claim : replicated_claims(view, namespace_, diagnosis)) {
-    const ReplicatedCase each{view, *claim, pod.value.get(), pool};
+    const ReplicatedCase each{view, *claim, pod.value.get(), pool, *space};
     if (auto problem = each.problem(); problem && !std::exchange(is_final, true)) {
       problem->path = diagnosis.path;
       diagnosis = std::move(*problem);
     }
-    if (!each.volume || has_lost_data(view, *each.volume)) continue;
+    if (!each.volume || space->is_lost(*each.volume)) continue;
     if (const auto& text = each.volume->status.problem; !text.empty())
       diagnosis.details.push_back("The volume of " + each.subject + " reports: " + text);
     diagnosis.details.push_back("The storage of " + each.subject + " is " + pool.text + ".");

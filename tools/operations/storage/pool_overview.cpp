@@ -36,13 +36,6 @@ std::set<std::string> dead_nodes(const objects::View& view, const StoragePool& p
   return names;
 }
 
-int64_t total_reserved(const objects::View& view) {
-  int64_t bytes = 0;
-  for (const auto& volume : view.list<ReplicatedVolume>(""))
-    if (!has_lost_data(view, *volume)) bytes += volume->status.reservedBytes;
-  return bytes;
-}
-
 json::Value node_row(const StoragePool& pool, const PoolDisk& disk, bool dead, bool checked) {
   const auto state = [&](bool up) { return !checked ? "unknown" : up && !dead ? "up" : "down"; };
   std::string source = "file", monitor, problem;
@@ -85,7 +78,8 @@ json::Array volume_rows(const objects::View& view, const Redundancy& redundancy)
   json::Array rows;
   for (const auto& volume : view.list<ReplicatedVolume>("")) {
     const auto& status = volume->status;
-    const bool lost = has_lost_data(view, *volume), stored = !lost && !status.pool.empty();
+    const bool lost = view.derived<Space>()->is_lost(*volume),
+               stored = !lost && !status.pool.empty();
     const std::string phase = status.writer.phase.empty() ? "Unused" : status.writer.phase;
     const std::string absent = lost ? "Lost" : "Pending";
     const auto if_known = [&](int number) {
@@ -173,22 +167,6 @@ std::set<std::string> storage_nodes(const StoragePool& pool) {
   return names;
 }
 
-bool has_lost_data(const objects::View& view, const ReplicatedVolume& volume) {
-  const auto pool = view.get<StoragePool>("", pool_name);
-  return !volume.status.pool.empty() && (!pool || pool->spec.id != volume.status.pool);
-}
-
-int64_t unreserved_bytes(const objects::View& view) {
-  const auto pool = view.get<StoragePool>("", pool_name);
-  return pool ? pool->status.capacityBytes - total_reserved(view) : 0;
-}
-
-std::string reservations_text(const objects::View& view) {
-  const auto pool = view.get<StoragePool>("", pool_name);
-  return fmt::format("Volumes have reserved {} of {}.", size_text(total_reserved(view)),
-                     size_text(pool ? pool->status.capacityBytes : 0));
-}
-
 std::vector<const schema::Kind*> overview_kinds() {
   using objects::View;
   return {&View::kind_of<StoragePool>(), &View::kind_of<ReplicatedVolume>(),
@@ -206,8 +184,10 @@ PoolOverview pool_overview(const objects::View& view, int64_t now_s) {
   PoolOverview overview{now.is_healthy() && lost == 0, now.text};
   if (lost > 0)
     overview.line += fmt::format("; LOST volumes: {} (see `shoal volume restore --all`)", lost);
+  const int64_t reserved = view.derived<Space>()->reserved_bytes;
   overview.tables =
-      reservations_text(view) + "\n" +
+      fmt::format("Volumes have reserved {} of {}.\n", size_text(reserved),
+                  size_text(pool->status.capacityBytes)) +
       rows_text({"NODE", "SOURCE", "DISK", "SIZE", "USED", "MONITOR", "PROBLEM"}, nodes) +
       rows_text({"VOLUME", "CLAIM", "SIZE", "STATE", "WRITER", "NO-OUTAGE", "NO-LOSS", "PROBLEM"},
                 volumes);
@@ -222,7 +202,7 @@ PoolOverview pool_overview(const objects::View& view, int64_t now_s) {
                                 {"repair_bytes", pool->status.health.repairBytes},
                                 {"repair_seconds", pool->status.health.repairSeconds},
                                 {"capacity_bytes", pool->status.capacityBytes},
-                                {"reserved_bytes", total_reserved(view)},
+                                {"reserved_bytes", reserved},
                                 {"nodes", nodes},
                                 {"volumes", volumes}};
   return overview;

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "actors/controllers/replicated_volume/rules/attachment.hpp"
+#include "actors/controllers/replicated_volume/rules/space.hpp"
 #include "schema/base/json/value.hpp"
 #include "storage/objects/view.hpp"
 
@@ -33,9 +33,6 @@ Redundancy redundancy_of(const objects::View& view, int64_t now_s);
 
 // Returns the nodes with a disk or a monitor.
 std::set<std::string> storage_nodes(const StoragePool& pool);
-bool has_lost_data(const objects::View& view, const ReplicatedVolume& volume);
-int64_t unreserved_bytes(const objects::View& view);
-std::string reservations_text(const objects::View& view);
 
 // The first one is StoragePool. Without a pool, the others are not needed.
 std::vector<const schema::Kind*> overview_kinds();
