@@ -154,7 +154,7 @@ Result<std::vector<ClaimRestore>> wanted_restores(ApiSession& session, backup::R
     wish.namespace_ = split_at(each.claim, '/').front();
     wish.claim = wish.target = split_at(each.claim, '/').back();
     if (each.excluded || (each.node.empty() && !each.current))
-      say("skipping " + each.claim + ", which is excluded or has no local-path volume");
+      say("skipping " + each.claim + ", which is excluded or neither local-path nor replicated");
     else
       restores.push_back({wish});
   }
@@ -262,6 +262,11 @@ Result<objects::View> read_volumes(ApiSession& session, bool stale) {
   SHOAL_TRY(copy_objects(get, View::kind_of<core::PersistentVolumeClaim>(), "", copies));
   SHOAL_TRY(copy_objects(get, View::kind_of<core::PersistentVolume>(), "", copies));
   SHOAL_TRY(copy_objects(get, View::kind_of<images::PushedImage>(), "", copies));
+  for (const auto* kind :
+       {&View::kind_of<replicated::ReplicatedVolume>(), &View::kind_of<replicated::StoragePool>()})
+    if (const Status copied = copy_objects(get, *kind, "", copies);
+        copied.code() != Code::not_found)
+      SHOAL_TRY(copied);  // older versions lack these kinds
   if (!stale) SHOAL_TRY(copy_objects(get, View::kind_of<core::Node>(), "", copies));
   return copies.view();
 }
@@ -271,8 +276,8 @@ Command volume_command() {
           .usage = "(list | backup | restore) ...",
           .summary = "Shows, makes and restores the backups of volumes",
           .help =
-              "Once `shoal backup configure` has added a bucket, restic saves each local-path\n"
-              "claim and the pushed images there, with the schedule and retention of the cluster.\n"
+              "Once `shoal backup configure` has added a bucket, restic saves each local-path or\n"
+              "replicated claim and the pushed images, with the cluster's schedule and retention.\n"
               "Two annotations change that:\n\n"
               "  shoal.dev/backup: \"false\"        on a claim: excludes it\n"
               "  shoal.dev/backup-command: TEXT   on a pod: runs in it first, such as a dump\n",

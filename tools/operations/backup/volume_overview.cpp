@@ -12,7 +12,8 @@
 namespace shoal::backup {
 namespace {
 
-constexpr const char* not_local = "it has no local-path volume, and shoal saves no others";
+constexpr const char* not_local = "shoal saves only local-path and replicated volumes";
+constexpr const char* not_in_pool = "the storage pool does not have it; see `shoal volume restore`";
 
 const Bucket* bucket_of_volumes(const Overview& overview) {
   return overview.settings->bucket ? &*overview.settings->bucket : nullptr;
@@ -23,6 +24,7 @@ std::string problem_of(const Coverage& coverage, const Overview& overview) {
   if (coverage.excluded) return "";
   if (!bucket) return "no bucket; see `shoal backup configure --help`";
   if (coverage.node.empty()) return not_local;
+  if (coverage.is_lost) return not_in_pool;
   if (coverage.current && !coverage.current->error.empty()) return coverage.current->error;
   if (!coverage.best) return "no backup yet";
   const int64_t interval_s = overview.settings->interval_s;
@@ -134,12 +136,12 @@ VolumeProgress volume_progress(const objects::View& view, const std::string& cla
   VolumeProgress progress;
   if (all.empty() && !claim.empty())
     progress.problems.push_back(claim + ": it does not exist, has no volume, or is excluded");
-  for (const auto& [claim_name, node, excluded, current, best] : all) {
+  for (const auto& [claim_name, node, excluded, current, best, is_lost] : all) {
     const std::string name = claim_name.empty() ? "the images on " + node : claim_name;
     const bool was_asked = current && std::ranges::count(asked, current->id) > 0;
-    if (node.empty()) {
-      progress.problems.push_back(name + ": " + not_local);
-    } else if (!is_node_ready(view, node)) {
+    if (node.empty() || is_lost) {
+      progress.problems.push_back(name + ": " + (is_lost ? not_in_pool : not_local));
+    } else if (node != any_node && !is_node_ready(view, node)) {
       progress.problems.push_back(name + ": node " + node + " is not ready");
     } else if (!was_asked || current->served != current->request) {
       progress.waiting.push_back(name);

@@ -5,6 +5,8 @@
 #include <set>
 
 #include "actors/controllers/persistent_volume/local_path.hpp"
+#include "actors/controllers/replicated_volume/replicated_volume.hpp"
+#include "actors/controllers/replicated_volume/rules/space.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/model/walk/json_encode.hpp"
 #include "tools/operations/backup/volume_overview.hpp"
@@ -86,18 +88,23 @@ RestoreStep create_claim(const RestoreWish& wish, const Repository& from) {
           json::Members{{"metadata", json::Members{{"name", wish.target}}}, {"spec", spec}}};
 }
 
-// It claims to have a folder, so the node creates no empty one, and pods wait for it.
-RestoreStep create_volume(const RestoreWish& wish, const Repository& from,
-                          const core::PersistentVolumeClaim& claim, const core::Node& node) {
-  core::PersistentVolume volume = controllers::local_volume(claim, node, "pvc-" + wish.unique);
+RestoreStep post_volume(const RestoreWish& wish, const Repository& from,
+                        const core::PersistentVolumeClaim& claim, core::PersistentVolume volume) {
   volume.metadata.name = claim.spec.volumeName;
-  volume.metadata.annotations[controllers::folder_created_key] = "true";
   volume.metadata.annotations[restore_annotation] = order_text(wish, from);
-  volume.metadata.annotations[origin_annotation] = from.node;
   volume.spec.persistentVolumeReclaimPolicy = from.reclaim_policy;
   json::Writer out;
   schema::encode_json(core::PersistentVolume::descriptor(), &volume, out);
   return {"POST", volumes_path, json::parse_or_null(out.take()), true};
+}
+
+// It claims to have a folder, so the node creates no empty one, and pods wait for it.
+RestoreStep create_volume(const RestoreWish& wish, const Repository& from,
+                          const core::PersistentVolumeClaim& claim, const core::Node& node) {
+  core::PersistentVolume volume = controllers::local_volume(claim, node, "pvc-" + wish.unique);
+  volume.metadata.annotations[controllers::folder_created_key] = "true";
+  volume.metadata.annotations[origin_annotation] = from.node;
+  return post_volume(wish, from, claim, std::move(volume));
 }
 
 RestoreStep patch_metadata(const meta::ObjectMeta& volume, json::Member change, bool is_last) {
@@ -124,6 +131,17 @@ bool must_move(const objects::View& view, const RestoreWish& wish, const Source&
 }
 
 // The node refuses this order if the folder exists.
+Result<RestoreStep> annotate_volume(const RestoreWish& wish, const Repository& from,
+                                    const Source& source) {
+  const auto& volume = source.volume->metadata;
+  const std::string order = order_text(wish, from);
+  if (const auto* other = volume.annotations.get(restore_annotation); other && *other != order)
+    return Status(Code::conflict, "another backup is being restored into it");
+  return patch_metadata(
+      volume,
+      {"annotations", json::Members{{restore_annotation, order}, {restored_annotation, {}}}}, true);
+}
+
 Result<RestoreStep> restore_in_place(const objects::View& view, const RestoreWish& wish,
                                      const Repository& from, const Source& source) {
   if (!is_node_ready(view, source.node))
@@ -136,13 +154,42 @@ Result<RestoreStep> restore_in_place(const objects::View& view, const RestoreWis
   if (!wish.node.empty() && wish.node != source.node && !wish.own_only)
     return Status(Code::conflict,
                   "its volume is on node " + source.node + "; for a copy, pass --to");
-  const auto& volume = source.volume->metadata;
-  const std::string order = order_text(wish, from);
-  if (const auto* other = volume.annotations.get(restore_annotation); other && *other != order)
-    return Status(Code::conflict, "another backup is being restored into it");
-  return patch_metadata(
-      volume,
-      {"annotations", json::Members{{restore_annotation, order}, {restored_annotation, {}}}}, true);
+  return annotate_volume(wish, from, source);
+}
+
+// After the restore of a cluster, the pool's object describes disks that may no longer exist.
+Status check_pool(const objects::View& view) {
+  const auto space = view.derived<replicated::Space>();
+  if (const auto problem = space->pool_problem(); !problem.empty())
+    return {Code::conflict, problem};
+  const auto& status = space->pool->status;
+  const auto runs = [&](const auto& disk) { return disk.up && is_node_ready(view, disk.node); };
+  if (status.health.copies >= 2 && std::ranges::any_of(status.disks, runs)) return {};
+  return {Code::conflict,
+          "the storage pool does not work; see `shoal storage status`. If its disks are gone for "
+          "good, run `shoal storage enable --new`"};
+}
+
+// The controller sees the order, and creates an image if the pool has none for the volume.
+Result<RestoreStep> restore_replicated(const objects::View& view, const RestoreWish& wish,
+                                       const Repository& from,
+                                       const std::optional<Source>& source) {
+  if (!wish.node.empty() && !wish.own_only)
+    return Status(Code::bad_request, "a replicated volume belongs to no node; omit --node");
+  SHOAL_TRY(check_pool(view));
+  if (source) return annotate_volume(wish, from, *source);
+  const auto claim = view.get<core::PersistentVolumeClaim>(wish.namespace_, wish.target);
+  if (!claim) return create_claim(wish, from);
+  // The author of a claim chooses its volumeName, so that must not become the handle.
+  return post_volume(wish, from, *claim,
+                     controllers::replicated_volume_for(*claim, "pvc-" + wish.unique));
+}
+
+std::optional<OrderResult> lack_of_room(const objects::View& view, const Source& source) {
+  if (!source.data || source.data->status.reservedBytes > 0) return std::nullopt;
+  const std::string refusal = view.derived<replicated::Space>()->refusal(*source.data);
+  if (refusal.empty()) return std::nullopt;
+  return OrderResult{refusal + ". The restore then continues"};
 }
 
 }  // namespace
@@ -158,7 +205,9 @@ Result<RestoreStep> next_restore_step(const objects::View& view, const RestoreWi
     return Status(
         Code::conflict,
         "claim " + wish.target +
-            " exists, but is being deleted or has no local-path volume; pass --to with a new name");
+            " exists, but is being deleted or has no volume of shoal; pass --to with a new name");
+  if (source ? source->is_replicated : from.node == any_node)
+    return restore_replicated(view, wish, from, source);
   if (source && !must_move(view, wish, *source)) return restore_in_place(view, wish, from, *source);
   SHOAL_ASSIGN(const std::string node, choose_node(view, wish, from.node));
   if (!claim) return create_claim(wish, from);
@@ -174,6 +223,7 @@ std::optional<OrderResult> restore_result(const objects::View& view, const Resto
   if (const auto* result = annotations.get(restored_annotation))
     return result_in(json::parse_or_null(*result));
   if (!annotations.contains(restore_annotation)) return OrderResult{"the restore was cancelled"};
+  if (source->is_replicated) return lack_of_room(view, *source);
   if (is_node_ready(view, source->node)) return std::nullopt;
   return OrderResult{"node " + source->node + " is not ready; it continues when it returns"};
 }

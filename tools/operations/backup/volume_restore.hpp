@@ -1,7 +1,7 @@
 #pragma once
 // The decisions of `shoal volume restore`. Each step follows from the objects alone, so the command
 // can be interrupted and repeated. No step deletes a claim, a pod or a file. The views have the
-// claims, volumes, repositories and nodes. Pure.
+// claims, volumes, repositories, nodes and the storage pool. Pure.
 
 #include "node/operations/backup/volume_rules/repository.hpp"
 

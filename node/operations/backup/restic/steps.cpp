@@ -101,9 +101,18 @@ Result<OrderResult> save_folder(const Order& order, Restic& restic, const AskNod
   return result;
 }
 
+std::string mount_point_of(const Order& order) {
+  return std::filesystem::path(order.folder).parent_path();
+}
+
+// A rename cannot leave its file system.
+std::string staging_parent(const Order& order) {
+  return order.is_replicated ? mount_point_of(order) + "/.restic" : order.work;
+}
+
 // The folder must be new, or its files would mix with the restored ones.
 Status open_staging(const Order& order) {
-  const std::string staging = staging_folder(order.work);
+  const std::string staging = staging_folder(staging_parent(order));
   if (mkdir(staging.c_str(), 0700) != 0) return file_status(staging);
   return mount_confined(staging, "target", 0);
 }
@@ -124,14 +133,16 @@ Result<OrderResult> restore_folder(const Order& order, Restic& restic) {
   SHOAL_ASSIGN(const auto chosen, choose_snapshot(snapshots, order.at_s));
   SHOAL_ASSIGN(const int64_t bytes, bytes_in(restic, chosen.id));
   std::error_code error;
-  if (bytes > int64_t(std::filesystem::space(".", error).available) - order.free_min)
+  if (bytes >
+      int64_t(std::filesystem::space(staging_parent(order), error).available) - order.free_min)
     return Status(
         Code::too_large,
-        fmt::format("the node's disk is too full: the files need {} MiB, and {} MiB must stay free",
+        fmt::format("{}: the files need {} MiB, and {} MiB must stay free",
+                    order.is_replicated ? "the volume is too small" : "the node's disk is too full",
                     bytes >> 20, order.free_min >> 20));
   SHOAL_TRY(open_staging(order));
   SHOAL_TRY(restic.run({"restore", "--target=target", chosen.id}));
-  SHOAL_TRY(move_in(staging_folder(order.work) + "/data", order.folder, O_DIRECTORY));
+  SHOAL_TRY(move_in(staging_folder(staging_parent(order)) + "/data", order.folder, O_DIRECTORY));
   return OrderResult{.snapshots = {chosen.time_s}, .bytes = bytes};
 }
 
@@ -166,10 +177,33 @@ Result<OrderResult> attempt_order(const Order& order, const AskNode& ask) {
   return order.ticket.volume.empty() ? restore_blobs(order, restic) : restore_folder(order, restic);
 }
 
+// A node that is cut off does not know that it has lost a replicated volume, and may read it from
+// its cache. But it cannot write to it. So a write to the volume precedes each change of the
+// repository, which the volume's next writer may be using already.
+Result<OrderResult> attempt_while_attached(const Order& order, const AskNode& ask) {
+  const Fd root(open(mount_point_of(order).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  struct statx facts{};
+  if (!root || statx(root.get(), "", AT_EMPTY_PATH, 0, &facts) != 0 ||
+      !(facts.stx_attributes & STATX_ATTR_MOUNT_ROOT))
+    return Status(Code::not_found, "the volume is not mounted");
+  if (order.ticket.restores) {
+    std::error_code error;
+    std::filesystem::remove_all(staging_parent(order), error);
+    mkdirat(root.get(), ".restic", 0700);
+  }
+  return attempt_order(order, [&](const json::Value& question) -> Result<std::string> {
+    if (json::text_at(question, "method", "GET") != "GET" &&
+        (futimens(root.get(), nullptr) != 0 || fsync(root.get()) != 0))
+      return file_status("the node can no longer write to the volume");
+    return ask(question);
+  });
+}
+
 }  // namespace
 
 OrderResult carry_out_order(const Order& order, const AskNode& ask) {
-  const auto result = attempt_order(order, ask);
+  const auto result =
+      order.is_replicated ? attempt_while_attached(order, ask) : attempt_order(order, ask);
   return result.ok() ? *result : OrderResult{result.status().message()};
 }
 

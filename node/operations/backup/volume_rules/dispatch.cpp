@@ -7,6 +7,7 @@
 #include "actors/cluster/backup/rules/schedule.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
+#include "actors/controllers/replicated_volume/rules/writer.hpp"
 #include "node/operations/backup/volume_rules/signed_url.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
@@ -17,34 +18,48 @@ namespace shoal::backup {
 namespace {
 
 constexpr int64_t read_every_s = 86400;
+constexpr int idle_attachments_max = 3;  // each has a client of Ceph, which needs memory
 constexpr std::string_view restic_folders[] = {"data", "index", "keys", "snapshots"};
 
 const std::string* restore_request(const core::PersistentVolume& volume) {
   return volume.metadata.annotations.get(restore_annotation);
 }
 
-// The names of the volumes by their node, and by whether they wait for a restore.
+// The names of the volumes by their node, and by whether they wait for a restore. Replicated
+// volumes that no pod uses are also listed under any_node.
 struct VolumesByNode {
-  static constexpr std::string_view sources[] = {"/persistentvolumes/"};
+  static constexpr std::string_view sources[] = {"/persistentvolumes/",
+                                                 "shoal.dev/replicatedvolumes/"};
   static VolumesByNode derive(const objects::View& view) {
     VolumesByNode index;
-    for (const auto& volume : view.list<core::PersistentVolume>(""))
+    for (const auto& volume : view.list<core::PersistentVolume>("")) {
+      const auto add = [&](const std::string& node) {
+        index.names[{node, restore_request(*volume) != nullptr}].push_back(volume->metadata.name);
+      };
       if (const auto folder = controllers::local_folder_of(*volume);
           folder && controllers::has_folder(*volume))
-        index.names[{folder->node, restore_request(*volume) != nullptr}].push_back(
-            volume->metadata.name);
+        add(folder->node);
+      const std::string handle = replicated::handle_of(*volume);
+      if (handle.empty()) continue;
+      if (const auto data = view.get<replicated::ReplicatedVolume>("", handle)) {
+        if (data->status.writer.phase == replicated::phase::mounted) add(data->status.writer.node);
+        if (data->status.writer.pods.empty()) add(any_node);
+      }
+    }
     return index;
   }
   std::map<std::pair<std::string, bool>, std::vector<std::string>> names;
 };
 
-std::vector<Source> sources_of_node(const Situation& situation, bool restores) {
-  const auto index = situation.view.derived<VolumesByNode>();
-  const auto found = index->names.find({situation.node, restores});
+std::vector<Source> sources_of_node(const objects::View& view, const std::string& node,
+                                    bool restores) {
+  const auto index = view.derived<VolumesByNode>();
+  const auto found = index->names.find({node, restores});
   std::vector<Source> sources;
   if (found != index->names.end())
     for (const auto& name : found->second)
-      if (auto source = source_of(situation.view, name)) sources.push_back(std::move(*source));
+      if (auto source = source_of(view, name); source && (!source->is_replicated || source->data))
+        sources.push_back(std::move(*source));
   return sources;
 }
 
@@ -58,13 +73,13 @@ std::string id_of(const Situation& situation, const Source& source) {
 
 std::optional<Source> own_source(const Situation& situation, const Ticket& ticket) {
   if (ticket.volume.empty()) return situation.is_self ? std::optional(Source()) : std::nullopt;
-  const auto source = source_of(situation.view, ticket.volume);
-  return source && source->node == situation.node ? source : std::nullopt;
+  return held_source(situation.view, situation.node, ticket);
 }
 
 Repository described(Repository repository, const Source& source) {
   if (!source.volume) return repository;
   const auto& spec = source.volume->spec;
+  if (source.is_replicated) repository.node = any_node;
   repository.claim = full_name(*source.claim);
   repository.claim_uid = source.claim->metadata.uid;
   repository.size = controllers::storage_in(spec.capacity).to_string();
@@ -72,6 +87,61 @@ Repository described(Repository repository, const Source& source) {
   if (!spec.accessModes.empty()) repository.access_mode = spec.accessModes.front();
   repository.reclaim_policy = spec.persistentVolumeReclaimPolicy;
   return repository;
+}
+
+objects::Operation new_repository(const Situation& situation, const Source& source,
+                                  const std::string& salt) {
+  const Repository made{.id = id_of(situation, source),
+                        .salt = salt,
+                        .node = situation.node,
+                        .created_s = situation.now_s};
+  return objects::create_of(config_map_of(situation.view, described(made, source)));
+}
+
+bool asks_for_attachment(const Source& source) {
+  return source.volume->metadata.annotations.contains(replicated::backup_due_annotation);
+}
+
+// Any replica asks the controller to attach the idle volume that has waited longest for a backup.
+std::optional<objects::Operation> request_for_attachment(const Situation& situation,
+                                                         const std::string& salt) {
+  std::map<int64_t, Source> due;
+  int attached = 0;
+  for (const Source& source : sources_of_node(situation.view, any_node, false)) {
+    const auto& status = source.data->status;
+    attached += asks_for_attachment(source) && status.problem.empty();
+    if (asks_for_attachment(source) || !status.writer.phase.empty() || is_excluded(*source.claim))
+      continue;
+    const auto found = find_repository(situation.view, id_of(situation, source));
+    if (!found) return new_repository(situation, source, salt);
+    if (is_due(*found, situation.settings, situation.now_s)) due[found->attempted_s] = source;
+  }
+  if (due.empty() || attached >= idle_attachments_max) return std::nullopt;
+  core::PersistentVolume volume = *due.begin()->second.volume;
+  volume.metadata.annotations[replicated::backup_due_annotation] = "true";
+  return objects::update_of(std::move(volume));
+}
+
+// The request is withdrawn when the node that has the volume finds nothing to do.
+std::optional<objects::Operation> end_of_attachment(const Situation& situation,
+                                                    const std::vector<Source>& sources) {
+  for (const Source& source : sources) {
+    if (!asks_for_attachment(source)) continue;
+    const auto found = find_repository(situation.view, id_of(situation, source));
+    if (found && is_due(*found, situation.settings, situation.now_s) && !is_excluded(*source.claim))
+      continue;
+    core::PersistentVolume volume = *source.volume;
+    volume.metadata.annotations.erase(replicated::backup_due_annotation);
+    return objects::update_of(std::move(volume));
+  }
+  return std::nullopt;
+}
+
+void set_source(Order& order, const Source& source) {
+  order.ticket.volume = source.volume->metadata.name;
+  order.ticket.epoch = source.epoch();
+  order.folder = source.folder;
+  order.is_replicated = source.is_replicated;
 }
 
 // Data never leaves its namespace.
@@ -175,6 +245,12 @@ bool has_volume_work(const objects::View& view, const std::string& node, bool re
   return view.derived<VolumesByNode>()->names.contains({node, restores});
 }
 
+std::optional<Source> held_source(const objects::View& view, const std::string& node,
+                                  const Ticket& ticket) {
+  const auto source = source_of(view, ticket.volume);
+  return source && source->node == node && source->epoch() == ticket.epoch ? source : std::nullopt;
+}
+
 Order order_for(const Situation& situation, const Repository& repository) {
   Order order{.bucket = *situation.settings.bucket, .retention = situation.settings.retention};
   order.bucket.access_key_id = order.bucket.secret_access_key = "";
@@ -188,19 +264,16 @@ Order order_for(const Situation& situation, const Repository& repository) {
 
 Dispatch next_backup(const Situation& situation, std::vector<std::string> images,
                      const std::string& salt) {
-  auto sources = sources_of_node(situation, false);
+  auto sources = sources_of_node(situation.view, situation.node, false);
+  Dispatch next{.write = end_of_attachment(situation, sources)};
+  if (!next.write && situation.is_self) next.write = request_for_attachment(situation, salt);
   std::erase_if(sources, [](const Source& each) { return is_excluded(*each.claim); });
   if (!images.empty()) sources.emplace_back();
-  Dispatch next;
   std::optional<std::pair<Source, Repository>> chosen;  // the one that has waited longest
   for (const Source& source : sources) {
-    const std::string id = id_of(situation, source);
-    const auto found = find_repository(situation.view, id);
+    const auto found = find_repository(situation.view, id_of(situation, source));
     if (!found) {
-      const Repository made{
-          .id = id, .salt = salt, .node = situation.node, .created_s = situation.now_s};
-      if (!next.write)
-        next.write = objects::create_of(config_map_of(situation.view, described(made, source)));
+      if (!next.write) next.write = new_repository(situation, source, salt);
       continue;
     }
     if (is_due(*found, situation.settings, situation.now_s) &&
@@ -214,8 +287,7 @@ Dispatch next_backup(const Situation& situation, std::vector<std::string> images
   if (has_passed(read_every_s, repository.read_s, situation.now_s))
     order.read_part = repository.reads % check_parts + 1;
   if (source.volume) {
-    order.ticket.volume = source.volume->metadata.name;
-    order.folder = source.folder;
+    set_source(order, source);
     order.command = command_before(situation.view, source);
   } else {
     order.ticket.images = std::move(images);
@@ -224,7 +296,7 @@ Dispatch next_backup(const Situation& situation, std::vector<std::string> images
 }
 
 Dispatch next_restore(const Situation& situation) {
-  const auto sources = sources_of_node(situation, true);
+  const auto sources = sources_of_node(situation.view, situation.node, true);
   if (sources.empty()) return {};
   const Source& source = sources.front();
   const std::string& request = *restore_request(*source.volume);
@@ -233,10 +305,9 @@ Dispatch next_restore(const Situation& situation) {
   if (!repository || !at_s)
     return {.write = end_restore(*source.volume, {"the claim's namespace has no such backup"})};
   Order order = order_for(situation, *repository);
-  order.ticket.volume = source.volume->metadata.name;
+  set_source(order, source);
   order.ticket.restores = true;
   order.ticket.request = request;
-  order.folder = source.folder;
   order.at_s = *at_s;
   return {.order = std::move(order)};
 }

@@ -33,6 +33,9 @@ Order order_for(const Situation& situation, const Repository& repository);
 
 // Whether the node has a volume to save, or one to restore. Also works with the view of a worker.
 bool has_volume_work(const objects::View& view, const std::string& node, bool restores);
+// Returns the volume of the ticket if the node has had it without a break since the order.
+std::optional<Source> held_source(const objects::View& view, const std::string& node,
+                                  const Ticket& ticket);
 
 // Returns the writes that record a result; none if they have happened or the order is outdated.
 std::vector<objects::Operation> record_result(const Situation& situation, const Ticket& ticket,

@@ -16,14 +16,16 @@ json::Value json_of(const Ticket& ticket) {
   return json::Members{{"volume", ticket.volume},   {"repository", ticket.repository},
                        {"bucket", ticket.bucket},   {"restores", ticket.restores},
                        {"request", ticket.request}, {"attempt", ticket.attempt},
-                       {"began", ticket.began_s},   {"images", json_list(ticket.images)}};
+                       {"began", ticket.began_s},   {"images", json_list(ticket.images)},
+                       {"epoch", ticket.epoch}};
 }
 
 Ticket ticket_in(const json::Value& value) {
   return {json::text_at(value, "volume"),   json::text_at(value, "repository"),
           json::text_at(value, "bucket"),   json::is_true_at(value, {"restores"}),
           json::text_at(value, "request"),  json::integer_at(value, "attempt"),
-          json::integer_at(value, "began"), json::texts_at(value, {"images"})};
+          json::integer_at(value, "began"), json::texts_at(value, {"images"}),
+          json::integer_at(value, "epoch")};
 }
 
 json::Value json_of(const Order& order) {
@@ -47,7 +49,8 @@ json::Value json_of(const Order& order) {
                        {"at", order.at_s},
                        {"files", json_list(order.files)},
                        {"work", order.work},
-                       {"free_min", order.free_min}};
+                       {"free_min", order.free_min},
+                       {"replicated", order.is_replicated}};
 }
 
 Order order_in(const json::Value& value) {
@@ -67,7 +70,8 @@ Order order_in(const json::Value& value) {
           .at_s = number("at"),
           .files = json::texts_at(value, {"files"}),
           .work = text("work"),
-          .free_min = number("free_min")};
+          .free_min = number("free_min"),
+          .is_replicated = json::is_true_at(value, {"replicated"})};
 }
 
 json::Value json_of(const OrderResult& result) {

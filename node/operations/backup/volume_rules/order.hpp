@@ -21,6 +21,7 @@ struct Ticket {
   int64_t attempt = 0;  // Repository::attempts
   int64_t began_s = 0;
   std::vector<std::string> images;  // the marks of the images that are saved
+  int64_t epoch = 0;                // of the writer of a replicated volume
 };
 
 struct PodCommand {
@@ -32,7 +33,7 @@ struct PodCommand {
 // One backup or restore.
 struct Order {
   Ticket ticket;
-  std::string folder;    // a name in the node's folder of volumes; the node makes it a path
+  std::string folder;    // in the node's folder of volumes; the node makes it a path
   std::string password;  // of this repository only; never logged
   Bucket bucket;         // without credentials
   Retention retention;
@@ -43,6 +44,7 @@ struct Order {
   // Set by the node: a folder on the same disk for the job, and the bytes that must stay free.
   std::string work;
   int64_t free_min = 0;
+  bool is_replicated = false;  // the parent of `folder` is a file system that can be fenced
 };
 inline constexpr int64_t check_parts = 30;
 

@@ -5,6 +5,7 @@
 
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
+#include "actors/controllers/replicated_volume/rules/space.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/sha256.hpp"
@@ -100,12 +101,21 @@ std::vector<Repository> all_repositories(const objects::View& view) {
 
 std::optional<Source> source_of(const objects::View& view, const std::string& name) {
   const auto volume = view.get<core::PersistentVolume>("", name);
-  const auto folder = volume ? controllers::local_folder_of(*volume) : std::nullopt;
-  if (!folder || !volume->spec.claimRef) return std::nullopt;
+  if (!volume || !volume->spec.claimRef) return std::nullopt;
   const auto& reference = *volume->spec.claimRef;
   const auto claim = view.get<core::PersistentVolumeClaim>(reference.namespace_, reference.name);
   if (!claim || claim->metadata.uid != reference.uid) return std::nullopt;
-  return Source{volume, claim, folder->node, folder->name};
+  if (const auto folder = controllers::local_folder_of(*volume))
+    return Source{volume, claim, folder->node, folder->name};
+  using namespace replicated;
+  const std::string handle = handle_of(*volume);
+  if (handle.empty()) return std::nullopt;
+  Source source{volume, claim, "", mount_point(handle) + "/" + data_folder, true};
+  const auto data = view.get<ReplicatedVolume>("", handle);
+  if (!data || view.derived<Space>()->is_lost(*data)) return source;
+  source.data = data;
+  if (data->status.writer.phase == phase::mounted) source.node = data->status.writer.node;
+  return source;
 }
 
 bool is_excluded(const core::PersistentVolumeClaim& claim) {
@@ -128,7 +138,9 @@ std::vector<Coverage> coverage_of_claims(const objects::View& view, const std::s
     coverage.claim = full_name(*claim);
     coverage.excluded = is_excluded(*claim);
     const auto source = source_of(view, claim->spec.volumeName);
-    if (source && source->claim->metadata.uid == claim->metadata.uid) coverage.node = source->node;
+    if (!source || source->claim->metadata.uid != claim->metadata.uid) continue;
+    coverage.node = source->is_replicated ? any_node : source->node;
+    coverage.is_lost = source->is_replicated && !source->data;
   }
   return all;
 }

@@ -6,9 +6,13 @@
 #include "node/operations/backup/volume_rules/order.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
+#include "schema/kinds/replicated/replicated.hpp"
 #include "storage/objects/view.hpp"
 
 namespace shoal::backup {
+
+// Repositories and Coverages of replicated volumes have this in place of a node.
+inline constexpr const char* any_node = "(replicated)";
 
 struct Repository {
   std::string id;
@@ -48,7 +52,10 @@ std::vector<Repository> all_repositories(const objects::View& view);
 struct Source {
   objects::Typed<core::PersistentVolume> volume;
   objects::Typed<core::PersistentVolumeClaim> claim;
-  std::string node, folder;
+  std::string node, folder;  // a replicated volume has a node only while it is mounted
+  bool is_replicated = false;
+  objects::Typed<replicated::ReplicatedVolume> data = {};  // null unless the pool has it
+  int64_t epoch() const { return data ? data->status.writer.epoch : 0; }
 };
 // Returns nothing unless the volume is of such a type and belongs to a claim.
 std::optional<Source> source_of(const objects::View& view, const std::string& volume);
@@ -62,6 +69,7 @@ struct Coverage {
   bool excluded = false;
   std::optional<Repository> current;  // the one that was last used
   std::optional<Repository> best;     // the one with the newest good backup in the bucket
+  bool is_lost = false;               // the storage pool does not have its volume
 };
 // Returns an entry for each claim that has or had a volume. `bucket` is a Bucket::location().
 std::vector<Coverage> coverage_of_claims(const objects::View& view, const std::string& bucket);

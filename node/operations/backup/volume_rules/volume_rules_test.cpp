@@ -39,7 +39,7 @@ spec:
     return {story_.world().model().view(), node, false, hourly, series_, now_s};
   }
   void store(const objects::Operation& write) {
-    story_.world().model().put(objects::View::kind_of<core::ConfigMap>(), write.object.clone());
+    story_.world().model().put(*write.kind, write.object.clone());
   }
   std::optional<Order> order_of(const char* node, int64_t now_s = noon_s) {
     if (const auto write = next_backup(at(node), {}, "salt").write) store(*write);
@@ -115,6 +115,61 @@ TEST_F(VolumeDispatch, annotations_exclude_and_include_claims) {
     given("kind: PersistentVolumeClaim\nmetadata: {name: a, uid: claim-a, " + metadata + "}");
     EXPECT_EQ(order_of("w1").has_value(), saved) << metadata;
   }
+}
+
+// The claim default/a has a replicated volume.
+class ReplicatedDispatch : public VolumeDispatch {
+ protected:
+  ReplicatedDispatch() {
+    given("{kind: StoragePool, metadata: {name: replicated}, spec: {id: new}}");
+    given(R"(kind: PersistentVolume
+metadata: {name: a}
+spec:
+  claimRef: {namespace: default, name: a, uid: claim-a}
+  csi: {driver: replicated.shoal.dev, volumeHandle: r})");
+  }
+  void set_writer(const std::string& writer, const std::string& pool = "new") {
+    given("{kind: ReplicatedVolume, metadata: {name: r}, status: {pool: " + pool + ", writer: {" +
+          writer + "}}}");
+  }
+  bool replica_wants_attachment(int64_t now_s) {
+    for (int writes = 0; writes < 2; ++writes) {
+      Situation situation = at("n1", now_s);
+      situation.is_self = true;
+      if (const auto write = next_backup(situation, {}, "salt").write) store(*write);
+    }
+    return source_of(at("n1").view, "a")
+        ->volume->metadata.annotations.contains("shoal.dev/backup-due");
+  }
+};
+
+TEST_F(ReplicatedDispatch, an_order_ends_with_its_attachment) {
+  set_writer("node: w1, phase: Mounted, epoch: 1");
+  const Order order = order_of("w1").value();
+  EXPECT_EQ(order.folder, ".replicated/r/mount/data");
+  EXPECT_TRUE(may("w1", ticket_in(json_of(order.ticket)), "PUT"));
+  for (const char* writer :
+       {"node: w1, phase: Fencing, epoch: 1", "node: w1, phase: Mounted, epoch: 2",
+        "node: w3, phase: Mounted, epoch: 3"}) {
+    set_writer(writer);
+    EXPECT_FALSE(may("w1", order.ticket, "PUT")) << writer;
+    EXPECT_TRUE(record_result(at("w1"), order.ticket, {}).empty()) << writer;
+  }
+  EXPECT_EQ(order_of("w3").value().ticket.repository, order.ticket.repository);
+}
+
+TEST_F(ReplicatedDispatch, an_idle_volume_is_attached_while_its_backup_is_due) {
+  set_writer("", "lost");
+  EXPECT_FALSE(replica_wants_attachment(noon_s));
+  set_writer("");
+  EXPECT_TRUE(replica_wants_attachment(noon_s));
+  set_writer("node: n1, phase: Mounted");
+  EXPECT_TRUE(replica_wants_attachment(noon_s));
+  store(record_result(at("n1"), order_of("n1").value().ticket, {}).at(0));
+  EXPECT_FALSE(replica_wants_attachment(noon_s + 1));
+  set_writer("epoch: 1");
+  EXPECT_FALSE(replica_wants_attachment(noon_s + 3599));
+  EXPECT_TRUE(replica_wants_attachment(noon_s + 3600));
 }
 
 TEST(VolumeSchedule, follows_the_interval_the_bucket_and_requests) {

@@ -31,6 +31,12 @@ class OrderSync final : public node::Sync {
       order_ = {.ticket = {.restores = restores_}};
       ask(Step::ordering, json::Members{{"ask", "order"}});
     }
+    if (step_ == Step::working && order_.is_replicated &&
+        !held_source(view, setup_.node, order_.ticket)) {
+      job_.reset();  // the next writer of the volume gets a new order
+      answer_ = {};
+      step_ = Step::idle;
+    }
     if (step_ == Step::working && !answer_.valid()) listen_to_job();
     const auto answer = take_answer();
     if (!answer) return {};
@@ -100,7 +106,7 @@ class OrderSync final : public node::Sync {
     mkdir(parent.c_str(), 0700);
     std::error_code error;
     const uint64_t disk_bytes = std::filesystem::space(parent, error).capacity;
-    order_.free_min = error ? 0 : int64_t(setup_.reserve(disk_bytes));
+    order_.free_min = error || order_.is_replicated ? 0 : int64_t(setup_.reserve(disk_bytes));
     auto job = Job::start(setup_.program, json::print(json_of(order_)) + "\n");
     if (!job.ok()) return report({job.status().message()});
     job_ = std::move(*job);
