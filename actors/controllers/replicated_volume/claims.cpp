@@ -48,6 +48,8 @@ Result<ReplicatedVolume> data_source_of(const View& view, const Claim& claim) {
   const std::string group = source.apiGroup.value_or("");
   if (group.empty() && source.kind == "PersistentVolumeClaim")
     return data_of_claim(view, claim.metadata.namespace_, source.name);
+  if (group == snapshot_group && source.kind == "VolumeSnapshot")
+    return data_of_snapshot(view, claim.metadata.namespace_, source.name);
   return Status(Code::invalid, "only a volume populator can fill a claim from a " + source.kind);
 }
 
@@ -60,7 +62,7 @@ Plan create_data(const View& view, const Claim& claim) {
     const auto source = data_source_of(view, claim);
     if (!source.ok()) {
       Plan plan = provisioning_failed(source.status().message());
-      plan.requeue_after = std::chrono::seconds(5);
+      plan.requeue_after = source_retry;
       return plan;
     }
     if (const int64_t bytes = source->status.reservedBytes; data.spec.bytes < bytes)

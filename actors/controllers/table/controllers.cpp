@@ -29,6 +29,7 @@
 #include "actors/controllers/public_row/public_row.hpp"
 #include "actors/controllers/replicaset/replicaset.hpp"
 #include "actors/controllers/replicated_volume/replicated_volume.hpp"
+#include "actors/controllers/replicated_volume/volume_snapshot.hpp"
 #include "actors/controllers/resource_claim/resource_claim.hpp"
 #include "actors/controllers/resource_quota/resource_quota.hpp"
 #include "actors/controllers/role_aggregation/role_aggregation.hpp"
@@ -106,6 +107,7 @@ std::span<const ControllerRow> all_controllers() {
       row<TokenSecretController>(),
       row<VolumeBinder>(),
       row<VolumeProtectionController>(),
+      row<VolumeSnapshotController>(),
       // clang-format on
   };
   return rows;
