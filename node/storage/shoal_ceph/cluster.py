@@ -32,6 +32,8 @@ SETTINGS = {
     "osd_scrub_auto_repair": "true", "mon_data_avail_crit": 1, "mon_clock_drift_allowed": 0.3, "osd_op_queue": "wpq",
     # Virtual disks often claim to rotate, which would slow down repairs.
     "osd_recovery_sleep_hdd": 0,
+    # They are not needed, and crash on the default CPU model of QEMU.
+    "osd_erasure_code_plugins": "",
     # Only errors are logged, and nothing is written outside the daemon's folder.
     "log_to_file": "false", "log_to_stderr": "false", "mon_cluster_log_to_file": "false", "admin_socket": "", "crash_dir": "",
     "log_max_recent": 10,
