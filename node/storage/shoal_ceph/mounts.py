@@ -63,8 +63,8 @@ def start_client(request):
     with opened("/dev") as devices:
         fcntl.flock(devices, fcntl.LOCK_EX)
         if device := free_nbd_device():
-            # Without --verbose, it would fork.
-            start_daemon("qemu-nbd", *command, "--socket", SOCKET, "--verbose", "--connect", device)
+            # Without --verbose, it would fork. It connects to its own socket after it has left this folder.
+            start_daemon("qemu-nbd", *command, "--socket", f"/run/shoal-{os.path.basename(device)}.socket", "--verbose", "--connect", device)
             await_daemon("qemu-nbd", lambda: os.path.exists(f"/sys/block/{os.path.basename(device)}/pid"), 30)
             return device
     start_daemon("qemu-nbd", *command, "--socket", SOCKET, "--pid-file", "pid")
