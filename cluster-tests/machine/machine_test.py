@@ -1,4 +1,5 @@
 """Tests that need a whole machine: cgroup v2, swap, systemd and reboots. The script `run` starts them."""
+import json
 import re
 import unittest
 
@@ -258,3 +259,54 @@ class Nfs(NodeTest):
             guest.run("iptables -D INPUT -p tcp --dport 2049 -j DROP")
         self.node.wait_ready("late")
         self.node.wait_container("restarting", lambda c: c["ready"] and c["restartCount"] == 1)
+
+
+class KernelNbd(unittest.TestCase):
+    """Runs the steps of shoal-ceph by hand, with one monitor and one disk, because the machine is slow."""
+    VOLUMES, POOL = "/var/tmp/volumes", "11111111-2222-4333-8444-555555555555"
+    KEY = "AQAAAAAAAAAAABAAAAAAAAAAAAAAAAAAAAAAAA=="
+    FOLDER = f"{VOLUMES}/.replicated/v"
+
+    def step(self, step, **more):
+        request = {"id": self.POOL, "key": self.KEY, "monitor_key": self.KEY, "monitors": [{"name": "n1.1", "address": ADDRESS}],
+                   "address": ADDRESS, "volume": "v", **more}
+        return json.loads(guest.run(f"echo '{json.dumps(request)}' | shoal-ceph {step} {self.VOLUMES}"))
+
+    def repeat(self, step, **more):
+        return until(step, lambda: self.step(step, **more), lambda _: True, 300)
+
+    def setUp(self):
+        guest.run(f"systemctl stop shoal; mkdir {self.VOLUMES}")
+        self.addCleanup(guest.run, f"shoal-ceph stop {self.VOLUMES}; rm -r {self.VOLUMES}")
+        self.repeat("run_monitor", name="n1.1", formed=False)
+        disk = {"node": "n1", "formed": True, "wanted": True, "known": [], "device": "", "bytes": 2 << 30, "free_min": 0}
+        self.repeat("run_disk", reported="", **disk)
+        folder = f"{self.VOLUMES}/.ceph/{self.POOL}/osd"
+        self.repeat("run_disk", reported=json.loads(guest.run(f"cat {folder}/record.json"))["uuid"], **disk)
+        for command in ("osd crush reweight osd.0 1", "osd pool create shoal 1", "osd pool set shoal min_size 1"):
+            guest.run(f"ceph --conf {folder}/ceph.conf --keyring /dev/null --key {self.KEY} {command}")
+
+    def attach(self, epoch, key):
+        self.step("connect", uid="u", epoch=epoch, key=key)
+        client = json.loads(guest.run(f"cat {self.FOLDER}/record.json"))["client"]
+        self.step("mount", client=client, bytes=64 * MI, is_new=epoch == 0, for_restore=False)
+        self.assertRegex(guest.run(f"findmnt -no SOURCE {self.FOLDER}/mount"), r"^/dev/nbd\d+$")
+        return client
+
+    def test_a_volume_is_mounted_enlarged_and_fenced(self):
+        write = f"dd if=/dev/zero of={self.FOLDER}/mount/data/{{}} bs=1M count={{}} conv=fsync".format
+        client = self.attach(0, self.repeat("create", source="", epoch=0)["key"])
+        reserve = f"fallocate -l 100M {self.FOLDER}/mount/data/large"
+        self.assertRaisesRegex(OSError, "No space left", guest.run, reserve)
+        self.step("mount", client=client, bytes=256 * MI, is_new=False, for_restore=False)
+        guest.run(reserve)
+        # A write outlasts the kernel's timeout for requests.
+        guest.run(f"""dmesg --clear; disk=$(pidof ceph-osd); kill -STOP $disk; {write('kept', 1)} &
+            until dmesg | grep -E 'nbd.*(stuck|timed out)'; do sleep 1; done; kill -CONT $disk; wait $!""")
+        key = self.repeat("fence", epoch=0, client=client, stopped=False)["key"]
+        self.assertRaisesRegex(OSError, "Input/output error|Read-only", guest.run, write("late", 1))
+        self.step("discard")
+        self.attach(1, key)
+        self.assertEqual(guest.run(f"ls {self.FOLDER}/mount/data").split(), ["kept", "large"])
+        self.step("release")
+        until("all devices are free", lambda: not guest.run("cat /sys/block/nbd*/pid || true"))
