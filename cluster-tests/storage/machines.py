@@ -1,0 +1,97 @@
+"""The faults of the machines of a StorageCluster."""
+import contextlib
+import fcntl
+import os
+import signal
+import struct
+import subprocess
+
+from harness.storage_cluster import StorageCluster
+from harness.waiting import until
+
+EXT4_IOC_SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2
+
+
+def call(*command):
+    return subprocess.check_output([str(word) for word in command], text=True).strip()
+
+
+class Machines(StorageCluster):
+    """After use_own_disks(), each node has its files on its own ext4, so that a power cut can lose what was not synced."""
+
+    def use_own_disks(self):
+        for node in self.nodes:
+            self.shoal("kill", "--node", node)
+        for node in self.nodes:
+            call("mkfs.ext4", "-q", "-E", "assume_storage_prezeroed=1", "-d", self.folder / "nodes" / node, self.folder / f"{node}.disk", "8G")
+            self.power_on(node)
+        until("all nodes serve", lambda: all(map(self.serves, self.nodes)), every_s=0.2)
+        self.wait_until_usable()
+
+    def power_off(self, *nodes):
+        for node in nodes:
+            self.signal(node, signal.SIGSTOP)
+        for node in nodes:
+            assert os.path.ismount(self.folder / "nodes" / node), "this would shut down the file system of the host"
+            folder = os.open(self.folder / "nodes" / node, os.O_RDONLY)
+            fcntl.ioctl(folder, EXT4_IOC_SHUTDOWN, struct.pack("I", WITHOUT_FLUSH))
+            os.close(folder)
+            self.signal(node, signal.SIGKILL, "nbdfuse")
+        for node in nodes:
+            call("umount", "--lazy", self.folder / "nodes" / node)
+            self.shoal("kill", "--node", node)
+
+    def power_on(self, node):
+        # Other nodes can still have the old mount, so it takes a new device.
+        device = call("losetup", "--find", "--show", "--direct-io=on", self.folder / f"{node}.disk")
+        try:
+            call("mount", device, self.folder / "nodes" / node)
+        finally:
+            call("losetup", "--detach", device)  # takes effect after the last unmount
+        self.shoal("start", "--node", node)
+
+    def crashes(self):
+        """down() calls this before it deletes the folders."""
+        found = super().crashes()
+        for node in getattr(self, "nodes", []):
+            if os.path.ismount(self.folder / "nodes" / node):
+                self.attempt("kill", "--node", node)
+                call("umount", "--lazy", self.folder / "nodes" / node)
+        return found
+
+    def signal(self, node, number, program=None):
+        """Signals all processes of a node, or those of one program. Returns their number."""
+        pids = [pid for pid, name in self.programs(node).items() if program in (None, name) and pid != os.getpid()]
+        for pid in pids:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, number)
+        return len(pids)
+
+    @contextlib.contextmanager
+    def cut(self, node, inbound=True, outbound=True):
+        """Drops packets between this node and the others. Clients still reach it."""
+        others = [each for each in self.nodes if each != node]
+        senders = {node: others} if inbound else {}
+        if outbound:
+            senders.update({each: [node] for each in others})
+        for receiver, names in senders.items():
+            self.run(receiver, "nft", "table ip cut { chain in { type filter hook prerouting priority -400; ip saddr { %s } drop; }; }"
+                     % ", ".join(self.ips[each] for each in names))
+        try:
+            yield
+        finally:
+            for receiver in senders:
+                self.run(receiver, "nft", "delete table ip cut")
+
+    def check_file_system(self, volume):
+        """Runs e2fsck on a mounted volume, which is frozen meanwhile. Returns its complaints."""
+        node = until("the volume is mounted", lambda: self.writer_of(volume), lambda writer: writer["phase"] == "Mounted")["node"]
+        guard = self.processes(node)[0]
+        path = f"{self.data_dir(node)}-volumes/.replicated/{volume}/mount"
+        device = call("findmnt", "--task", guard, "--noheadings", "--output", "SOURCE", "--mountpoint", path)
+        call("fsfreeze", "--freeze", f"/proc/{guard}/root{path}")
+        try:
+            done = subprocess.run(["e2fsck", "-fn", device], capture_output=True, text=True, check=False)
+        finally:
+            call("fsfreeze", "--unfreeze", f"/proc/{guard}/root{path}")
+        return done.stdout + done.stderr if done.returncode else ""
