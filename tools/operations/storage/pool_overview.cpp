@@ -36,13 +36,6 @@ std::set<std::string> dead_nodes(const objects::View& view, const StoragePool& p
   return names;
 }
 
-int64_t total_reserved(const objects::View& view) {
-  int64_t bytes = 0;
-  for (const auto& volume : view.list<ReplicatedVolume>(""))
-    if (!has_lost_data(view, *volume)) bytes += volume->status.reservedBytes;
-  return bytes;
-}
-
 json::Value node_row(const StoragePool& pool, const PoolDisk& disk, bool dead, bool checked) {
   const auto state = [&](bool up) { return !checked ? "unknown" : up && !dead ? "up" : "down"; };
   std::string source = "file", monitor, problem;
@@ -85,7 +78,8 @@ json::Array volume_rows(const objects::View& view, const Redundancy& redundancy)
   json::Array rows;
   for (const auto& volume : view.list<ReplicatedVolume>("")) {
     const auto& status = volume->status;
-    const bool lost = has_lost_data(view, *volume), stored = !lost && !status.pool.empty();
+    const bool lost = view.derived<Space>()->is_lost(*volume),
+               stored = !lost && !status.pool.empty();
     const std::string phase = status.writer.phase.empty() ? "Unused" : status.writer.phase;
     const std::string absent = lost ? "Lost" : "Pending";
     const auto if_known = [&](int number) {
@@ -140,6 +134,11 @@ Redundancy redundancy_of(const StoragePool& pool, const std::set<std::string>& d
   for (const auto& monitor : pool.status.monitors)
     if (monitor.inQuorum && !down.contains(monitor.node)) ++now.monitors;
   const int spare_monitors = now.monitors - int(pool.status.monitors.size() / 2 + 1);
+  if (health.copies == 0) {
+    now.state = spare_monitors < 0 ? "Unavailable" : "Unknown";
+    now.text = now.state + ": the last check could not count the copies" + problem;
+    return now;
+  }
   const int spare = std::min(now.copies - copies_for_writes, spare_monitors);
   now.without_outage = std::max(spare, 0);
   now.without_loss = std::max(now.copies - 1, 0);
@@ -168,17 +167,6 @@ std::set<std::string> storage_nodes(const StoragePool& pool) {
   return names;
 }
 
-bool has_lost_data(const objects::View& view, const ReplicatedVolume& volume) {
-  const auto pool = view.get<StoragePool>("", pool_name);
-  return !volume.status.pool.empty() && (!pool || pool->spec.id != volume.status.pool);
-}
-
-std::string reservations_text(const objects::View& view) {
-  const auto pool = view.get<StoragePool>("", pool_name);
-  return fmt::format("Volumes have reserved {} of {}.", size_text(total_reserved(view)),
-                     size_text(pool ? pool->status.capacityBytes : 0));
-}
-
 std::vector<const schema::Kind*> overview_kinds() {
   using objects::View;
   return {&View::kind_of<StoragePool>(), &View::kind_of<ReplicatedVolume>(),
@@ -189,15 +177,17 @@ PoolOverview pool_overview(const objects::View& view, int64_t now_s) {
   const Redundancy now = redundancy_of(view, now_s);
   const auto pool = view.get<StoragePool>("", pool_name);
   if (!pool) return {.line = now.text};
-  const auto nodes = node_rows(view, *pool, now.state != "Unknown");
+  const auto nodes = node_rows(view, *pool, now.monitors > 0);
   const auto volumes = volume_rows(view, now);
   const auto lost = std::ranges::count_if(
       volumes, [](const json::Value& row) { return json::text_at(row, "state") == "Lost"; });
   PoolOverview overview{now.is_healthy() && lost == 0, now.text};
   if (lost > 0)
     overview.line += fmt::format("; LOST volumes: {} (see `shoal volume restore --all`)", lost);
+  const int64_t reserved = view.derived<Space>()->reserved_bytes;
   overview.tables =
-      reservations_text(view) + "\n" +
+      fmt::format("Volumes have reserved {} of {}.\n", size_text(reserved),
+                  size_text(pool->status.capacityBytes)) +
       rows_text({"NODE", "SOURCE", "DISK", "SIZE", "USED", "MONITOR", "PROBLEM"}, nodes) +
       rows_text({"VOLUME", "CLAIM", "SIZE", "STATE", "WRITER", "NO-OUTAGE", "NO-LOSS", "PROBLEM"},
                 volumes);
@@ -212,7 +202,7 @@ PoolOverview pool_overview(const objects::View& view, int64_t now_s) {
                                 {"repair_bytes", pool->status.health.repairBytes},
                                 {"repair_seconds", pool->status.health.repairSeconds},
                                 {"capacity_bytes", pool->status.capacityBytes},
-                                {"reserved_bytes", total_reserved(view)},
+                                {"reserved_bytes", reserved},
                                 {"nodes", nodes},
                                 {"volumes", volumes}};
   return overview;
