@@ -6,7 +6,7 @@
 #include "actors/controllers/replicated_volume/parts.hpp"
 #include "actors/controllers/replicated_volume/replicated_volume.hpp"
 
-namespace shoal::controllers::replicated_parts {
+namespace shoal::controllers::replicated_volume {
 namespace {
 
 constexpr const char* too_large = "a replicated volume has at most 16Ti";
@@ -244,13 +244,13 @@ Plan plan_persistent_volume(const View& view, const PersistentVolume& volume) {
   return reclaim(view, volume);
 }
 
-}  // namespace shoal::controllers::replicated_parts
+}  // namespace shoal::controllers::replicated_volume
 
 namespace shoal::controllers {
 
 core::PersistentVolume replicated_volume_for(const core::PersistentVolumeClaim& claim,
                                              const std::string& name) {
-  using namespace replicated_parts;
+  using namespace replicated_volume;
   PersistentVolume volume;
   volume.metadata.name = name;
   volume.metadata.annotations[provisioned_by_key] = driver_name;

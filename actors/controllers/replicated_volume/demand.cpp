@@ -10,7 +10,7 @@
 #include "actors/controllers/replicated_volume/rules/writer.hpp"
 #include "storage/objects/outline.hpp"
 
-namespace shoal::controllers::replicated_parts {
+namespace shoal::controllers::replicated_volume {
 namespace {
 
 // A fence drops what the pod has not synced, so a node that is alive gets time to flush that.
@@ -89,4 +89,4 @@ Plan plan_writer(const View& view, ReplicatedVolume data, const Inputs& inputs) 
                  "the volume is " + next.phase + " on " + next.node);
 }
 
-}  // namespace shoal::controllers::replicated_parts
+}  // namespace shoal::controllers::replicated_volume

@@ -7,7 +7,7 @@
 #include "actors/controllers/replicated_volume/rules/space.hpp"
 #include "schema/kinds/core/node.hpp"
 
-namespace shoal::controllers::replicated_parts {
+namespace shoal::controllers::replicated_volume {
 
 using namespace replicated;
 using Claim = core::PersistentVolumeClaim;
@@ -48,4 +48,4 @@ Plan plan_writer(const View& view, ReplicatedVolume data, const Inputs& inputs);
 Plan plan_snapshot_definitions(const View& view);  // creates the missing ones
 bool is_alive(const core::Node& node);
 
-}  // namespace shoal::controllers::replicated_parts
+}  // namespace shoal::controllers::replicated_volume

@@ -4,7 +4,7 @@
 
 #include "actors/controllers/replicated_volume/parts.hpp"
 
-namespace shoal::controllers::replicated_parts {
+namespace shoal::controllers::replicated_volume {
 namespace {
 
 using Names = std::vector<ObjectName>;
@@ -74,7 +74,7 @@ Plan plan_pool(const View& view) {
   return plan;
 }
 
-bool is_abandoned(const View& view, const ReplicatedVolume& data) {
+bool is_unclaimed(const View& view, const ReplicatedVolume& data) {
   const auto name = pending_claim(data);
   if (!name || is_terminating(data.metadata) ||
       !persistent_volumes_of(view, data.metadata.name).empty())
@@ -193,19 +193,19 @@ Typed<PersistentVolume> bound_volume(const View& view, const Claim& claim) {
   return volume && is_reserved_for(*volume, claim) ? volume : Typed<PersistentVolume>();
 }
 
-}  // namespace shoal::controllers::replicated_parts
+}  // namespace shoal::controllers::replicated_volume
 
 namespace shoal::controllers {
 
 std::vector<const schema::Kind*> ReplicatedVolumeController::primaries() {
-  using namespace replicated_parts;
+  using namespace replicated_volume;
   return {&View::kind_of<Claim>(), &View::kind_of<PersistentVolume>(),
           &View::kind_of<ReplicatedVolume>(), &View::kind_of<StoragePool>()};
 }
 
 objects::Plan ReplicatedVolumeController::reconcile(const Observed& observed,
                                                     const Inputs& inputs) {
-  using namespace replicated_parts;
+  using namespace replicated_volume;
   const auto& [view, object] = observed;
   const auto box = view.get(*object.kind, object.namespace_, object.name);
   if (!box) return {};
@@ -213,12 +213,12 @@ objects::Plan ReplicatedVolumeController::reconcile(const Observed& observed,
   if (box->is<PersistentVolume>()) return plan_persistent_volume(view, box->as<PersistentVolume>());
   if (box->is<StoragePool>()) return plan_pool(view);
   const auto& data = box->as<ReplicatedVolume>();
-  if (!is_abandoned(view, data)) return plan_writer(view, data, inputs);
+  if (!is_unclaimed(view, data)) return plan_writer(view, data, inputs);
   return plan_of(objects::remove_unchanged(*object.kind, data.metadata), "no claim waits for it");
 }
 
 std::vector<Watch> ReplicatedVolumeController::watches() {
-  using namespace replicated_parts;
+  using namespace replicated_volume;
   return {watch<Claim>(on_claim),
           watch<PersistentVolume>(on_persistent_volume),
           watch<ReplicatedVolume>(on_replicated_volume),

@@ -6,7 +6,7 @@
 #include "schema/kinds/apiextensions/apiextensions.hpp"
 #include "schema/model/walk/json_decode.hpp"
 
-namespace shoal::controllers::replicated_parts {
+namespace shoal::controllers::replicated_volume {
 namespace {
 
 using Definition = apiextensions::CustomResourceDefinition;
@@ -106,4 +106,4 @@ Plan plan_snapshot_definitions(const View& view) {
   return plan;
 }
 
-}  // namespace shoal::controllers::replicated_parts
+}  // namespace shoal::controllers::replicated_volume

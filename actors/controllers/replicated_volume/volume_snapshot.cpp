@@ -10,7 +10,7 @@
 #include "schema/kinds/apiextensions/custom.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 
-namespace shoal::controllers::replicated_parts {
+namespace shoal::controllers::replicated_volume {
 namespace {
 
 using json::Members;
@@ -293,17 +293,17 @@ Result<ReplicatedVolume> data_of_snapshot(const View& view, const std::string& n
                                                  : " does not exist"));
 }
 
-}  // namespace shoal::controllers::replicated_parts
+}  // namespace shoal::controllers::replicated_volume
 
 namespace shoal::controllers {
 
 std::vector<const schema::Kind*> VolumeSnapshotController::primaries() {
-  using namespace replicated_parts;
+  using namespace replicated_volume;
   return {&snapshot_kinds().snapshot, &snapshot_kinds().content, &View::kind_of<StoragePool>()};
 }
 
 objects::Plan VolumeSnapshotController::reconcile(const Observed& observed, const Inputs& inputs) {
-  using namespace replicated_parts;
+  using namespace replicated_volume;
   const auto& [view, name] = observed;
   if (name.kind->group != snapshot_group) return install(view);
   const auto parsed = get_parsed(view, name);
@@ -313,7 +313,7 @@ objects::Plan VolumeSnapshotController::reconcile(const Observed& observed, cons
 }
 
 std::vector<Watch> VolumeSnapshotController::watches() {
-  using namespace replicated_parts;
+  using namespace replicated_volume;
   return {{&snapshot_kinds().snapshot, enqueue_partner},
           {&snapshot_kinds().content, enqueue_partner},
           {&snapshot_kinds().snapshot_class, enqueue_install},
