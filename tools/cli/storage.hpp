@@ -2,7 +2,7 @@
 // The part of `shoal storage status` that `shoal status` and the UI share.
 
 #include "tools/cli/api_session.hpp"
-#include "tools/operations/storage/pool_overview.hpp"
+#include "tools/client/replicated/pool_overview.hpp"
 
 namespace shoal::cli {
 

@@ -10,9 +10,9 @@
 #include "schema/kinds/external/controller.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/client/replicated/pool_overview.hpp"
 #include "tools/operations/advice/scheduler_dry_run.hpp"
 #include "tools/operations/advice/why.hpp"
-#include "tools/operations/storage/pool_overview.hpp"
 #include "tools/operations/ui/objects.hpp"
 
 namespace shoal::cli {

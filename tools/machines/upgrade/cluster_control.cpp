@@ -8,7 +8,7 @@
 #include "actors/cluster/rules/upgrade.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/model/walk/json_decode.hpp"
-#include "tools/operations/storage/pool_overview.hpp"
+#include "tools/client/replicated/pool_overview.hpp"
 
 namespace shoal::upgrade {
 namespace {

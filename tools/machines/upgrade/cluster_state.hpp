@@ -18,7 +18,8 @@ inline constexpr std::string_view stand_in_label = "shoal.dev/stands-in-for-node
 inline constexpr std::string_view stand_ins_path = "/api/v1/namespaces/kube-system/configmaps";
 using cluster::stand_in_name;
 
-// The code of each refusal that protects the majority of voters or of copies. No other error of this module has it.
+// The code of each refusal that protects the majority of voters or of copies. No other error of
+// this module has it.
 inline constexpr Code majority_needed = Code::not_acceptable;
 
 struct NodeState {

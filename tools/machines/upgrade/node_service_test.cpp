@@ -9,8 +9,8 @@
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
+#include "tools/client/replicated/pool_overview.hpp"
 #include "tools/machines/upgrade/plan.hpp"
-#include "tools/operations/storage/pool_overview.hpp"
 
 namespace shoal::upgrade {
 namespace {
@@ -129,7 +129,8 @@ struct FakeApi final : ClusterControl {
   std::map<std::string, std::string> members;
   json::Array outgoing;
   std::map<std::string, json::Value> objects;
-  std::function<void()> before_write, each_second = [] {};
+  std::function<void()> before_write;
+  std::function<void()> each_second = [] {};
   MonoTime time{};
 };
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "schema/base/json/writer.hpp"
-#include "tools/operations/storage/pool_overview.hpp"
+#include "tools/client/replicated/pool_overview.hpp"
 
 namespace shoal::upgrade {
 namespace {

@@ -2,8 +2,8 @@
 
 #include "actors/cluster/backup/rules/volume_names.hpp"
 #include "schema/kinds/storage/storage.hpp"
+#include "tools/client/replicated/pool_overview.hpp"
 #include "tools/operations/advice/why_parts.hpp"
-#include "tools/operations/storage/pool_overview.hpp"
 
 namespace shoal::advice {
 namespace {

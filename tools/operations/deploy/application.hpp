@@ -47,7 +47,8 @@ struct Object {
   std::string path;  // in the API
   json::Value content;
 };
-// Returns the claim if there is a volume, the Deployment, the Service, and the Ingress if there is a host.
+// Returns the claim if there is a volume, the Deployment, the Service, and the Ingress if there is
+// a host.
 std::vector<Object> objects_of(const Application& application);
 std::string deployment_path(const Application& application);
 std::string claim_path(const Application& application);

@@ -61,7 +61,8 @@ std::string admit_script(const Filter& filter, bool admit);
 
 // Computes the nftables table `shoal-firewall`, which marks the packets that other programs'
 // firewalls must admit. It opens no port of the machine to the outside or to other nodes, except
-// those of the tunnel, of Ceph if there is a StoragePool, and of the health checks of load balancers. Pure.
+// those of the tunnel, of Ceph if there is a StoragePool, and of the health checks of load
+// balancers. Pure.
 Items admit_marks(const LocalNode& node, const ClusterRanges& ranges,
                   const std::set<uint16_t>& health_ports, bool has_pool = false);
 

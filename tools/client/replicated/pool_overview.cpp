@@ -1,4 +1,4 @@
-#include "tools/operations/storage/pool_overview.hpp"
+#include "tools/client/replicated/pool_overview.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "tools/operations/storage/pool_setup.hpp"
+#include "tools/client/replicated/pool_setup.hpp"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/controllers/testing/story.hpp"
-#include "tools/operations/storage/pool_setup.hpp"
+#include "tools/client/replicated/pool_setup.hpp"
 
 namespace shoal::replicated {
 namespace {

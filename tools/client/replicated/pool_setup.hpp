@@ -4,7 +4,7 @@
 #include <map>
 
 #include "schema/base/result.hpp"
-#include "tools/operations/storage/pool_overview.hpp"
+#include "tools/client/replicated/pool_overview.hpp"
 
 namespace shoal::replicated {
 
