@@ -68,9 +68,9 @@ class Machines(StorageCluster):
         return len(pids)
 
     @contextlib.contextmanager
-    def cut(self, node, inbound=True, outbound=True):
+    def cut(self, node, inbound=True, outbound=True, others=None):
         """Drops packets between this node and the others. Clients still reach it."""
-        others = [each for each in self.nodes if each != node]
+        others = others or [each for each in self.nodes if each != node]
         senders = {node: others} if inbound else {}
         if outbound:
             senders.update({each: [node] for each in others})
@@ -83,15 +83,21 @@ class Machines(StorageCluster):
             for receiver in senders:
                 self.run(receiver, "nft", "delete table ip cut")
 
-    def check_file_system(self, volume):
-        """Runs e2fsck on a mounted volume, which is frozen meanwhile. Returns its complaints."""
+    @contextlib.contextmanager
+    def frozen(self, volume):
+        """Yields the device of a mounted volume."""
         node = until("the volume is mounted", lambda: self.writer_of(volume), lambda writer: writer["phase"] == "Mounted")["node"]
         guard = self.processes(node)[0]
         path = f"{self.data_dir(node)}-volumes/.replicated/{volume}/mount"
         device = call("findmnt", "--task", guard, "--noheadings", "--output", "SOURCE", "--mountpoint", path)
         call("fsfreeze", "--freeze", f"/proc/{guard}/root{path}")
         try:
-            done = subprocess.run(["e2fsck", "-fn", device], capture_output=True, text=True, check=False)
+            yield device
         finally:
             call("fsfreeze", "--unfreeze", f"/proc/{guard}/root{path}")
+
+    def check_file_system(self, volume):
+        """Returns the complaints of e2fsck."""
+        with self.frozen(volume) as device:
+            done = subprocess.run(["e2fsck", "-fn", device], capture_output=True, text=True, check=False)
         return done.stdout + done.stderr if done.returncode else ""

@@ -6,12 +6,14 @@ import base64
 import hashlib
 import pathlib
 import shutil
+import signal
 import subprocess
 import sys
 import unittest
 
 from harness.local_cluster import inside
-from harness.storage_cluster import POOL
+from harness.pod_cluster import CORE
+from harness.storage_cluster import CLAIMS, POOL, REPLICATED
 from harness.waiting import until
 from machines import Machines, call
 
@@ -25,8 +27,8 @@ class Pool(unittest.TestCase):
         self.addCleanup(self.cluster.down)
         return self.cluster
 
-    def device(self, name):
-        call("truncate", "--size", "3G", self.cluster.folder / name)
+    def device(self, name, size="3G"):
+        call("truncate", "--size", size, self.cluster.folder / name)
         device = call("losetup", "--find", "--show", self.cluster.folder / name)
         self.addCleanup(call, "losetup", "--detach", device)
         return device
@@ -82,32 +84,112 @@ class Pool(unittest.TestCase):
         self.await_nodes("n1", "n2", "n3")
 
         # Both remaining disks and monitors are newer than the data.
+        cluster.api.close()
         cluster.api = cluster.client("n3")
         cluster.shoal("kill", "--node", "n1")
         until("a leader", lambda: cluster.api.get(POOL))
         self.assertEqual(cluster.run_on("data", READ, nodeName="n3"), written)
 
-    def test_the_key_of_a_volume_opens_nothing_else_and_ends_with_its_epoch(self):
+    def test_unequal_disks_are_renamed_and_swapped(self):
         cluster = self.start(3)
-        cluster.enable()
-        for name in ("own", "other"):
-            cluster.claim(name, "64Mi")
-        own, other = cluster.volume_of("own"), cluster.volume_of("other")
-        key = base64.b64decode(cluster.api.get(f"/api/v1/namespaces/kube-system/secrets/shoal-volume-{own}")["data"]["key"]).decode()
+        first, second = self.device("first", "100G"), self.device("second", "100G")
+        name = pathlib.Path(f"/dev/{cluster.name}")
+        name.symlink_to(first)
+        self.addCleanup(name.unlink, missing_ok=True)
+        cluster.enable("2Gi", "--disk", f"n1={name}", "--disk", f"n2={second}")
+        before = {each["node"]: each["uuid"] for each in cluster.await_health()["disks"]}
+        name.unlink()
+        call("wipefs", "--all", "--force", second)
+        for node in ("n1", "n2"):
+            cluster.signal(node, signal.SIGKILL, "ceph-osd")
+        until("n2 misses its disk", lambda: "no device has the data" in str(cluster.api.get(POOL)), every_s=0.5)
+        cluster.enable("2Gi", "--disk", f"n2={self.device('new')}")
+        self.await_nodes("n1", "n2", "n3")
+        self.assertEqual([each["node"] for each in cluster.await_health()["disks"] if each["uuid"] != before[each["node"]]], ["n2"])
 
-        def may(*command):
-            with inside(cluster.network("n1")):
-                return subprocess.run([*command, "--conf", "/dev/null", "-m", f"v2:{cluster.ips['n1']}:3300", "--id", f"{own}.0", "--key", key],
-                                      capture_output=True, timeout=60, check=False).returncode == 0
 
-        self.assertTrue(may("rbd", "info", f"shoal/{own}/image"))
-        self.assertTrue(may("ceph", "osd", "blocklist", "ls"))
-        self.assertFalse(may("rbd", "info", f"shoal/{other}/image"))
-        self.assertFalse(may("ceph", "osd", "blocklist", "add", "192.0.2.1:0/1"))
-        self.assertFalse(may("ceph", "auth", "ls"))
-        cluster.run_on("own", "true")
-        until("the epoch ends", lambda: cluster.writer_of(own)["epoch"] > 0)
-        self.assertFalse(may("rbd", "info", f"shoal/{own}/image"))
+class Images(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = Machines(SHOAL, "images", 3)
+        cls.addClassCleanup(cls.cluster.down)
+        cls.cluster.enable("3Gi")
+        cls.admin = cls.user("admin", "shoal-pool-" + cls.cluster.api.get(POOL)["spec"]["id"])
+
+    @classmethod
+    def user(cls, name, secret):
+        key = base64.b64decode(cls.cluster.api.get(f"/api/v1/namespaces/kube-system/secrets/{secret}")["data"]["key"]).decode()
+        return ["--conf", "/dev/null", "-m", f"v2:{cls.cluster.ips['n1']}:3300", "--id", name, "--key", key]
+
+    def ceph(self, user, *command, check=True):
+        with inside(self.cluster.network("n1")):
+            return subprocess.run([*command, *user], capture_output=True, text=True, timeout=120, check=check)
+
+    def volume(self, claim, size="64Mi"):
+        self.cluster.claim(claim, size)
+        return self.cluster.volume_of(claim)
+
+    def hold(self, claim):
+        container = {"name": "main", "image": "none", "command": ["sleep", "3600"], "volumeMounts": [{"name": "data", "mountPath": "/data"}]}
+        self.cluster.create(f"{CORE}/pods", claim, {"nodeName": "n1", "containers": [container],
+                                                    "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": claim}}]})
+
+    def await_status(self, volume, text):
+        until(f"{volume} says '{text}'", lambda: str(self.cluster.api.get(f"{REPLICATED}/{volume}")["status"]), lambda status: text in status, every_s=0.2)
+
+    def test_a_key_opens_only_its_volume_and_ends_with_its_epoch(self):
+        own, other = self.volume("own"), self.volume("other")
+        user = self.user(f"{own}.0", f"shoal-volume-{own}")
+        self.ceph(user, "rbd", "info", f"shoal/{own}/image")
+        self.ceph(user, "ceph", "osd", "blocklist", "ls")
+        for command in (f"rbd info shoal/{other}/image", "ceph osd blocklist add 192.0.2.1:0/1", "ceph auth ls"):
+            self.assertNotEqual(self.ceph(user, *command.split(), check=False).returncode, 0, command)
+        self.cluster.run_on("own", "true")
+        until("the epoch ends", lambda: self.cluster.writer_of(own)["epoch"] > 0)
+        self.assertNotEqual(self.ceph(user, "rbd", "info", f"shoal/{own}/image", check=False).returncode, 0)
+
+    def test_an_image_with_a_forged_header_is_not_opened(self):
+        volume = self.volume("forged")
+        rados = [self.admin, "rados", "-p", "shoal", "-N", volume]
+        header, = (each for each in self.ceph(*rados, "ls").stdout.split() if each.startswith("rbd_header."))
+        self.ceph(*rados, "setomapval", header, "migration", "forged")
+        self.hold("forged")
+        self.await_status(volume, "changed the header")
+        self.cluster.api.call("DELETE", f"{CORE}/pods/forged")
+
+    def test_objects_follow_the_images_when_the_state_is_older(self):
+        volume = self.volume("vanished")
+        rados = [self.admin, "rados", "-p", "shoal", "-N", volume]
+        self.ceph(*rados, "rm", *self.ceph(*rados, "ls").stdout.split())
+        self.ceph(self.admin, "rbd", "namespace", "remove", f"shoal/{volume}")
+        self.ceph(self.admin, "rbd", "namespace", "create", "shoal/newer")
+        self.await_status(volume, "deleted")
+        self.await_status("newer", "'pool'")
+        self.cluster.api.call("DELETE", f"{REPLICATED}/newer")
+        until("its image is gone", lambda: "newer" not in self.ceph(self.admin, "rbd", "namespace", "ls", "shoal").stdout, every_s=1)
+
+    def test_a_file_system_with_errors_is_checked_and_repaired(self):
+        volume = self.volume("damaged")
+        self.hold("damaged")
+        self.await_status(volume, "Mounted")
+        written = self.cluster.run_on("damaged", WRITE + "; sync -f /data", nodeName="n1")
+        with self.cluster.frozen(volume) as device:
+            call("debugfs", "-w", "-R", "unlink /lost+found", device)
+        pathlib.Path("/sys/fs/ext4", pathlib.Path(device).name, "trigger_fs_error").write_text("a test")
+        self.await_status(volume, "shoal.dev/repair=true")
+        self.cluster.patch(f"{REPLICATED}/{volume}", {"metadata": {"annotations": {"shoal.dev/repair": "true"}}})
+        self.assertEqual(self.cluster.run_on("damaged", "touch /data/new; " + READ, nodeName="n1"), written)
+
+    def test_a_copy_that_waits_for_space_keeps_its_source(self):
+        self.volume("filler", "1500Mi")
+        source = self.volume("source", "256Mi")
+        written = self.cluster.run_on("source", WRITE)
+        self.cluster.claim("copy", "256Mi", dataSource={"kind": "PersistentVolumeClaim", "name": "source"})
+        until("the copy is ordered", lambda: any(each["spec"].get("source") == source for each in self.cluster.api.get(REPLICATED)["items"]))
+        self.cluster.api.call("DELETE", f"{CLAIMS}/source")
+        until("the source is deleted", lambda: self.cluster.api.get(f"{REPLICATED}/{source}")["metadata"]["deletionTimestamp"])
+        self.cluster.api.call("DELETE", f"{CLAIMS}/filler")
+        self.assertEqual(self.cluster.run_on("copy", READ), written)
 
 
 if __name__ == "__main__":

@@ -16,6 +16,7 @@ namespace shoal::replicated {
 namespace {
 
 constexpr Duration daemon_poll_gap = 500ms;
+constexpr Duration unreachable_after = 3s;  // a node that has failed is declared dead sooner
 
 // Runs a daemon's step when its request has changed, the step has failed, or the daemon has ended.
 class DaemonSteps {
@@ -140,6 +141,7 @@ class DiskSync final : public node::Sync {
     if (!result) return {};
     own.name = setup_.node;
     own.observedGeneration = pool->metadata.generation;
+    own.unreachable = unreachable_disks(view, *pool);
     own.problem = result->message();
     if (!pool->spec.id.empty())
       own.disk = json::text_at(
@@ -150,6 +152,21 @@ class DiskSync final : public node::Sync {
   }
 
  private:
+  std::vector<std::string> unreachable_disks(const objects::View& view, const StoragePool& pool) {
+    const MonoTime now = setup_.clock->mono();
+    auto before = std::exchange(silent_since_, {});
+    std::vector<std::string> names;
+    if (!std::ranges::count(pool.status.disks, setup_.node, &PoolDisk::node)) return names;
+    for (const PoolNode& other : pool.status.nodes) {
+      if (other.disk.empty() || other.name == setup_.node || setup_.is_connected(other.name) ||
+          cluster::members_of(view.snapshot())[other.name].dead)
+        continue;
+      silent_since_.insert(*before.try_emplace(other.name, now).first);
+      if (now - before[other.name] >= unreachable_after) names.push_back(other.name);
+    }
+    return names;
+  }
+
   Result<json::Value> disk_request(const objects::View& view, const StoragePool& pool,
                                    const std::string& reported) const {
     mkdir(setup_.volumes_dir.c_str(), 0700);
@@ -176,6 +193,7 @@ class DiskSync final : public node::Sync {
 
   const StorageSetup setup_;
   DaemonSteps steps_{"osd", "run_disk"};
+  std::map<NodeName, MonoTime> silent_since_;
   StatusWrites writes_;
   bool active_ = false;
 };

@@ -25,7 +25,7 @@ struct PendingImages {
     PendingImages pending;
     for (const auto& volume : view.list<ReplicatedVolume>("")) {
       const auto& status = volume->status;
-      if (status.pool.empty() && status.reservedBytes > 0) pending.read.insert(volume->spec.source);
+      if (status.pool.empty()) pending.read.insert(volume->spec.source);
       if (status.pool.empty() || status.writer.phase == phase::fencing ||
           !volume->metadata.deletionTimestamp.is_zero())
         pending.volumes[volume->metadata.uid] = volume;

@@ -25,7 +25,10 @@ Result<std::optional<Attachment>> read_attachment(const std::string& folder) {
   if (is_missing(folder + "/record.json")) return std::optional(Attachment());
   SHOAL_ASSIGN(const auto text, read_whole_file(folder + "/record.json"));
   const json::Value record = json::parse_or_null(text);
-  const bool runs = check_daemon(folder + "/qemu-nbd") &&
+  // A file system with errors has become read-only. The next attachment checks it.
+  const std::string errors = read_file(json::text_at(record, "errors_file"));
+  const bool runs = (errors.empty() || errors == json::text_at(record, "errors")) &&
+                    check_daemon(folder + "/qemu-nbd") &&
                     (json::at(record, "device").is_text() || check_daemon(folder + "/nbdfuse"));
   return std::optional(Attachment{json::text_at(record, "uid"), json::integer_at(record, "epoch"),
                                   runs ? json::text_at(record, "client") : "",
@@ -163,10 +166,11 @@ class MountSync final : public node::Sync {
 
   static json::Members fields_of(const ReplicatedVolume& volume) {
     const auto& status = volume.status;
-    return {{"volume", volume.metadata.name},       {"uid", volume.metadata.uid},
-            {"epoch", status.writer.epoch},         {"client", status.writer.client},
-            {"bytes", status.reservedBytes},        {"is_new", status.fileSystemBytes == 0},
-            {"for_restore", volume.spec.forRestore}};
+    const auto* repair = volume.metadata.annotations.get(repair_annotation);
+    return {{"volume", volume.metadata.name},        {"uid", volume.metadata.uid},
+            {"epoch", status.writer.epoch},          {"client", status.writer.client},
+            {"bytes", status.reservedBytes},         {"is_new", status.fileSystemBytes == 0},
+            {"repair", repair && *repair == "true"}, {"for_restore", volume.spec.forRestore}};
   }
 
   void start(MountJob& job, NodeStep step, const json::Value& request) const {

@@ -2,7 +2,6 @@
 
 #include "node/storage/rules/pool.hpp"
 #include "node/storage/step.hpp"
-#include "schema/base/log/logging.hpp"
 #include "schema/base/metrics/metrics.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "storage/objects/operation.hpp"
@@ -25,6 +24,28 @@ Observation observation_in(const Result<json::Value>& result) {
   for (const PoolDisk& disk : seen.disks)
     seen.shares[disk.uuid] = json::number_at(*result, {"shares", disk.uuid});
   return seen;
+}
+
+// After the cluster has gone back to a backup, volumes can lack images, and images can lack
+// volumes. Such an image gets a volume again, so that its space counts and it can be deleted.
+std::vector<objects::Operation> match_images(const objects::View& view, const json::Value& result) {
+  std::vector<objects::Operation> writes;
+  for (const auto& missing : json::list_at(result, "missing")) {
+    const auto volume = view.get<ReplicatedVolume>("", json::text_at(missing, "name"));
+    if (!volume || volume->metadata.uid != json::text_at(missing, "uid")) continue;
+    ReplicatedVolume lost = *volume;
+    lost.status.pool = "deleted";
+    writes.push_back(objects::update_status_of(std::move(lost)));
+  }
+  for (const auto& unknown : json::list_at(result, "unknown")) {
+    ReplicatedVolume found;
+    found.metadata.name = json::text_at(unknown, "name");
+    found.metadata.finalizers = {data_finalizer};
+    found.spec.bytes = json::integer_at(unknown, "bytes");
+    if (!view.get<ReplicatedVolume>("", found.metadata.name))
+      writes.push_back(objects::create_of(std::move(found)));
+  }
+  return writes;
 }
 
 // What the host remembers between its checks.
@@ -54,9 +75,15 @@ class PoolSync final : public node::Sync {
     if (!cluster::unreadable_members(view.snapshot()).empty())
       return {Code::unavailable, "the record of a member cannot be read"};
     const MonoTime now = setup_.clock->mono();
-    if (const auto result = history_.step.finish(now)) remember(observation_in(*result), now);
+    if (const auto result = history_.step.finish(now)) {
+      remember(observation_in(*result), now);
+      if (result->ok())
+        for (auto& write : match_images(view, **result))
+          SHOAL_TRY(StatusWrites().write(setup_, view, {}, only(std::move(write))));
+    }
     if (pool->status.monitors.empty()) history_.pending.emplace();
     if (history_.pending) return record(view, pool, members);
+    if (std::exchange(nodes_, pool->status.nodes) != pool->status.nodes) history_.next_check = now;
     const bool is_due = now >= history_.next_check || generation_ != pool->metadata.generation;
     return is_due && !history_.step.running() ? start_check(view, *pool) : Status();
   }
@@ -68,9 +95,15 @@ class PoolSync final : public node::Sync {
       changes = {};
     json::Members weights;
     for (const auto& [uuid, bytes] : changes.weights) weights.push_back({uuid, bytes});
+    json::Members volumes;  // the uid of each that must have an image
+    for (const auto& each : view.list<ReplicatedVolume>(""))
+      volumes.push_back(
+          {each->metadata.name, each->status.pool == pool.spec.id ? each->metadata.uid : ""});
     SHOAL_ASSIGN(const auto request, request_of(view, pool, pool_secret(pool.spec.id),
                                                 {{"remove_monitor", changes.remove_monitor},
                                                  {"weights", std::move(weights)},
+                                                 {"volumes", std::move(volumes)},
+                                                 {"isolate", pool.status.isolated},
                                                  {"purge_disk", changes.purge_disk}}));
     history_.began_s = unix_seconds(setup_.clock->wall());
     history_.step.start(setup_, "check_pool", request);
@@ -94,10 +127,12 @@ class PoolSync final : public node::Sync {
   Status record(const objects::View& view, const objects::Typed<StoragePool>& pool,
                 const cluster::Members& members) {
     const MonoTime now = setup_.clock->mono();
-    PoolInput input{*pool, members};
-    for (const auto& volume : view.list<ReplicatedVolume>(""))
+    PoolInput input{.pool = *pool, .members = members, .host = setup_.node};
+    for (const auto& volume : view.list<ReplicatedVolume>("")) {
+      input.writers.insert(volume->status.writer.node);
       if (volume->status.pool.empty() || volume->status.pool == pool->spec.id)
         input.reserved_bytes += volume->status.reservedBytes;
+    }
     input.long_down = long_down(pool->status, *history_.pending, now);
     const PoolDecision decision = decide_pool(input, *history_.pending);
     if (decision.status != pool->status) {
@@ -134,6 +169,7 @@ class PoolSync final : public node::Sync {
   const StorageSetup setup_;
   CheckHistory history_;
   int64_t generation_ = 0;  // of the pool at the last check
+  std::vector<PoolNode> nodes_;
   StatusWrites writes_;
 };
 

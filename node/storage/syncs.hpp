@@ -19,6 +19,7 @@ struct StorageSetup {
   const Clock* clock = nullptr;  // must outlive the Syncs
   // Returns the bytes that must stay free on a disk of this size.
   std::function<uint64_t(uint64_t disk_bytes)> reserve;
+  std::function<bool(const NodeName&)> is_connected;
 };
 
 // Only for replicas.

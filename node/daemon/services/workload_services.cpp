@@ -53,13 +53,15 @@ void publish_authorities(const Parts& node, ControlPlaneSetup& setup) {
 void add_storage_syncs(Parts& node, std::vector<node::SyncSpec>& syncs) {
   using namespace replicated;
   const agent::AgentSetup& agent = node.agents->own_setup();
-  const StorageSetup setup{.node = node.options.name,
-                           .program = runtime::beside_own_executable(step_program),
-                           .volumes_dir = node.options.volumes_path(),
-                           .writer = agent.writer,
-                           .runtime = agent.runtime.ref,
-                           .clock = &node.clock,
-                           .reserve = node.images->setup().reserve};
+  const StorageSetup setup{
+      .node = node.options.name,
+      .program = runtime::beside_own_executable(step_program),
+      .volumes_dir = node.options.volumes_path(),
+      .writer = agent.writer,
+      .runtime = agent.runtime.ref,
+      .clock = &node.clock,
+      .reserve = node.images->setup().reserve,
+      .is_connected = std::bind_front(&cluster::Cluster::connected, node.cluster.get())};
   if (!node.state->self().worker)
     for (const auto make : {monitor_sync, disk_sync, pool_sync, image_sync})
       syncs.push_back(make(setup));

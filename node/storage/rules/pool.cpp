@@ -1,6 +1,7 @@
 #include "node/storage/rules/pool.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
 
 #include "actors/cluster/rules/placement.hpp"
@@ -14,6 +15,7 @@ constexpr double usable_part = 0.8;
 constexpr int64_t metadata_bytes = 256 << 20;
 // With more than three disks, chance gives some of them this much more than their share.
 constexpr double imbalance = 1.3;
+constexpr int placement_groups = 32;  // as in shoal_ceph/cluster.py
 
 int64_t usable(int64_t disk_bytes) {
   return std::max<int64_t>(int64_t(double(disk_bytes) * usable_part) - metadata_bytes, 0);
@@ -33,7 +35,8 @@ std::vector<std::string> spare_nodes(const PoolInput& input, const StoragePoolSt
   std::vector<std::string> spare;
   for (const PoolNode& node : status.nodes)
     if (takes_part(input, node.name) && !input.members.at(node.name).dead && !node.disk.empty() &&
-        node.problem.empty() && !std::ranges::count(status.monitors, node.name, &PoolMonitor::node))
+        node.name != status.isolated && node.problem.empty() &&
+        !std::ranges::count(status.monitors, node.name, &PoolMonitor::node))
       spare.push_back(node.name);
   return spare;
 }
@@ -46,13 +49,14 @@ void add_monitor(const PoolInput& input, const std::string& node, StoragePoolSta
 }
 
 // A monitor that is up leaves after its successor has joined. One that is down leaves first, so
-// that the quorum never depends on a newcomer.
+// that the quorum never depends on a newcomer. Its own node can get the successor.
 void decide_monitors(const PoolInput& input, const Observation& seen, PoolDecision& decision) {
   StoragePoolStatus& status = decision.status;
   const bool has_spare = !spare_nodes(input, status).empty();
   const auto leaves = [&](const PoolMonitor& each) {
     return !takes_part(input, each.node) || input.members.at(each.node).host != each.address ||
-           (has_spare && input.long_down.contains(each.name));
+           (input.long_down.contains(each.name) &&
+            (has_spare || !input.members.at(each.node).dead));
   };
   const auto staying = [&] { return std::ranges::count_if(status.monitors, std::not_fn(leaves)); };
   for (PoolMonitor& joining : std::exchange(status.monitors, seen.monitors))
@@ -79,6 +83,16 @@ bool is_abandoned(const PoolInput& input, const PoolDisk& disk) {
          !std::ranges::count(input.pool.status.nodes, disk.uuid, &PoolNode::disk);
 }
 
+// By chance, a small disk can get several times its share of the placement groups.
+bool is_large_enough(int64_t bytes, const std::vector<int64_t>& others, int64_t reserved_bytes) {
+  if (others.size() < wanted_copies) return usable(bytes) >= reserved_bytes;
+  const double groups = placement_groups * wanted_copies * double(bytes) /
+                        std::accumulate(others.begin(), others.end(), double(bytes));
+  const double share_max = std::min((groups + 3 * std::sqrt(groups) + 1) / placement_groups, 1.0);
+  return bytes >= std::ranges::min(others) ||
+         double(usable(bytes)) >= share_max * double(reserved_bytes);
+}
+
 // Data moves only to disks that have room for all volumes at their full size.
 void decide_disks(const PoolInput& input, PoolDecision& decision) {
   auto& [status, changes] = decision;
@@ -91,10 +105,12 @@ void decide_disks(const PoolInput& input, PoolDecision& decision) {
     if (disk.draining && abandoned) {
       if (status.health.settled) changes.purge_disk = disk.uuid;
     } else if (disk.draining && disk.up) {
-      if (sizes.size() >= wanted_copies || usable(disk.bytes) >= input.reserved_bytes)
+      if (is_large_enough(disk.bytes, sizes, input.reserved_bytes))
         changes.weights[disk.uuid] = disk.bytes;
       else
-        add_problem(status.health, "the disk of " + disk.node + " is too small for the volumes");
+        add_problem(status.health, "the disk of " + disk.node +
+                                       " is too small for the volumes; add the node to "
+                                       "spec.excludedNodes of the StoragePool");
     } else if (!disk.draining && (abandoned || input.long_down.contains(disk.uuid))) {
       if (has_room)
         changes.weights[disk.uuid] = 0;
@@ -114,6 +130,46 @@ int64_t measured_capacity(const Observation& seen) {
       capacity = std::min(capacity.value_or(INT64_MAX),
                           int64_t(double(usable(disk.bytes)) / share->second));
   return capacity.value_or(0);
+}
+
+// Returns both ends of each broken link between running nodes.
+std::multiset<std::string> ends_of_broken_links(const StoragePool& pool,
+                                                const cluster::Members& members) {
+  const auto runs = [&](const std::string& node) {
+    return members.contains(node) && !members.at(node).dead;
+  };
+  std::multiset<std::string> ends;
+  for (const PoolNode& node : pool.status.nodes)
+    for (const std::string& other : node.unreachable)
+      if (runs(node.name) && !members.at(node.name).stalled && runs(other))
+        ends.insert({node.name, other});
+  return ends;
+}
+
+// Ceph keeps both disks up while a third one reaches them, and then all volumes wait.
+void decide_isolation(const PoolInput& input, StoragePoolStatus& status) {
+  const auto ends = ends_of_broken_links(input.pool, input.members);
+  if (ends.empty()) return status.isolated.clear();
+  status.isolated = std::ranges::max(ends, {}, [&](const std::string& node) {
+    return std::tuple(ends.count(node), input.members.at(node).stalled, node == status.isolated,
+                      -int64_t(input.writers.count(node)));
+  });
+  status.health.settled = false;
+  add_problem(status.health,
+              status.isolated +
+                  " cannot reach all other disks, so its own is not "
+                  "used, and the volumes of its pods wait; repair the network, or stop that node");
+}
+
+// Returns the best nodes that could be the host.
+std::vector<NodeName> host_candidates(const StoragePool& pool, const cluster::Members& members) {
+  std::map<int, std::vector<NodeName>> by_troubles;
+  const auto live = cluster::shard_hosts(members);
+  const auto ends = ends_of_broken_links(pool, members);
+  for (const PoolNode& node : pool.status.nodes)
+    if (!node.disk.empty() && std::ranges::count(live, node.name))
+      by_troubles[!node.problem.empty() + ends.contains(node.name)].push_back(node.name);
+  return by_troubles.empty() ? std::vector<NodeName>() : by_troubles.begin()->second;
 }
 
 }  // namespace
@@ -139,7 +195,12 @@ PoolDecision decide_pool(const PoolInput& input, const Observation& seen) {
   if (const auto spare = spare_nodes(input, status);
       status.monitors.empty() && spare.size() >= wanted_copies)
     for (int i = 0; i < wanted_copies; ++i) add_monitor(input, spare[i], status);
+  decide_isolation(input, status);
+  status.host = input.host;
   if (seen.monitors.empty()) {
+    const auto hosts = host_candidates(input.pool, input.members);
+    if (const auto own = std::ranges::find(hosts, input.host); own != hosts.end())
+      status.host = own + 1 == hosts.end() ? hosts.front() : own[1];
     for (PoolMonitor& monitor : status.monitors) monitor.inQuorum = false;
     return decision;
   }
@@ -159,12 +220,9 @@ PoolDecision decide_pool(const PoolInput& input, const Observation& seen) {
 }
 
 std::string pool_host(const StoragePool& pool, const cluster::Members& members) {
-  std::vector<NodeName> able, others;
-  const auto live = cluster::shard_hosts(members);
-  for (const PoolNode& node : pool.status.nodes)
-    if (!node.disk.empty() && std::ranges::count(live, node.name))
-      (node.problem.empty() ? able : others).push_back(node.name);
-  return cluster::host_of(pool_name, able.empty() ? others : able);
+  const auto hosts = host_candidates(pool, members);
+  if (std::ranges::count(hosts, pool.status.host)) return pool.status.host;
+  return hosts.empty() ? "" : hosts.front();
 }
 
 }  // namespace shoal::replicated

@@ -25,6 +25,8 @@ struct PoolInput {
   // The names of monitors and the UUIDs of disks that have been down for so long that other nodes
   // should replace them.
   std::set<std::string> long_down;
+  std::string host;                    // the node that has made the check
+  std::multiset<std::string> writers;  // the node of each attached volume
 };
 
 struct PoolChanges {

@@ -111,7 +111,39 @@ TEST_F(Pool, ADeadNodeIsReplacedLateAndKeepsItsDisk) {
 TEST_F(Pool, WithoutASpareNodeADeadOneStays) {
   fail_a();
   input.long_down = {"a.1", "disk-a"};
+  input.members["a"].dead = true;
   EXPECT_EQ(decide(), PoolChanges());
+  input.members["a"].dead = false;  // so its monitor is damaged
+  EXPECT_EQ(decide(), (PoolChanges{.remove_monitor = "a.1"}));
+}
+
+TEST_F(Pool, AnotherNodeRepeatsAFailedCheck) {
+  seen = {};
+  for (const char* next : {"b", "c", "a"}) {
+    input.host = pool_host(input.pool, input.members);
+    decide();
+    EXPECT_EQ(pool_host(input.pool, input.members), next);
+  }
+}
+
+TEST_F(Pool, OneEndOfABrokenLinkIsIsolated) {
+  status.nodes[0].unreachable = {"b"};
+  input.writers = {"a"};
+  decide();
+  EXPECT_EQ(status.isolated, "b");
+  EXPECT_EQ(pool_host(input.pool, input.members), "c");
+  input.members["b"].dead = true;
+  decide();
+  EXPECT_EQ(status.isolated, "");
+}
+
+TEST_F(Pool, ASmallDiskDoesNotJoinAFullPool) {
+  for (auto& disk : seen.disks) disk.bytes = 100 * gib;
+  add_node("d").draining = true;
+  input.reserved_bytes = 79 * gib;
+  EXPECT_EQ(decide().weights, Weights());
+  input.reserved_bytes = 20 * gib;
+  EXPECT_EQ(decide().weights, (Weights{{"disk-d", 10 * gib}}));
 }
 
 TEST_F(Pool, ANewAddressNeedsANewMonitor) {

@@ -8,6 +8,8 @@ from shoal_ceph.system import Failure
 
 POOL, IMAGE = "shoal", "image"
 PLACEMENT_GROUPS = 32
+IMAGE_BYTES, OBJECT_BYTES = 1 << 44, 4 << 20
+FEATURES = 1  # only layering
 MONITOR_PORT = 3300  # the ports are also in schema/kinds/replicated/replicated_names.hpp
 
 SETTINGS = {
@@ -81,6 +83,21 @@ class Cluster:
         objects = self.rados.open_ioctx(POOL)
         objects.set_namespace(volume)
         return objects
+
+
+def image_id(objects):
+    return objects.read(f"rbd_id.{IMAGE}")[4:].decode()
+
+
+def checked(objects):
+    """A writer can change the header of its image. With a parent or a migration, librbd would open other images or local files."""
+    import rados
+    with rados.ReadOpCtx() as read:
+        values, _ = objects.get_omap_vals_by_keys(read, ("features", "parent", "migration"))
+        objects.operate_read_op(read, f"rbd_header.{image_id(objects)}")
+        if dict(values) != {"features": FEATURES.to_bytes(8, "little")}:
+            raise Failure("somebody has changed the header of the image; use `shoal volume restore --to`")
+    return objects
 
 
 def output_of(prefix, answer):

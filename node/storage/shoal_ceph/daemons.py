@@ -168,21 +168,27 @@ def create_disk(request, record):
     save(record)
 
 
-def start_disk(request, record):
-    def is_own(device):
+def find_device(request, record):
+    """Returns the device that has the node's data, or None. Names such as /dev/sdb can change at each start of the machine."""
+    for device in [request.device, record["device"], *(f"/dev/{name}" for name in os.listdir("/sys/class/block"))]:
+        backing = pathlib.Path("/sys/class/block", os.path.basename(device), "loop/backing_file")
         with contextlib.suppress(Failure, OSError):
-            return owner_of(device) == record["uuid"]
-        return False
+            is_volume = device.startswith(("/dev/nbd", "/dev/rbd")) or (backing.exists() and backing.read_text().endswith("/image\n"))
+            if not is_volume and owner_of(device) == record["uuid"]:  # a volume can hang
+                return device
+    return None
 
+
+def start_disk(request, record):
     if record["device"]:
-        if request.device != record["device"] and is_own(request.device):
-            record["device"] = request.device
+        if not (device := find_device(request, record)):
+            raise Failure(f"no device has the data that was on {record['device']}; if you have replaced the disk, pass the new one to "
+                          "`shoal storage enable --disk` by another name, such as one in /dev/disk/by-id")
+        if device == request.device != record["device"]:
+            record["device"] = device
             save(record)
-        if not is_own(record["device"]):
-            raise Failure(f"{record['device']} no longer has the data of this node; if its name has changed, pass the new one to "
-                          "`shoal storage enable --disk`")
         if not pid_of("ceph-osd"):
-            link_device(record["device"])
+            link_device(device)
     start("ceph-osd", record["number"], "--no-mon-config", "--public-addr", request.address, "--cluster-addr", request.address)
     if request.device != record["device"] and request.wanted:
         raise Failure(f"the node already stores data in {record['device'] or 'a file'}; to change that, first add it to "
@@ -200,6 +206,12 @@ def run_disk(request):
             erase_disk(record)
             os.remove("record.json")
             record = {}
+    if "number" in record and record["device"] and request.device not in ("", record["device"]) and not find_device(request, record):
+        check_machine(request)
+        stop_daemon("ceph-osd")
+        with contextlib.suppress(FileNotFoundError):
+            os.rename("data", f"replaced-{record['uuid']}")
+        record = {}
     if not record and request.wanted:
         check_machine(request)
         key = base64.b64encode(struct.pack("<HQH", 1, 0, 16) + os.urandom(16)).decode()

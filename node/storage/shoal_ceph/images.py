@@ -10,10 +10,9 @@ import contextlib
 import rados
 import rbd
 
-from shoal_ceph.cluster import IMAGE, POOL, Cluster, volume_user
+from shoal_ceph.cluster import FEATURES, IMAGE, IMAGE_BYTES, OBJECT_BYTES, POOL, Cluster, checked, volume_user
 from shoal_ceph.system import Failure
 
-IMAGE_BYTES, OBJECT_BYTES = 1 << 44, 4 << 20
 THREADS = 4
 # A client that was killed can only have bytes in the buffers of its sockets. Any other may return at any time.
 BLOCK_STOPPED_S, BLOCK_RUNNING_S = 3600, 10 * 365 * 86400
@@ -60,7 +59,7 @@ def for_each(items, work):
 
 def source_objects(cluster, request):
     user = volume_user(request.source, "copy")
-    return Cluster(request, user, key_of(cluster, request.source, "copy"), timeout_s=60).objects_of(request.source)
+    return checked(Cluster(request, user, key_of(cluster, request.source, "copy"), timeout_s=60).objects_of(request.source))
 
 
 def copy_data(request, source, target):
@@ -88,7 +87,7 @@ def end_copy(cluster, request, objects):
         if address not in (COMPLETE, cluster.rados.get_addrs()):
             block(cluster, address, BLOCK_RUNNING_S)
     if rbd.RBD().namespace_exists(objects, request.source):
-        with contextlib.suppress(rbd.ImageNotFound), rbd.Image(source_objects(cluster, request), IMAGE) as image:
+        with contextlib.suppress(rbd.ImageNotFound, rados.ObjectNotFound), rbd.Image(source_objects(cluster, request), IMAGE) as image:
             image.remove_snap(request.volume)
 
 
@@ -99,11 +98,11 @@ def create(request):
         rbd.RBD().namespace_create(cluster.objects_of(""), request.volume)
     objects = cluster.objects_of(request.volume)
     try:
-        rbd.RBD().create(objects, IMAGE, IMAGE_BYTES, old_format=False, features=rbd.RBD_FEATURE_LAYERING)
+        rbd.RBD().create(objects, IMAGE, IMAGE_BYTES, old_format=False, features=FEATURES)
     except rbd.ImageExists:
         try:
-            rbd.Image(objects, IMAGE, read_only=True).close()
-        except rbd.ImageNotFound:  # an earlier attempt has left a name without an image
+            checked(objects)
+        except rados.ObjectNotFound:  # an earlier attempt has left a name without an image
             for name in (f"rbd_id.{IMAGE}", "rbd_directory"):
                 remove_object(objects, name)
             raise

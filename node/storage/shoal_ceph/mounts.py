@@ -16,16 +16,14 @@ import struct
 import subprocess
 import tempfile
 
-from shoal_ceph.cluster import IMAGE, POOL, Cluster, configuration, volume_user
-from shoal_ceph.system import (LIBC, Failure, await_daemon, enter, opened, pid_of, read_record, run, start_daemon, stop_daemon,
-                               sync_file_system, wait_for, write_file)
+from shoal_ceph.cluster import IMAGE, POOL, Cluster, checked, configuration, volume_user
+from shoal_ceph.system import (BLOCK_BYTES, LIBC, Failure, await_daemon, enter, ext4_bytes, opened, pid_of, read_record, run,
+                               start_daemon, stop_daemon, sync_file_system, wait_for, write_file)
 
 SOCKET = "/proc/self/cwd/socket"  # the real path may be too long for a socket
-BLOCK_BYTES = 4096
 # From the kernel's headers.
 LOOP_CTL_GET_FREE, LOOP_CONFIGURE, LO_FLAGS_AUTOCLEAR, LO_FLAGS_DIRECT_IO = 0x4C82, 0x4C0A, 4, 16
 MNT_DETACH, UMOUNT_NOFOLLOW, CAP_SYS_RESOURCE = 2, 8, 24
-EXT4_MAGIC = 0xEF53
 
 
 def folder_of(request):
@@ -85,7 +83,7 @@ def connect(request):
     write_file("record.json", json.dumps(record))
     write_file("ceph.conf", configuration(request, key=request.key, keyring="/dev/null"))
     cluster = Cluster(request, volume_user(request.volume, request.epoch), timeout_s=30)
-    image = rbd.Image(cluster.objects_of(request.volume), IMAGE, read_only=True)
+    image = rbd.Image(checked(cluster.objects_of(request.volume)), IMAGE, read_only=True)
     device = start_client(request)
 
     # Each client that can write watches the image. Blocked and dead ones vanish from the list.
@@ -117,10 +115,8 @@ def attach_loop_device():
 
 
 def file_system_bytes(device):
-    """Returns 0 if the device has no ext4."""
     with opened(device) as descriptor:
-        low, magic, high = struct.unpack_from("<4xI48xH278xI", os.pread(descriptor, 1024, 1024))
-    return (high << 32 | low) * BLOCK_BYTES if magic == EXT4_MAGIC else 0
+        return ext4_bytes(os.pread(descriptor, BLOCK_BYTES, 0))
 
 
 def grows_while_mounted():
@@ -141,7 +137,11 @@ def prepare_file_system(device, request):
             "-E", "nodiscard,assume_storage_prezeroed=1", device, request.bytes // BLOCK_BYTES)
         return
     grow_now = is_too_small(device, request) and not grows_while_mounted()
-    run("e2fsck", "-pf" if grow_now else "-p", device, accept=(0, 1))
+    try:
+        run("e2fsck", "-fy" if request.repair else "-fp" if grow_now else "-p", device, accept=(0, 1))
+    except Failure as error:
+        raise Failure(f"{error}; for a repair that can lose files, run `kubectl annotate replicatedvolume {request.volume} "
+                      "shoal.dev/repair=true`") from error
     if grow_now:
         run("resize2fs", device, request.bytes // BLOCK_BYTES)
 
@@ -171,6 +171,8 @@ def mount(request):
         run("mount", "-t", "ext4", "-o", "nodev,errors=remount-ro,_netdev", device, "mount")
     if "mounted_bytes" not in record:
         prepare_folders(request)
+        errors = pathlib.Path("/sys/fs/ext4", os.path.basename(device), "errors_count")
+        record.update(errors_file=str(errors), errors=errors.read_text())
     if is_too_small(device, request):
         write_file("record.json", json.dumps({"mounted_bytes": file_system_bytes(device), **record}))
         if not grows_while_mounted():

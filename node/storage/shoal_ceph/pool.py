@@ -3,13 +3,20 @@
 The state comes from the disks themselves, so Ceph needs no manager daemon.
 """
 import json
+import pathlib
+import tempfile
+import time
 
-from shoal_ceph.cluster import PLACEMENT_GROUPS, POOL, Cluster, output_of
-from shoal_ceph.system import Failure
+import rados
+import rbd
+
+from shoal_ceph.cluster import IMAGE_BYTES, OBJECT_BYTES, PLACEMENT_GROUPS, POOL, Cluster, image_id, output_of
+from shoal_ceph.system import BLOCK_BYTES, Failure, ext4_bytes, run
 
 COPIES = 3
+QUERIES_S = 8
 WARNINGS = ["MON_CLOCK_SKEW", "MON_DISK_CRIT", "OSD_FULL", "OSD_BACKFILLFULL", "OSD_NEARFULL"]
-OBJECT_BYTES = 4 << 20
+VOLUME_BYTES_MIN = 64 << 20
 
 
 def remove_monitor(cluster, name):
@@ -25,7 +32,42 @@ def purge_disk(cluster, number):
     cluster.command("osd purge-actual", id=number, yes_i_really_mean_it=True)
 
 
+def isolate(cluster, node, osd_map, disks):
+    """Keeps the disks of this node down, and lets all others start."""
+    for each in osd_map["osds"]:
+        disk = disks[each["osd"]]
+        wanted = bool(node) and disk["node"] == node
+        if wanted != ("noup" in each["state"]):
+            cluster.command("osd set-group" if wanted else "osd unset-group", flags="noup", who=[f"osd.{each['osd']}"])
+        if wanted and disk["up"]:
+            cluster.command("osd down", ids=[str(each["osd"])])
+            disk["up"] = False
+
+
+def compare_images(cluster, volumes):
+    """`volumes` has the uid of each volume that must have an image, and "" for the others."""
+    def size_of(name):
+        objects = cluster.objects_of(name)
+        try:
+            size = ext4_bytes(objects.read(f"rbd_data.{image_id(objects)}.{0:016x}", BLOCK_BYTES))
+        except rados.ObjectNotFound:
+            size = 0
+        return min(max(size + -size % OBJECT_BYTES, VOLUME_BYTES_MIN), IMAGE_BYTES)
+
+    images = set(rbd.RBD().namespace_list(cluster.objects_of("")))
+    return {"missing": [{"name": name, "uid": uid} for name, uid in volumes.items() if uid and name not in images],
+            "unknown": [{"name": name, "bytes": size_of(name)} for name in images - volumes.keys()]}
+
+
 def create_pool(cluster):
+    # With the default of 50 tries, some data would never get its copy on a disk that is much smaller than the others.
+    with tempfile.TemporaryDirectory() as folder:
+        rules = pathlib.Path(folder, "rules")
+        rules.write_bytes(cluster.command("osd getcrushmap"))
+        run("crushtool", "-i", rules, "--set-choose-total-tries", 10000, "-o", rules)
+        cluster.command("osd setcrushmap", rules.read_bytes())
+    # The classic strategy elects again and again while two monitors cannot reach each other.
+    cluster.command("mon set election_strategy", strategy="connectivity")
     cluster.command("osd pool create", pool=POOL, pg_num=PLACEMENT_GROUPS, pgp_num=PLACEMENT_GROUPS, size=COPIES, autoscale_mode="off")
 
 
@@ -57,13 +99,17 @@ def read_group(cluster, name, disks):
     complete = map(int, stats["avail_no_missing"]) if "degraded" in states else group["acting"]
     copies = sum(disks[number]["up"] for number in complete)
     objects = stats["stat_sum"]["num_objects_degraded"] + stats["stat_sum"]["num_objects_misplaced"]
-    return {"copies": copies if "active" in states else min(copies, 1), "repair_bytes": objects * OBJECT_BYTES,
-            "settled": copies >= COPIES and "clean" in states and "remapped" not in states, "damaged": "inconsistent" in states}
+    return {"copies": copies if "active" in states and "laggy" not in states else min(copies, 1), "repair_bytes": objects * OBJECT_BYTES,
+            "settled": copies >= COPIES and "clean" in states and not states & {"remapped", "laggy"}, "damaged": "inconsistent" in states}
 
 
 def read_health(cluster, pool, disks):
+    groups, deadline = [], time.monotonic() + QUERIES_S
     try:
-        groups = [read_group(cluster, f"{pool['pool']}.{number:x}", disks) for number in range(pool["pg_num"])]
+        for number in range(pool["pg_num"]):
+            groups.append(read_group(cluster, f"{pool['pool']}.{number:x}", disks))
+            if time.monotonic() > deadline:
+                raise Failure()
     except Failure:
         return {"problem": "a disk does not answer, so the number of copies is unknown"}
     checks = cluster.read("health")["checks"]
@@ -85,6 +131,7 @@ def check_pool(request):
             cluster.command("osd crush reweight", name=f"osd.{disk['osd']}", weight=request.weights[disk["uuid"]] / (1 << 40))
     osd_map = cluster.read("osd dump")
     disks = read_disks(cluster, osd_map)
+    isolate(cluster, request.isolate, osd_map, disks)
     for disk in disks.values():
         if disk["up"]:
             measure_disk(cluster, disk)
@@ -100,4 +147,5 @@ def check_pool(request):
     monitors = [{"name": each["name"], "node": each["name"].rpartition(".")[0], "address": each["public_addr"].split(":")[0],
                  "inQuorum": each["name"] in status["quorum_names"]} for each in status["monmap"]["mons"]]
     return {"monitors": monitors, "disks": list(disks.values()), "health": health,
+            **(compare_images(cluster, request.volumes) if health.get("copies", 0) >= 2 else {}),
             "shares": {each["uuid"]: each["groups"] / PLACEMENT_GROUPS for each in disks.values()}}

@@ -20,6 +20,7 @@ PR_SET_IO_FLUSHER = 57
 PROGRAMS = ["ceph-mon", "ceph-osd", "qemu-nbd", "nbdfuse", "mkfs.ext4"]
 INHERITED_VARIABLES = ["PATH", "SHOAL_LOCAL_NODE"]
 QUOTED_LENGTH_MAX = 300
+EXT4_MAGIC, BLOCK_BYTES = 0xEF53, 4096
 
 
 class Failure(Exception):
@@ -71,6 +72,12 @@ def sync_file_system(path):
     with opened(path) as descriptor:
         if LIBC.syncfs(descriptor) != 0:
             raise Failure(f"cannot flush {os.path.abspath(path)}: {os.strerror(ctypes.get_errno())}")
+
+
+def ext4_bytes(first_block):
+    """Returns the size of the file system that begins with these bytes, or 0 if it is no ext4."""
+    low, magic, high = struct.unpack_from("<4xI48xH278xI", first_block.ljust(BLOCK_BYTES, b"\0"), 1024)
+    return (high << 32 | low) * BLOCK_BYTES if magic == EXT4_MAGIC else 0
 
 
 def write_file(path, content, mode=0o600, synced=False):

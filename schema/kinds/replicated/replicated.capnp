@@ -63,6 +63,10 @@ struct StoragePoolStatus {
   # The total size that volumes may have. It is 0 until the pool can store data.
   health @7 :PoolHealth $Api.proto(8) $Api.always;
   # The result of the last check.
+  host @8 :Text $Api.proto(9);
+  # The node that should make the next check. It changes when a check gets no answer.
+  isolated @9 :Text $Api.proto(10);
+  # The node whose disk is kept down, because its link to another running node is broken.
 }
 
 struct PoolNode {
@@ -75,6 +79,8 @@ struct PoolNode {
   # Why the node cannot contribute a disk, and what to do. Empty if it can.
   disk @3 :Text $Api.proto(4);
   # The UUID of its disk, once it has one.
+  unreachable @4 :List(Text) $Api.proto(5);
+  # The running nodes with disks that it has not reached for some seconds.
 }
 
 struct PoolMonitor {
@@ -158,7 +164,8 @@ struct ReplicatedVolumeStatus {
   reservedBytes @0 :Int64 $Api.proto(1);
   # The space that the pool has granted. Nothing is created while it is 0.
   pool @1 :Text $Api.proto(2);
-  # The id of the pool that has the image. Empty until the image is complete.
+  # The id of the pool that has the image. Empty until the image is complete. It is "deleted" if
+  # the image no longer exists, because the cluster has gone back to a backup.
   fileSystemBytes @2 :Int64 $Api.proto(3);
   # The size of its file system. It is 0 until that exists.
   writer @3 :VolumeWriter $Api.proto(4) $Api.always;
