@@ -1,0 +1,130 @@
+"""Claims, snapshots and backups of the class replicated, with Ceph on three replicas and the worker n4.
+
+    claims_test.py SHOAL-BINARY [NAMES OF TESTS]
+"""
+import base64
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+from harness.local_cluster import inside
+from harness.pod_cluster import CORE
+from harness.s3_server import BUCKET, CREDENTIALS, TlsBucket
+from harness.storage_cluster import CLAIMS, POOL, REPLICATED, StorageCluster
+from harness.waiting import until
+
+SNAPSHOT_GROUP = "snapshot.storage.k8s.io"
+SNAPSHOTS = f"/apis/{SNAPSHOT_GROUP}/v1/namespaces/default/volumesnapshots"
+WORKER = "n4"
+SLOW = {"timeout_s": 180, "every_s": 0.3}
+
+
+class ReplicatedVolumes(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = StorageCluster(SHOAL, "claims", 4, workers=1)
+        cls.addClassCleanup(cls.cluster.down)
+        cls.api = cls.cluster.api
+        cls.cluster.enable()
+
+    def tearDown(self):
+        for collection in (f"{CORE}/pods", SNAPSHOTS, CLAIMS):
+            self.api.call("DELETE", collection)
+        until("all images are deleted", lambda: self.api.get(REPLICATED)["items"], lambda items: not items, **SLOW)
+
+    def shoal(self, *words, code=0):
+        done = subprocess.run([SHOAL, *map(str, words), "--name", self.cluster.name], env={**self.cluster.environment, **CREDENTIALS},
+                              capture_output=True, text=True, timeout=600, check=False)
+        self.assertEqual(code, done.returncode, done.stdout + done.stderr)
+        return done.stderr if code else done.stdout
+
+    def read(self, claim):
+        return self.cluster.run_on(claim, "cat /data/file").strip()
+
+    def hold(self, claim, text):
+        """Starts a pod on the worker that writes the text, and keeps running."""
+        script = f"echo {text} >/data/file && sync -f /data/file && echo written && exec sleep 3600"
+        container = {"name": "main", "image": "none", "command": ["sh", "-c", script], "volumeMounts": [{"name": "data", "mountPath": "/data"}]}
+        self.cluster.create(f"{CORE}/pods", claim, {"nodeName": WORKER, "containers": [container], "terminationGracePeriodSeconds": 1,
+                                                    "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": claim}}]})
+        until(f"{claim} is written", lambda: "written" in self.api.get(f"{CORE}/pods/{claim}/log"), **SLOW)
+
+    def await_idle(self, claim):
+        volume = self.cluster.volume_of(claim)
+        until(f"{claim} has no writer", lambda: self.cluster.writer_of(volume), lambda writer: "phase" not in writer, **SLOW)
+
+    def fence_secretly(self, claim):
+        """Blocks the writer in Ceph. Like a node that is cut off, it does not learn of that."""
+        pool, volume = self.api.get(POOL)["status"], self.cluster.volume_of(claim)
+        key = self.api.get(f"/api/v1/namespaces/kube-system/secrets/shoal-pool-{pool['id']}")["data"]["key"]
+        request = {**pool, **self.cluster.writer_of(volume), "volume": volume, "stopped": False, "key": base64.b64decode(key).decode()}
+        with inside(self.cluster.networks["n1"]):
+            subprocess.run([f"{SHOAL}-ceph", "fence", "."], input=json.dumps(request), text=True, stdout=subprocess.DEVNULL, check=True)
+
+    def test_a_size_is_enforced_and_grows_while_the_pool_has_room(self):
+        self.cluster.claim("small", "64Mi")
+        self.assertIn("No space left", self.cluster.run_on("small", "echo kept >/data/file; ! fallocate -l 80M /data/large"))
+        self.await_idle("small")
+        self.cluster.patch(f"{CLAIMS}/small", {"spec": {"resources": {"requests": {"storage": "1Ti"}}}})
+        self.cluster.wait_for_event("small", "VolumeResizeFailed: the storage pool is full")
+        self.cluster.patch(f"{CLAIMS}/small", {"spec": {"resources": {"requests": {"storage": "128Mi"}}}})
+        until("only the file system must grow", lambda: self.api.get(f"{CLAIMS}/small")["status"]["conditions"][0]["type"] == "FileSystemResizePending")
+        self.assertEqual("kept\n", self.cluster.run_on("small", "fallocate -l 80M /data/large; cat /data/file", nodeName=WORKER))
+        until("the claim has grown", lambda: self.api.get(f"{CLAIMS}/small")["status"]["capacity"]["storage"] == "128Mi")
+
+        self.cluster.claim("all", str(self.api.get(POOL)["status"]["capacityBytes"] - (64 << 20)))
+        self.cluster.wait_for_event("all", "ProvisioningFailed: the storage pool is full")
+        self.api.call("DELETE", f"{CLAIMS}/small")
+        self.cluster.volume_of("all")
+
+    def test_clones_and_snapshots_show_one_instant_and_outlive_their_source(self):
+        self.cluster.claim("source", "64Mi")
+        self.hold("source", "first")
+        self.api.call("POST", SNAPSHOTS, {"apiVersion": f"{SNAPSHOT_GROUP}/v1", "kind": "VolumeSnapshot", "metadata": {"name": "first"},
+                                          "spec": {"source": {"persistentVolumeClaimName": "source"}}})
+        until("the snapshot is ready", lambda: self.api.get(f"{SNAPSHOTS}/first")["status"], lambda status: status["readyToUse"], **SLOW)
+        self.api.call("DELETE", f"{CORE}/pods/source")
+        self.cluster.run_on("source", "echo second >/data/file", nodeName="n1")
+        self.cluster.claim("clone", "128Mi", dataSource={"kind": "PersistentVolumeClaim", "name": "source"})
+        self.cluster.volume_of("clone")
+        self.api.call("DELETE", f"{CLAIMS}/source")
+        self.assertEqual("second\n", self.cluster.run_on("clone", "fallocate -l 80M /data/large; cat /data/file"))
+        self.cluster.claim("earlier", "64Mi", dataSource={"apiGroup": SNAPSHOT_GROUP, "kind": "VolumeSnapshot", "name": "first"})
+        self.assertEqual("first", self.read("earlier"))
+
+    def test_used_and_idle_volumes_are_saved_and_restored(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-test-")))
+        with inside(self.cluster.networks["switch"]):
+            server = TlsBucket(folder, self.cluster.ips["switch"])
+        self.addCleanup(server.stop)
+        self.shoal("backup", "configure", "--s3-url", f"s3://{BUCKET}/prod", "--s3-endpoint", server.endpoint, "--s3-ca", server.ca,
+                   "--interval", "off", "--keep", 1, "--keep-daily", 0)
+        self.cluster.claim("db", "64Mi")
+        self.hold("db", "used")
+        self.shoal("volume", "backup")
+        self.fence_secretly("db")
+        self.assertIn("can no longer write to the volume", self.shoal("volume", "backup", code=1))
+        self.shoal("volume", "restore", "default/db", "--to", "copy")
+        self.assertEqual("used", self.read("copy"))
+        self.api.call("DELETE", f"{CLAIMS}/copy")
+        self.api.call("DELETE", f"{CORE}/pods/db")
+        self.cluster.run_on("db", "echo idle >/data/file")
+        self.await_idle("db")
+        self.shoal("volume", "backup", "default/db")
+        self.await_idle("db")
+        self.assertEqual(1, len(json.loads(self.shoal("volume", "list", "default/db", "-o", "json"))), "the retention spans nodes")
+
+        self.api.call("DELETE", f"{REPLICATED}/{self.cluster.volume_of('db')}")
+        self.cluster.wait_for_event("db", "shoal volume restore default/db")
+        for result in ("restored", "kept"):
+            self.assertEqual([result], [each["result"] for each in json.loads(self.shoal("volume", "restore", "--all", "-o", "json"))])
+        self.assertEqual("idle", self.read("db"))
+
+
+if __name__ == "__main__":
+    SHOAL = os.path.abspath(sys.argv.pop(1))
+    unittest.main()
