@@ -38,6 +38,7 @@ constexpr Plugin table[] = {
     {.name = "ClusterScopedOwners", .validate = check_cluster_scoped_owners},
     {.name = "ClusterSettings", .validate = check_cluster_settings},
     {.name = "BackupSettings", .validate = check_backup_settings},
+    {.name = "ReplicatedData", .validate = protect_replicated_data},
     {.name = "Devices", .validate = check_devices},
     // Policies and webhooks come here: they see what the plugins above have set.
     {.name = "MutatingAdmissionPolicy", .mutate = apply_mutating_policies},

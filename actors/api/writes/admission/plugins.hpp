@@ -77,6 +77,8 @@ Status deny_external_ips(AdmissionRequest& request);
 Status check_external_ip_ownership(AdmissionRequest& request);
 // backup_settings.cpp
 Status check_backup_settings(AdmissionRequest& request);
+// replicated_data.cpp
+Status protect_replicated_data(AdmissionRequest& request);
 // devices.cpp
 Status check_devices(AdmissionRequest& request);
 // mutating_policies.cpp
