@@ -8,12 +8,17 @@
 namespace shoal::agent {
 namespace {
 
-Status check_mounted_for(const objects::View& view, const std::string& name, const core::Pod& pod) {
-  const auto volume = view.get<replicated::ReplicatedVolume>("", name);
+Status check_mounted_for(const objects::View& view, const core::PersistentVolume& bound,
+                         const core::Pod& pod) {
+  const auto volume = view.get<replicated::ReplicatedVolume>("", replicated::handle_of(bound));
   const auto status = volume ? volume->status : replicated::ReplicatedVolumeStatus();
   if (status.writer.phase == replicated::phase::mounted &&
       std::ranges::count(status.writer.pods, pod.metadata.uid))
     return {};
+  if (!status.writer.pods.empty() && !std::ranges::count(status.writer.pods, pod.metadata.uid) &&
+      std::ranges::count(bound.spec.accessModes, "ReadWriteOncePod"))
+    return {Code::unavailable,  // Kubernetes' tests expect these words
+            "volume uses the ReadWriteOncePod access mode and is already in use by another pod"};
   return {Code::unavailable, mount_pending + (status.problem.empty() ? "" : ": " + status.problem)};
 }
 
@@ -46,7 +51,7 @@ Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
     plan.host_path_type = controllers::has_folder(*bound) ? "Directory" : "DirectoryOrCreate";
     plan.read_only |= spec.csi->readOnly;
   } else if (!handle.empty()) {
-    SHOAL_TRY(check_mounted_for(view, handle, pod));
+    SHOAL_TRY(check_mounted_for(view, *bound, pod));
     plan.host_path =
         volumes_dir + "/" + replicated::mount_point(handle) + "/" + replicated::data_folder;
     plan.host_path_type = "Directory";
