@@ -31,6 +31,12 @@ class ReplicatedVolumes(unittest.TestCase):
         cls.api = cls.cluster.api
         cls.cluster.enable()
 
+    def setUp(self):
+        self.label_worker("true")
+
+    def label_worker(self, value):
+        self.cluster.patch(f"/api/v1/nodes/{WORKER}", {"metadata": {"labels": {"node-restriction.kubernetes.io/replicated-volumes": value}}})
+
     def tearDown(self):
         for collection in (f"{CORE}/pods", SNAPSHOTS, CLAIMS):
             self.api.call("DELETE", collection)
@@ -45,25 +51,37 @@ class ReplicatedVolumes(unittest.TestCase):
     def read(self, claim):
         return self.cluster.run_on(claim, "cat /data/file").strip()
 
-    def hold(self, claim, text):
+    def start_writer(self, claim, text):
         """Starts a pod on the worker that writes the text, and keeps running."""
         script = f"echo {text} >/data/file && sync -f /data/file && echo written && exec sleep 3600"
         container = {"name": "main", "image": "none", "command": ["sh", "-c", script], "volumeMounts": [{"name": "data", "mountPath": "/data"}]}
         self.cluster.create(f"{CORE}/pods", claim, {"nodeName": WORKER, "containers": [container], "terminationGracePeriodSeconds": 1,
                                                     "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": claim}}]})
+
+    def hold(self, claim, text):
+        self.start_writer(claim, text)
         until(f"{claim} is written", lambda: "written" in self.api.get(f"{CORE}/pods/{claim}/log"), **SLOW)
 
     def await_idle(self, claim):
         volume = self.cluster.volume_of(claim)
         until(f"{claim} has no writer", lambda: self.cluster.writer_of(volume), lambda writer: "phase" not in writer, **SLOW)
 
-    def fence_secretly(self, claim):
-        """Blocks the writer in Ceph. Like a node that is cut off, it does not learn of that."""
+    def secretly(self, step, claim):
+        """Carries out a step in Ceph, and tells no node."""
         pool, volume = self.api.get(POOL)["status"], self.cluster.volume_of(claim)
         key = self.api.get(f"/api/v1/namespaces/kube-system/secrets/shoal-pool-{pool['id']}")["data"]["key"]
-        request = {**pool, **self.cluster.writer_of(volume), "volume": volume, "stopped": False, "key": base64.b64decode(key).decode()}
+        request = {**pool, **self.cluster.writer_of(volume), "volume": volume, "source": "", "stopped": False,
+                   "key": base64.b64decode(key).decode()}
         with inside(self.cluster.networks["n1"]):
-            subprocess.run([f"{SHOAL}-ceph", "fence", "."], input=json.dumps(request), text=True, stdout=subprocess.DEVNULL, check=True)
+            subprocess.run([f"{SHOAL}-ceph", step, "."], input=json.dumps(request), text=True, stdout=subprocess.DEVNULL, check=True)
+
+    def test_a_worker_without_the_label_gets_no_volume(self):
+        self.label_worker(None)
+        self.cluster.claim("private", "64Mi")
+        volume = self.cluster.volume_of("private")
+        self.start_writer("private", "text")
+        self.cluster.wait_for_event("private", "needs a node with the package shoal-storage and the label")
+        self.assertEqual({"epoch": 0}, self.cluster.writer_of(volume))
 
     def test_a_size_is_enforced_and_grows_while_the_pool_has_room(self):
         self.cluster.claim("small", "64Mi")
@@ -106,7 +124,7 @@ class ReplicatedVolumes(unittest.TestCase):
         self.cluster.claim("db", "64Mi")
         self.hold("db", "used")
         self.shoal("volume", "backup")
-        self.fence_secretly("db")
+        self.secretly("fence", "db")
         self.assertIn("can no longer write to the volume", self.shoal("volume", "backup", code=1))
         self.shoal("volume", "restore", "default/db", "--to", "copy")
         self.assertEqual("used", self.read("copy"))
@@ -118,7 +136,7 @@ class ReplicatedVolumes(unittest.TestCase):
         self.await_idle("db")
         self.assertEqual(1, len(json.loads(self.shoal("volume", "list", "default/db", "-o", "json"))), "the retention spans nodes")
 
-        self.api.call("DELETE", f"{REPLICATED}/{self.cluster.volume_of('db')}")
+        self.secretly("delete", "db")
         self.cluster.wait_for_event("db", "shoal volume restore default/db")
         for result in ("restored", "kept"):
             self.assertEqual([result], [each["result"] for each in json.loads(self.shoal("volume", "restore", "--all", "-o", "json"))])

@@ -264,6 +264,11 @@ core::PersistentVolume replicated_volume_for(const core::PersistentVolumeClaim& 
   source.driver = driver_name;
   source.volumeHandle = name;
   source.fsType = "ext4";
+  auto& term = spec.nodeAffinity.emplace().required.emplace().nodeSelectorTerms.emplace_back();
+  auto& requirement = term.matchExpressions.emplace_back();
+  requirement.key = writer_label;
+  requirement.operator_ = "In";
+  requirement.values = {"true"};
   return volume;
 }
 

@@ -23,11 +23,16 @@ bool has_live_node(const View& view, const std::string& name) {
   return node && is_alive(*node);
 }
 
+bool can_mount(const View& view, const std::string& name) {
+  const auto node = objects::get_node_outline(view, name);
+  return node && is_alive(*node) && has_writer_label(*node);
+}
+
 // A node with a disk has Ceph's programs, and is no worker. Each epoch tries another one.
 std::string node_for_job(const View& view, const StoragePool& pool, const ReplicatedVolume& data) {
   std::vector<std::string> nodes;
   for (const auto& disk : pool.status.disks)
-    if (disk.up && has_live_node(view, disk.node)) nodes.push_back(disk.node);
+    if (disk.up && can_mount(view, disk.node)) nodes.push_back(disk.node);
   const size_t turn = size_t(data.status.writer.epoch) + size_t(data.metadata.name.back());
   return nodes.empty() ? "" : nodes[turn % nodes.size()];
 }
@@ -40,7 +45,7 @@ void add_pods(const View& view, const Claim& claim, Demand& demand) {
   for (const auto& pod : pods) {
     const std::string& node = pod->spec.nodeName;
     if (node.empty() || is_finished(*pod) || awaits_only_finalizers(*pod)) continue;
-    demand.pods.push_back({pod->metadata.uid, node, is_active(*pod) && has_live_node(view, node)});
+    demand.pods.push_back({pod->metadata.uid, node, is_active(*pod) && can_mount(view, node)});
   }
   demand.one_pod |= std::ranges::count(claim.spec.accessModes, "ReadWriteOncePod") > 0;
 }
@@ -62,6 +67,11 @@ Demand demand_for(const View& view, const Space& space, const ReplicatedVolume& 
 }
 
 }  // namespace
+
+bool has_writer_label(const core::Node& node) {
+  const auto* value = node.metadata.labels.get(writer_label);
+  return value && *value == "true";
+}
 
 bool is_alive(const core::Node& node) {
   return std::ranges::none_of(node.status.conditions, [](const auto& each) {

@@ -5,6 +5,7 @@
 #include "actors/controllers/persistent_volume/binder.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
 #include "actors/controllers/replicated_volume/rules/space.hpp"
+#include "actors/controllers/replicated_volume/rules/writer.hpp"
 #include "schema/kinds/core/node.hpp"
 
 namespace shoal::controllers::replicated_volume {
@@ -46,6 +47,7 @@ Plan plan_claim(const View& view, const Claim& claim, WallTime now);
 Plan plan_persistent_volume(const View& view, const PersistentVolume& volume);
 Plan plan_writer(const View& view, ReplicatedVolume data, const Inputs& inputs);
 Plan plan_snapshot_definitions(const View& view);  // creates the missing ones
+bool has_writer_label(const core::Node& node);
 bool is_alive(const core::Node& node);
 
 }  // namespace shoal::controllers::replicated_volume

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/cluster/rules/member.hpp"
 #include "actors/controllers/replicated_volume/parts.hpp"
 
 namespace shoal::controllers::replicated_volume {
@@ -57,6 +58,28 @@ Plan reserve(const Space& space) {
                  "reserve space for " + oldest->metadata.name);
 }
 
+// A node that lacks only the room or the memory for a disk can still mount volumes.
+bool has_ceph(const PoolNode& report) {
+  return report.problem.find("apt-get install") == std::string::npos &&
+         report.problem.find("as root") == std::string::npos;
+}
+
+Plan label_replicas(const View& view, const StoragePool& pool) {
+  Plan plan;
+  for (const PoolNode& report : pool.status.nodes) {
+    const auto node = view.get<core::Node>("", report.name);
+    if (!node || has_writer_label(*node) == has_ceph(report)) continue;
+    // A worker may have the name of a former replica.
+    if (cluster::members_of(view.snapshot())[report.name].worker) continue;
+    core::Node next = *node;
+    next.metadata.labels[writer_label] = "true";
+    if (!has_ceph(report)) next.metadata.labels.erase(writer_label);
+    plan.units.push_back(objects::unit_of(objects::update_of(std::move(next)),
+                                          "say whether " + report.name + " has Ceph"));
+  }
+  return plan;
+}
+
 Plan plan_pool(const View& view) {
   const auto space = view.derived<Space>();
   if (!space->pool) return {};
@@ -69,8 +92,10 @@ Plan plan_pool(const View& view) {
     return plan_of(objects::update_of(std::move(pool)), "the pool has volumes");
   }
   if (!space->pool_problem().empty()) return {};
-  Plan plan = reserve(*space);
-  if (!view.get<storage::StorageClass>("", pool_name)) plan.units.push_back(create_class());
+  Plan plan = label_replicas(view, pool);
+  if (plan.empty() && !view.get<storage::StorageClass>("", pool_name))
+    plan.units.push_back(create_class());
+  for (auto& unit : reserve(*space).units) plan.units.push_back(std::move(unit));
   return plan;
 }
 
@@ -161,10 +186,12 @@ void on_pod(const ObjectChange& seen, const View& view, Names& out) {
 }
 
 void on_node(const ObjectChange& seen, const View& view, Names& out) {
-  const auto lives = [](const objects::BoxPtr& box) {
-    return box && is_alive(box->as<core::Node>());
+  const auto state = [](const objects::BoxPtr& box) {
+    return std::pair(box && is_alive(box->as<core::Node>()),
+                     box && has_writer_label(box->as<core::Node>()));
   };
-  if (lives(seen.before) == lives(seen.after)) return;
+  if (state(seen.before) == state(seen.after)) return;
+  out.push_back(name_of<StoragePool>(pool_name));
   for (const auto& data : view.list<ReplicatedVolume>(""))
     out.push_back(name_of<ReplicatedVolume>(data->metadata.name));
 }

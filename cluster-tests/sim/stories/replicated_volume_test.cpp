@@ -6,11 +6,12 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "actors/controllers/replicated_volume/rules/attachment.hpp"
+#include "actors/controllers/replicated_volume/rules/writer.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
 #include "cluster-tests/sim/harness/faults.hpp"
 #include "cluster-tests/sim/harness/sim_exchange.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/model/walk/json_encode.hpp"
 
@@ -136,6 +137,11 @@ class VolumeRun {
       if (attached_[i]) step_client(*attached_[i]);
       if (!node.up() || mishap(2)) continue;
       const objects::View view(node.store().snapshot(), std::make_shared<objects::Cache>());
+      if (const auto own = view.get<core::Node>("", node.name());
+          own && !own->metadata.labels.contains(replicated::writer_label))
+        send(node, plain_request("PATCH", "/api/v1/nodes/" + node.name(),
+                                 fmt::format(R"({{"metadata":{{"labels":{{"{}":"true"}}}}}})",
+                                             replicated::writer_label)));
       const auto volumes = view.list<ReplicatedVolume>("");
       step_mounts(node, volumes.empty() ? nullptr : &*volumes[0], attached_[i]);
       if (node.serves() && !volumes.empty()) step_images(node, *volumes[0]);

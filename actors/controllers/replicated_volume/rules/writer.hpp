@@ -11,6 +11,10 @@ struct Pod;
 
 namespace shoal::replicated {
 
+// Only nodes with this label and the value "true" become writers. The controller sets it on the
+// replicas that have Ceph's programs. An administrator who sets it on a worker trusts that worker.
+inline constexpr const char* writer_label = "node-restriction.kubernetes.io/replicated-volumes";
+
 // While a PersistentVolume has this annotation, it is attached although no pod uses it.
 inline constexpr const char* backup_due_annotation = "shoal.dev/backup-due";
 
@@ -18,7 +22,7 @@ inline constexpr const char* backup_due_annotation = "shoal.dev/backup-due";
 struct Demand {
   struct Pod {
     std::string uid, node;
-    bool can_start = true;  // it is not terminating, and its node is alive
+    bool can_start = true;  // it is not terminating, and its node is alive and has the label
   };
   std::vector<Pod> pods;  // scheduled and unfinished; the oldest first
   bool one_pod = false;   // ReadWriteOncePod

@@ -4,6 +4,7 @@
 
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
+#include "actors/controllers/replicated_volume/rules/writer.hpp"
 #include "actors/scheduler/model/match.hpp"
 
 namespace shoal::agent {
@@ -40,10 +41,12 @@ Result<objects::Typed<core::PersistentVolume>> bound_volume(const objects::View&
   const auto bound = view.get<core::PersistentVolume>("", claim->spec.volumeName);
   if (claim->status.phase != "Bound" || !bound || !controllers::is_reserved_for(*bound, *claim))
     return error("is not bound");
-  if (!is_reachable(view, *bound, pod.spec.nodeName))
-    return Status(Code::invalid,
-                  "persistentvolume \"" + bound->metadata.name + "\" is on another node");
-  return bound;
+  if (is_reachable(view, *bound, pod.spec.nodeName)) return bound;
+  const std::string why = replicated::handle_of(*bound).empty()
+                              ? "is on another node"
+                              : "needs a node with the package shoal-storage and the label " +
+                                    std::string(replicated::writer_label) + "=true";
+  return Status(Code::invalid, "persistentvolume \"" + bound->metadata.name + "\" " + why);
 }
 
 }  // namespace shoal::agent
