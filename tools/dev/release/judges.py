@@ -106,6 +106,11 @@ JUDGES = [
           "tools/setup --for long; cd cluster-tests/conformance; "
           "./run simulated.txt containers.txt --containers --processes 20 "
           "--only '^(?!.* ImageVolume )' --output \"$OUT\"", SUITE),
+    Judge("conformance-storage", 15,
+          "the external storage tests of Kubernetes with the class replicated, except for three that grow a mounted "
+          "volume, which needs CAP_SYS_RESOURCE",
+          "tools/setup --for long; cd cluster-tests/conformance; ./run storage.txt --storage --processes 4 "
+          "--only '^(?!.*(while pod is using it|expansion of pvcs created))' --output \"$OUT\"", SUITE),
     Judge("conformance-gateway", 6, "the conformance tests of the Gateway API",
           'cluster-tests/gateway-api/run --output "$OUT"', SUITE),
     Judge("differential", 12, "ten minutes of the same requests to kube-apiserver and to shoal",
@@ -121,6 +126,9 @@ JUDGES = [
           'cluster-tests/process/long_chaos --minutes 60 --out "$OUT"', CHAOS),
     Judge("chaos-faults-end", 10, "faults end on time, whichever processes are killed",
           "cluster-tests/process/faults_end", r"^200 of 200 trials passed"),
+
+    Judge("storage-failover", 90, "PostgreSQL on a replicated volume loses no commit in 100 faults",
+          "tools/setup --for long; cluster-tests/storage/run", r"^100 of 100 trials passed"),
 
     *debian(12),
     *debian(13),
