@@ -32,6 +32,8 @@ SETTINGS = {
     # shoal decides where data goes, because Ceph would fill the other disks.
     "mon_osd_down_out_interval": 0, "osd_crush_update_on_start": "false", "osd_class_update_on_start": "false",
     "osd_scrub_auto_repair": "true", "mon_data_avail_crit": 1, "mon_clock_drift_allowed": 0.3, "osd_op_queue": "wpq",
+    # This test of new placement rules may take only as long as mon_lease.
+    "mon_osd_crush_smoke_test": "false",
     # Virtual disks often claim to rotate, which would slow down repairs.
     "osd_recovery_sleep_hdd": 0,
     # They are not needed, and crash on the default CPU model of QEMU.
