@@ -78,6 +78,7 @@ def copy_data(request, source, target):
 
         for_each(offsets, copy_object)
         new.flush()
+    checked(source)  # fails if its deletion has begun
 
 
 def end_copy(cluster, request, objects):
@@ -128,6 +129,7 @@ def delete(request):
     for each in cluster.read("auth ls")["auth_dump"]:
         if each["entity"].startswith(volume_user(request.volume, "")):
             remove_user(cluster, each["entity"])
+    remove_object(objects, f"rbd_id.{IMAGE}")
     for_each((each.key for each in objects.list_objects()), lambda name: remove_object(objects, name))
     with contextlib.suppress(rbd.ImageNotFound):
         rbd.RBD().namespace_remove(cluster.objects_of(""), request.volume)

@@ -62,9 +62,9 @@ std::string Space::pool_problem() const {
 
 std::string Space::refusal(const ReplicatedVolume& volume) const {
   if (std::string problem = pool_problem(); !problem.empty()) return problem;
-  if (const ReplicatedVolume* source = find(volume.spec.source); volume.status.reservedBytes == 0 &&
-                                                                 !volume.spec.source.empty() &&
-                                                                 (!source || !is_usable(*source)))
+  const ReplicatedVolume* source = find(volume.spec.source);  // a deleted one waits for its copies
+  if (volume.status.reservedBytes == 0 && !volume.spec.source.empty() &&
+      (!source || source->status.pool.empty() || is_lost(*source)))
     return "its source is gone, and the copy has not begun";
   // These two rules keep the file system of a copy within its reservation.
   const int64_t temporary = volume.status.reservedBytes == 0 ? source_bytes(*this, volume) : 0;
