@@ -35,8 +35,10 @@ class MissingDependencies(unittest.TestCase):
             apt-get autoremove --purge -y -o APT::AutoRemove::RecommendsImportant=0 -o APT::AutoRemove::SuggestsImportant=0
             rm -rf /etc/apt/sources.list.d/* /var/lib/apt/lists/*
             echo 'deb [trusted=yes] {self.start_mirror()} ./' > /etc/apt/sources.list""")
-        programs = "for name in containerd haproxy nft; do command -v $name || true; done"
+        programs = "for name in containerd haproxy nft ceph-osd; do command -v $name || true; done"
         self.assertEqual(machine.run(programs), "")
         fleet.create()
         fleet.wait_ready()
         self.assertEqual(len(machine.run(programs).splitlines()), 3)
+        fleet.create("--storage")
+        self.assertIn("ceph-osd", machine.run(programs))

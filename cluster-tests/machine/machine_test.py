@@ -269,7 +269,7 @@ class KernelNbd(unittest.TestCase):
 
     def step(self, step, **more):
         request = {"id": self.POOL, "key": self.KEY, "monitor_key": self.KEY, "monitors": [{"name": "n1.1", "address": ADDRESS}],
-                   "address": ADDRESS, "volume": "v", **more}
+                   "address": ADDRESS, "volume": "v", "repair": False, **more}
         return json.loads(guest.run(f"echo '{json.dumps(request)}' | shoal-ceph {step} {self.VOLUMES}"))
 
     def repeat(self, step, **more):
