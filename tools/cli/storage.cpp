@@ -22,7 +22,8 @@ using replicated::StoragePool;
 constexpr Duration pool_check_wait_max = 90s, pool_write_wait_max = 30s;
 
 Result<replicated::PoolWish> pool_wish(const Arguments& arguments) {
-  replicated::PoolWish wish{.anew = arguments.has("new")};
+  replicated::PoolWish wish{.anew = arguments.has("new"), .force = arguments.has("force")};
+  if (wish.force && !wish.anew) return Status(Code::bad_request, "--force needs --new");
   if (!arguments.words().empty())
     return Status(Code::bad_request, "'" + arguments.words()[0] + "' is not understood");
   for (const auto& text : arguments.all("disk")) {
@@ -51,7 +52,9 @@ class PoolSetup {
       return {Code::conflict,
               "the StoragePool is being deleted, and waits until it has no volumes"};
     SHOAL_ASSIGN(auto spec, wanted_spec(before.spec, wish_, members_));
-    if (!before.spec.id.empty()) SHOAL_TRY(check_existing_pool());
+    if (!before.spec.id.empty() && !wish_.force) SHOAL_TRY(check_existing_pool());
+    if (before.spec.id != spec.id)
+      say("replacing the pool " + before.spec.id + "; its disks are not erased");
     SHOAL_TRY(write_spec(before.spec, spec));
     if (const Status checked = await_checks(); !checked.ok()) {
       SHOAL_TRY(before.metadata.uid.empty() ? delete_pool(spec) : write_spec(spec, before.spec));
@@ -141,8 +144,7 @@ class PoolSetup {
               "the pool exists, but does not answer; see `shoal storage status`, and start its "
               "nodes.\nIf their data is gone for good, as after a restore on new machines, add "
               "--new, and then run `shoal volume restore --all`."};
-    if (wish_.anew) say("replacing the pool " + pool_.spec.id + "; its disks are not erased");
-    return {};
+    return wish_.anew ? check_disks_are_gone(pool_, members_) : Status();
   }
 
   Status await_checks() {
@@ -216,7 +218,7 @@ Status run_storage_status(const Arguments& arguments) {
 
 std::vector<Command> storage_verbs() {
   return {
-      {"storage enable", "[--disk NODE=DEVICE]... [--size SIZE] [--new] [-o json]",
+      {"storage enable", "[--disk NODE=DEVICE]... [--size SIZE] [--new [--force]] [-o json]",
        "Creates the StorageClass replicated, whose volumes have three copies",
        "Each node that is neither a worker nor a witness contributes an empty device, or else a\n"
        "file. Three such nodes are needed. They, and each node that mounts a volume, need the\n"
@@ -231,11 +233,12 @@ std::vector<Command> storage_verbs() {
            {{"disk", "NODE=DEVICE", "the empty block device of a node", "", true},
             {"size", "SIZE", "of the file on each node without a device (at first 50Gi)"},
             {"new", "", "replace a pool that is lost with an empty one"},
+            {"force", "", "with --new: even if the old pool works, or nodes have its disks"},
             {"timeout", "DURATION", "how long to wait; the nodes continue afterwards", "10m"}}),
        run_storage_enable},
       {"storage status", "[-o json]", "Shows the disks, the volumes, and the failures they survive",
        "NO-OUTAGE is the number of further nodes that may fail while a volume keeps working.\n"
-       "NO-LOSS is the number of disks that may be destroyed while one copy remains.\n"
+       "NO-LOSS is the number that may be destroyed while a copy and most monitors remain.\n"
        "The exit code is 1 unless a check of the last minute has found three copies and three\n"
        "monitors, their nodes are alive, and no volume is lost.\n",
        with_cluster_options({}), run_storage_status}};

@@ -63,6 +63,7 @@ json::Array node_rows(const objects::View& view, const StoragePool& pool, bool c
   for (const auto& node : pool.status.nodes) others.insert(node.name);
   for (const auto& disk : disks) others.erase(disk.node);
   for (const auto& name : others) disks.emplace_back().node = name;
+  std::ranges::sort(disks, {}, &PoolDisk::node);
   const auto dead = dead_nodes(view, pool);
   json::Array rows;
   for (const auto& disk : disks)
@@ -141,7 +142,8 @@ Redundancy redundancy_of(const StoragePool& pool, const std::set<std::string>& d
   }
   const int spare = std::min(now.copies - copies_for_writes, spare_monitors);
   now.without_outage = std::max(spare, 0);
-  now.without_loss = std::max(now.copies - 1, 0);
+  // No copy can be read once most monitors are gone for good.
+  now.without_loss = std::max(std::min(now.copies - 1, spare_monitors), 0);
   now.state = spare > 0 && problem.empty() ? "Healthy" : "Degraded";
   if (spare < 0) now.state = "Unavailable";
   now.text = fmt::format("{}: {} of {} copies, {} of {} monitors", now.state, now.copies,

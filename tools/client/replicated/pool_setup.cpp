@@ -24,6 +24,16 @@ Result<StoragePoolSpec> wanted_spec(StoragePoolSpec spec, const PoolWish& wish,
   return spec;
 }
 
+Status check_disks_are_gone(const StoragePool& pool, const Candidates& members) {
+  for (const auto& node : pool.status.nodes)
+    if (members.contains(node.name) &&
+        std::ranges::count(pool.status.disks, node.disk, &PoolDisk::uuid))
+      return {Code::conflict, node.name +
+                                  " still has a disk of the pool, and --new would abandon its "
+                                  "data; see `shoal storage status`. If you are sure, add --force"};
+  return {};
+}
+
 NodeChecks judge_checks(const StoragePool& pool, const PoolWish& wish, const Candidates& members) {
   NodeChecks checks;
   int fit = 0;

@@ -14,6 +14,7 @@ struct PoolWish {
   std::map<std::string, std::string> devices;  // by node
   int64_t file_bytes = 0;                      // 0: unchanged
   bool anew = false;
+  bool force = false;  // with `anew`: although the old pool may have its data
 };
 
 enum class Candidate : uint8_t { running, down, without_replica };
@@ -22,6 +23,9 @@ using Candidates = std::map<std::string, Candidate>;  // all members
 // Returns the spec for the nodes to check. `spec` is the present one, or empty.
 Result<StoragePoolSpec> wanted_spec(StoragePoolSpec spec, const PoolWish& wish,
                                     const Candidates& members);
+
+// Returns an error if a member, even one that is down, still has a disk of this pool.
+Status check_disks_are_gone(const StoragePool& pool, const Candidates& members);
 
 struct NodeChecks {
   bool complete = true;               // all running replicas have answered

@@ -20,6 +20,14 @@ TEST(PoolOverview, matches_the_stories) {
   EXPECT_EQ(controllers::testing::failed_stories("testdata", {}, {{"storage", ask_storage}}), "");
 }
 
+PoolNode node_report(const char* name, int generation, const char* disk = "") {
+  PoolNode node;
+  node.name = name;
+  node.observedGeneration = generation;
+  node.disk = disk;
+  return node;
+}
+
 const Candidates five_members{{"a", Candidate::running},
                               {"b", Candidate::running},
                               {"c", Candidate::running},
@@ -37,12 +45,23 @@ TEST(PoolSetup, only_an_existing_pool_takes_the_disk_of_a_future_node) {
   EXPECT_TRUE(*wanted_spec(old, {.anew = true}, five_members) == StoragePoolSpec({"", 7}));
 }
 
+TEST(PoolSetup, keeps_a_pool_while_a_member_has_one_of_its_disks) {
+  StoragePool pool;
+  pool.status.disks.emplace_back().uuid = "old";
+  pool.status.nodes = {node_report("a", 1, "new"), node_report("removed", 1, "old")};
+  EXPECT_TRUE(check_disks_are_gone(pool, five_members).ok());
+  pool.status.nodes[0].disk = "old";
+  EXPECT_FALSE(check_disks_are_gone(pool, five_members).ok());
+}
+
 TEST(PoolSetup, needs_current_reports_of_three_nodes_and_of_each_named_one) {
   StoragePool pool;
   pool.metadata.generation = 2;
-  pool.status.nodes = {{"a", 2}, {"b", 2}, {"c", 1}, {"down", 2}};
+  pool.status.nodes = {node_report("a", 2), node_report("b", 2), node_report("c", 1),
+                       node_report("down", 2)};
   EXPECT_FALSE(judge_checks(pool, {}, five_members).complete);
-  pool.status.nodes[2] = {"c", 2, "too little memory"};
+  pool.status.nodes[2].observedGeneration = 2;
+  pool.status.nodes[2].problem = "too little memory";
   const NodeChecks refused = judge_checks(pool, {}, five_members);
   EXPECT_TRUE(refused.complete && !refused.verdict.ok());
   EXPECT_EQ(refused.problems.at(0), "c: too little memory");

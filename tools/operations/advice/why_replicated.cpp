@@ -1,6 +1,8 @@
 // Adds what the StoragePool and the ReplicatedVolumes know to a diagnosis.
 
 #include "actors/cluster/backup/rules/volume_names.hpp"
+#include "actors/controllers/replicated_volume/rules/writer.hpp"
+#include "schema/kinds/core/node.hpp"
 #include "schema/kinds/storage/storage.hpp"
 #include "tools/client/replicated/pool_overview.hpp"
 #include "tools/operations/advice/why_parts.hpp"
@@ -34,6 +36,18 @@ std::vector<ClaimCopy> replicated_claims(const objects::View& view, const std::s
   return claims;
 }
 
+bool may_mount(const objects::Typed<core::Node>& node) {
+  const auto* value = node->metadata.labels.get(replicated::writer_label);
+  return value && *value == "true";
+}
+
+std::string label_advice() {
+  return fmt::format(
+      "For replicated volumes, a node needs the package shoal-storage. A worker also needs your "
+      "trust: kubectl label node NODE {}=true",
+      replicated::writer_label);
+}
+
 struct ReplicatedCase {
   const objects::View& view;
   const core::PersistentVolumeClaim& claim;
@@ -49,6 +63,10 @@ struct ReplicatedCase {
 
   std::optional<Diagnosis> writer_problem() const {
     if (!pod || pod->spec.nodeName.empty() || controllers::is_ready(*pod)) return std::nullopt;
+    if (const auto node = view.get<core::Node>("", pod->spec.nodeName); node && !may_mount(node))
+      return Diagnosis{"VolumeUnavailable",
+                       "node " + pod->spec.nodeName + " may not mount " + subject,
+                       {label_advice()}};
     const auto& writer = volume->status.writer;
     if (writer.phase == replicated::phase::fencing && writer.node != pod->spec.nodeName)
       return Diagnosis{"Starting", subject + " waits until Ceph has blocked node " + writer.node};
@@ -69,7 +87,7 @@ struct ReplicatedCase {
                        {"Run: shoal storage enable"}};
     if (volume && space.is_lost(*volume))
       return Diagnosis{"VolumeLost",
-                       "the data of " + subject + " was in a pool that has been replaced",
+                       "the data of " + subject + " is no longer in the pool",
                        {"Restore it from a backup: " + restore_command(claim)}};
     if (!pool.serves())
       return Diagnosis{"VolumeUnavailable",
@@ -114,6 +132,13 @@ Diagnosis with_pool(const objects::View& view, const std::string& namespace_, Di
       diagnosis.details.push_back("The volume of " + each.subject + " reports: " + text);
     diagnosis.details.push_back("The storage of " + each.subject + " is " + pool.text + ".");
   }
+  const auto lacks_label = [&](const scheduler::NodeReasons& refused) {
+    const auto node = view.get<core::Node>("", refused.node);
+    return node && !may_mount(node);
+  };
+  if (diagnosis.cause == "VolumeUnavailable" && needs_pool(view, namespace_, diagnosis) &&
+      std::ranges::any_of(diagnosis.nodes, lacks_label))
+    diagnosis.fixes.push_back(label_advice());
   return diagnosis;
 }
 
