@@ -174,7 +174,11 @@ class Images(unittest.TestCase):
         self.await_status(volume, "Mounted")
         written = self.cluster.run_on("damaged", WRITE + "; sync -f /data", nodeName="n1")
         with self.cluster.frozen(volume) as device:
-            call("debugfs", "-w", "-R", "unlink /lost+found", device)
+            block = int(call("debugfs", "-R", "bmap lost+found 0", device))
+        rados = [self.admin, "rados", "-p", "shoal", "-N", volume]
+        first = min(each for each in self.ceph(*rados, "ls").stdout.split() if each.startswith("rbd_data."))
+        (self.cluster.folder / "garbage").write_bytes(4096 * b"x")
+        self.ceph(*rados, "put", first, self.cluster.folder / "garbage", "--offset", str(4096 * block))
         pathlib.Path("/sys/fs/ext4", pathlib.Path(device).name, "trigger_fs_error").write_text("a test")
         self.await_status(volume, "shoal.dev/repair=true")
         self.cluster.patch(f"{REPLICATED}/{volume}", {"metadata": {"annotations": {"shoal.dev/repair": "true"}}})
