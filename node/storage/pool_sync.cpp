@@ -41,6 +41,7 @@ std::vector<objects::Operation> match_images(const objects::View& view, const js
     ReplicatedVolume found;
     found.metadata.name = json::text_at(unknown, "name");
     found.metadata.finalizers = {data_finalizer};
+    found.metadata.annotations[found_annotation] = "true";
     found.spec.bytes = json::integer_at(unknown, "bytes");
     if (!view.get<ReplicatedVolume>("", found.metadata.name))
       writes.push_back(objects::create_of(std::move(found)));
@@ -57,6 +58,7 @@ struct CheckHistory {
   std::optional<Observation> pending;  // until the status shows it
   PoolChanges changes;                 // for the next check
   std::map<std::string, MonoTime> down_since;
+  std::set<NodeName> dead;
   MonoTime repair_began;
   int64_t repair_bytes = 0;  // at that time
 };
@@ -132,6 +134,12 @@ class PoolSync final : public node::Sync {
       input.writers.insert(volume->status.writer.node);
       if (volume->status.pool.empty() || volume->status.pool == pool->spec.id)
         input.reserved_bytes += volume->status.reservedBytes;
+    }
+    for (const PoolMonitor& each : pool->status.monitors) {
+      if (members.contains(each.node) && members.at(each.node).dead)
+        history_.dead.insert(each.node);
+      else if (history_.dead.erase(each.node))
+        history_.down_since.erase(each.name);  // it needs time to join again
     }
     input.long_down = long_down(pool->status, *history_.pending, now);
     const PoolDecision decision = decide_pool(input, *history_.pending);

@@ -89,7 +89,8 @@ bool is_large_enough(int64_t bytes, const std::vector<int64_t>& others, int64_t 
   const double groups = placement_groups * wanted_copies * double(bytes) /
                         std::accumulate(others.begin(), others.end(), double(bytes));
   const double share_max = std::min((groups + 3 * std::sqrt(groups) + 1) / placement_groups, 1.0);
-  return bytes >= std::ranges::min(others) ||
+  return std::ranges::count_if(others, [&](int64_t each) { return each > bytes; }) <
+             wanted_copies ||
          double(usable(bytes)) >= share_max * double(reserved_bytes);
 }
 
@@ -151,8 +152,11 @@ void decide_isolation(const PoolInput& input, StoragePoolStatus& status) {
   const auto ends = ends_of_broken_links(input.pool, input.members);
   if (ends.empty()) return status.isolated.clear();
   status.isolated = std::ranges::max(ends, {}, [&](const std::string& node) {
-    return std::tuple(ends.count(node), input.members.at(node).stalled, node == status.isolated,
-                      -int64_t(input.writers.count(node)));
+    const bool has_bad_disk = std::ranges::any_of(status.nodes, [&](const PoolNode& each) {
+      return each.name == node && !each.problem.empty();
+    });
+    return std::tuple(ends.count(node), has_bad_disk, input.members.at(node).stalled,
+                      node == status.isolated, -int64_t(input.writers.count(node)));
   });
   status.health.settled = false;
   add_problem(status.health,
@@ -199,7 +203,8 @@ PoolDecision decide_pool(const PoolInput& input, const Observation& seen) {
   status.host = input.host;
   if (seen.monitors.empty()) {
     const auto hosts = host_candidates(input.pool, input.members);
-    if (const auto own = std::ranges::find(hosts, input.host); own != hosts.end())
+    if (const auto own = std::ranges::find(hosts, input.host);
+        own != hosts.end() && !input.pool.status.monitors.empty())
       status.host = own + 1 == hosts.end() ? hosts.front() : own[1];
     for (PoolMonitor& monitor : status.monitors) monitor.inQuorum = false;
     return decision;

@@ -61,7 +61,9 @@ TEST_F(Pool, BeginsOnlyWithThreeNodes) {
   EXPECT_EQ(status.capacityBytes, 8 * gib - gib / 4);
   status.monitors.clear();
   status.nodes[1].problem = "no room";
+  input.host = "a";
   EXPECT_TRUE(decide_pool(input, {}).status.monitors.empty());
+  EXPECT_EQ(decide_pool(input, {}).status.host, "a");
 }
 
 TEST_F(Pool, AFailedCheckChangesNothingAndClaimsNoHealth) {
@@ -132,6 +134,9 @@ TEST_F(Pool, OneEndOfABrokenLinkIsIsolated) {
   decide();
   EXPECT_EQ(status.isolated, "b");
   EXPECT_EQ(pool_host(input.pool, input.members), "c");
+  status.nodes[0].problem = "its disk is dead";
+  decide();
+  EXPECT_EQ(status.isolated, "a");
   input.members["b"].dead = true;
   decide();
   EXPECT_EQ(status.isolated, "");
@@ -139,6 +144,7 @@ TEST_F(Pool, OneEndOfABrokenLinkIsIsolated) {
 
 TEST_F(Pool, ASmallDiskDoesNotJoinAFullPool) {
   for (auto& disk : seen.disks) disk.bytes = 100 * gib;
+  add_node("another-small-one");
   add_node("d").draining = true;
   input.reserved_bytes = 79 * gib;
   EXPECT_EQ(decide().weights, Weights());

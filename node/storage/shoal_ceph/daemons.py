@@ -189,7 +189,10 @@ def start_disk(request, record):
             save(record)
         if not pid_of("ceph-osd"):
             link_device(device)
-    start("ceph-osd", record["number"], "--no-mon-config", "--public-addr", request.address, "--cluster-addr", request.address)
+    try:
+        start("ceph-osd", record["number"], "--no-mon-config", "--public-addr", request.address, "--cluster-addr", request.address)
+    except Failure as error:
+        raise Failure(f"if this disk is damaged and the pool has two other copies, delete {os.getcwd()} to get a new one; {error}") from error
     if request.device != record["device"] and request.wanted:
         raise Failure(f"the node already stores data in {record['device'] or 'a file'}; to change that, first add it to "
                       "spec.excludedNodes of the StoragePool, and wait until it has no disk")

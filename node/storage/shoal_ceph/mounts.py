@@ -138,10 +138,12 @@ def prepare_file_system(device, request):
         return
     grow_now = is_too_small(device, request) and not grows_while_mounted()
     try:
-        run("e2fsck", "-fy" if request.repair else "-fp" if grow_now else "-p", device, accept=(0, 1))
+        run("e2fsck", "-fp" if grow_now else "-p", device, accept=(0, 1))
     except Failure as error:
-        raise Failure(f"{error}; for a repair that can lose files, run `kubectl annotate replicatedvolume {request.volume} "
-                      "shoal.dev/repair=true`") from error
+        if not request.repair:
+            raise Failure(f"{error}; for a repair that can lose files, run `kubectl annotate replicatedvolume {request.volume} "
+                          "shoal.dev/repair=true`") from error
+        run("e2fsck", "-fy", device, accept=(0, 1))
     if grow_now:
         run("resize2fs", device, request.bytes // BLOCK_BYTES)
 

@@ -10,6 +10,8 @@ inline constexpr const char* pool_name = "replicated";  // also that of the Stor
 inline constexpr const char* driver_name = "replicated.shoal.dev";
 // Keeps a ReplicatedVolume until its image is deleted, and the pool until it has no volumes.
 inline constexpr const char* data_finalizer = "shoal.dev/replicated-data";
+// On a ReplicatedVolume whose image was there first. It gets its space even if the pool is full.
+inline constexpr const char* found_annotation = "shoal.dev/found";
 // On a ReplicatedVolume: "true" lets e2fsck make repairs that can lose files.
 inline constexpr const char* repair_annotation = "shoal.dev/repair";
 

@@ -62,6 +62,8 @@ std::string Space::pool_problem() const {
 
 std::string Space::refusal(const ReplicatedVolume& volume) const {
   if (std::string problem = pool_problem(); !problem.empty()) return problem;
+  if (volume.status.reservedBytes == 0 && volume.metadata.annotations.contains(found_annotation))
+    return "";
   const ReplicatedVolume* source = find(volume.spec.source);  // a deleted one waits for its copies
   if (volume.status.reservedBytes == 0 && !volume.spec.source.empty() &&
       (!source || source->status.pool.empty() || is_lost(*source)))
