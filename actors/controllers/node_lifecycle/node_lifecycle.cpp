@@ -10,7 +10,7 @@
 #include "actors/controllers/framework/unreachable_pods.hpp"
 #include "actors/controllers/node_lifecycle/eviction_timers.hpp"
 #include "actors/controllers/node_lifecycle/node_condition.hpp"
-#include "actors/controllers/replicated_volume/rules/writer.hpp"
+#include "actors/controllers/replicated/writer.hpp"
 #include "storage/objects/operation.hpp"
 #include "storage/objects/outline.hpp"
 #include "storage/objects/pod_move.hpp"

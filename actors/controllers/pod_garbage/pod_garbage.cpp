@@ -6,7 +6,7 @@
 #include "actors/controllers/framework/pod_removal.hpp"
 #include "actors/controllers/framework/stable_pods.hpp"
 #include "actors/controllers/framework/unreachable_pods.hpp"
-#include "actors/controllers/replicated_volume/rules/writer.hpp"
+#include "actors/controllers/replicated/writer.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/operation.hpp"

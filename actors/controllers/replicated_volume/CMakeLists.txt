@@ -2,4 +2,3 @@
 shoal_module(replicated_volume PURE LINKS controllers persistent_volume replicated_rules cluster_rules backup_rules
                attach_detach custom_kinds json walk yaml
              TEST_LINKS controllers_testing volume_protection custom_resource_controller)
-shoal_subfolders()

@@ -6,8 +6,8 @@
 #include "actors/cluster/rules/node_liveness.hpp"
 #include "actors/controllers/framework/pod_index.hpp"
 #include "actors/controllers/framework/pod_removal.hpp"
+#include "actors/controllers/replicated/writer.hpp"
 #include "actors/controllers/replicated_volume/parts.hpp"
-#include "actors/controllers/replicated_volume/rules/writer.hpp"
 #include "storage/objects/outline.hpp"
 
 namespace shoal::controllers::replicated_volume {

@@ -4,8 +4,8 @@
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/persistent_volume/binder.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
-#include "actors/controllers/replicated_volume/rules/space.hpp"
-#include "actors/controllers/replicated_volume/rules/writer.hpp"
+#include "actors/controllers/replicated/space.hpp"
+#include "actors/controllers/replicated/writer.hpp"
 #include "schema/kinds/core/node.hpp"
 
 namespace shoal::controllers::replicated_volume {

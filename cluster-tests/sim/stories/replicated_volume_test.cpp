@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "actors/controllers/replicated_volume/rules/writer.hpp"
+#include "actors/controllers/replicated/writer.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
 #include "cluster-tests/sim/harness/faults.hpp"
 #include "cluster-tests/sim/harness/sim_exchange.hpp"

@@ -9,10 +9,10 @@
 #include "node/daemon/hosting/syncs.hpp"
 #include "node/daemon/services/services.hpp"
 #include "node/identity/credentials.hpp"
+#include "node/replicated/syncs.hpp"
 #include "node/runtime/images/copies_sync.hpp"
 #include "node/runtime/images/worker_blobs.hpp"
 #include "node/runtime/process/process_runtime.hpp"
-#include "node/storage/syncs.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "actors/controllers/framework/event_aggregator.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
-#include "actors/controllers/replicated_volume/rules/attachment.hpp"
+#include "actors/controllers/replicated/attachment.hpp"
 #include "node/operations/quarantine/rules/rules.hpp"
 #include "node/workers/writes/rules/confine.hpp"
 #include "node/workers/writes/test_world.hpp"

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "actors/controllers/replicated_volume/rules/space.hpp"
+#include "actors/controllers/replicated/space.hpp"
 #include "schema/base/json/value.hpp"
 #include "storage/objects/view.hpp"
 

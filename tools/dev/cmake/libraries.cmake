@@ -28,7 +28,7 @@ set(SHOAL_LIBRARIES
     "node           node/guard/fencing node/runtime/images"
     "volume_rules   node/operations/backup/volume_rules"
     "volume_backups node/operations/backup/volumes"
-    "ceph           node/storage"
+    "ceph           node/replicated"
     "daemon         node/api node/daemon node/options"
     # The smaller programs of a node link only these parts of it.
     "dns            node/network/dns"

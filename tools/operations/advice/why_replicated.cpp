@@ -1,7 +1,7 @@
 // Adds what the StoragePool and the ReplicatedVolumes know to a diagnosis.
 
 #include "actors/cluster/backup/rules/volume_names.hpp"
-#include "actors/controllers/replicated_volume/rules/writer.hpp"
+#include "actors/controllers/replicated/writer.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/storage/storage.hpp"
 #include "tools/client/replicated/pool_overview.hpp"

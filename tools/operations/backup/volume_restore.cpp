@@ -5,8 +5,8 @@
 #include <set>
 
 #include "actors/controllers/persistent_volume/local_path.hpp"
+#include "actors/controllers/replicated/space.hpp"
 #include "actors/controllers/replicated_volume/replicated_volume.hpp"
-#include "actors/controllers/replicated_volume/rules/space.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/model/walk/json_encode.hpp"
 #include "tools/operations/backup/volume_overview.hpp"

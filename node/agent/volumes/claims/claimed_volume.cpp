@@ -1,7 +1,7 @@
 #include "node/agent/volumes/claims/claimed_volume.hpp"
 
 #include "actors/controllers/persistent_volume/local_path.hpp"
-#include "actors/controllers/replicated_volume/rules/attachment.hpp"
+#include "actors/controllers/replicated/attachment.hpp"
 #include "node/agent/volumes/claims/bound/bound_volume.hpp"
 #include "storage/objects/key.hpp"
 

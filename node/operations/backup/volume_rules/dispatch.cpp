@@ -7,7 +7,7 @@
 #include "actors/cluster/backup/rules/schedule.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
-#include "actors/controllers/replicated_volume/rules/writer.hpp"
+#include "actors/controllers/replicated/writer.hpp"
 #include "node/operations/backup/volume_rules/signed_url.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"

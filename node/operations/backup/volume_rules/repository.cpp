@@ -5,7 +5,7 @@
 
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
-#include "actors/controllers/replicated_volume/rules/space.hpp"
+#include "actors/controllers/replicated/space.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/sha256.hpp"

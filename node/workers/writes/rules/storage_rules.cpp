@@ -1,7 +1,7 @@
 // The rules for the volumes of a worker.
 
 #include "actors/controllers/persistent_volume/local_path.hpp"
-#include "actors/controllers/replicated_volume/rules/attachment.hpp"
+#include "actors/controllers/replicated/attachment.hpp"
 #include "node/workers/writes/rules/kind_rules.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 

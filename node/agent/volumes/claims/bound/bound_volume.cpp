@@ -4,7 +4,7 @@
 
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
-#include "actors/controllers/replicated_volume/rules/writer.hpp"
+#include "actors/controllers/replicated/writer.hpp"
 #include "actors/scheduler/model/match.hpp"
 
 namespace shoal::agent {

@@ -1,7 +1,7 @@
 // The Sync that checks the pool, and carries out the decisions of rules/pool.hpp.
 
-#include "node/storage/rules/pool.hpp"
-#include "node/storage/step.hpp"
+#include "node/replicated/rules/pool.hpp"
+#include "node/replicated/step.hpp"
 #include "schema/base/metrics/metrics.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "storage/objects/operation.hpp"

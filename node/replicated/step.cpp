@@ -1,4 +1,4 @@
-#include "node/storage/step.hpp"
+#include "node/replicated/step.hpp"
 
 #include <sys/mman.h>
 #include <sys/socket.h>

@@ -2,7 +2,7 @@
 // Space decides which volumes the pool has room for. One full disk stops all of Ceph, so the sum of
 // all reservations never exceeds the capacity. Pure.
 
-#include "actors/controllers/replicated_volume/rules/attachment.hpp"
+#include "actors/controllers/replicated/attachment.hpp"
 #include "storage/objects/view.hpp"
 
 namespace shoal::replicated {

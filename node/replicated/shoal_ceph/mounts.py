@@ -1,4 +1,4 @@
-"""The steps of NodeStep (actors/controllers/replicated_volume/rules/attachment.hpp), in the folder .replicated/VOLUME.
+"""The steps of NodeStep (actors/controllers/replicated/attachment.hpp), in the folder .replicated/VOLUME.
 
 shoald reads record.json there. The record need not survive the machine, because the client does not either.
 """

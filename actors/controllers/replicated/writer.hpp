@@ -2,7 +2,7 @@
 // The controller's transitions of the state machine in attachment.hpp, and the pods that may fail
 // over because of it. Pure.
 
-#include "actors/controllers/replicated_volume/rules/attachment.hpp"
+#include "actors/controllers/replicated/attachment.hpp"
 #include "storage/objects/view.hpp"
 
 namespace shoal::core {

@@ -1,9 +1,9 @@
 // The Sync that creates, copies and deletes images, and fences writers. Several nodes may carry out
 // the same step at the same time.
 
-#include "actors/controllers/replicated_volume/rules/attachment.hpp"
-#include "node/storage/rules/pool.hpp"
-#include "node/storage/step.hpp"
+#include "actors/controllers/replicated/attachment.hpp"
+#include "node/replicated/rules/pool.hpp"
+#include "node/replicated/step.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/operation.hpp"

@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "actors/cluster/rules/member.hpp"
-#include "node/storage/step.hpp"
+#include "node/replicated/step.hpp"
 #include "schema/base/base64.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/log/logging.hpp"

@@ -1,4 +1,4 @@
-#include "actors/controllers/replicated_volume/rules/space.hpp"
+#include "actors/controllers/replicated/space.hpp"
 
 #include <algorithm>
 

@@ -122,7 +122,7 @@ def read_health(cluster, pool, disks):
 
 
 def check_pool(request):
-    """Carries out the PoolChanges of node/storage/rules/pool.hpp, and returns an Observation."""
+    """Carries out the PoolChanges of node/replicated/rules/pool.hpp, and returns an Observation."""
     cluster = Cluster(request, timeout_s=4)
     if request.remove_monitor:
         remove_monitor(cluster, request.remove_monitor)

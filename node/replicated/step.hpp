@@ -1,7 +1,7 @@
 #pragma once
 // What the Syncs of this folder share. Not thread safe, and not for other modules.
 
-#include "node/storage/syncs.hpp"
+#include "node/replicated/syncs.hpp"
 #include "schema/base/fd.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/kinds/replicated/replicated.hpp"

@@ -1,4 +1,4 @@
-#include "node/storage/rules/pool.hpp"
+#include "node/replicated/rules/pool.hpp"
 
 #include <gtest/gtest.h>
 

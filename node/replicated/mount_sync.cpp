@@ -2,8 +2,8 @@
 
 #include <filesystem>
 
-#include "actors/controllers/replicated_volume/rules/attachment.hpp"
-#include "node/storage/step.hpp"
+#include "actors/controllers/replicated/attachment.hpp"
+#include "node/replicated/step.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/objects/operation.hpp"

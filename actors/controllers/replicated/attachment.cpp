@@ -1,4 +1,4 @@
-#include "actors/controllers/replicated_volume/rules/attachment.hpp"
+#include "actors/controllers/replicated/attachment.hpp"
 
 namespace shoal::replicated {
 namespace {

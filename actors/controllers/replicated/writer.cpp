@@ -1,4 +1,4 @@
-#include "actors/controllers/replicated_volume/rules/writer.hpp"
+#include "actors/controllers/replicated/writer.hpp"
 
 #include <algorithm>
 
