@@ -25,8 +25,8 @@ class Result:
 
 def named_in(line, names):
     """Returns the test name with which a line begins. ginkgo appends labels to the name."""
-    text = MARK.sub("", line).strip()
-    return max((name for name in names if text.startswith(name)), key=len, default=None)
+    text = " ".join(MARK.sub("", line).split())  # a part without a name leaves two spaces
+    return max((name for name in names if text.startswith(" ".join(name.split()))), key=len, default=None)
 
 
 def result_of(block, names):

@@ -45,6 +45,9 @@ class Results(unittest.TestCase):
                           Result(LONGER, "FAILED", 61, "pod has no address:\n  expected one")],
                          read(OUTPUT, [PODS, LONGER]))
 
+    def test_a_part_of_a_name_may_be_empty(self):
+        self.assertEqual(read(OUTPUT, [PODS, LONGER]), read(OUTPUT.replace("Pods ", "Pods  "), [PODS, LONGER]))
+
     def test_other_tests_are_ignored(self):
         self.assertEqual([LONGER], [result.name for result in read(OUTPUT, [LONGER])])
 

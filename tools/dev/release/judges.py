@@ -108,9 +108,10 @@ JUDGES = [
           "--only '^(?!.* ImageVolume )' --output \"$OUT\"", SUITE),
     Judge("conformance-storage", 15,
           "the external storage tests of Kubernetes with the class replicated, except for three that grow a mounted "
-          "volume, which needs CAP_SYS_RESOURCE",
+          "volume, one that needs a volume populator, and one that needs a whole machine",
           "tools/setup --for long; cd cluster-tests/conformance; ./run storage.txt --storage --processes 4 "
-          "--only '^(?!.*(while pod is using it|expansion of pvcs created))' --output \"$OUT\"", SUITE),
+          "--only '^(?!.*(while pod is using it|expansion of pvcs created|any volume data|unused volumes))' "
+          "--output \"$OUT\"", SUITE),
     Judge("conformance-gateway", 6, "the conformance tests of the Gateway API",
           'cluster-tests/gateway-api/run --output "$OUT"', SUITE),
     Judge("differential", 12, "ten minutes of the same requests to kube-apiserver and to shoal",
