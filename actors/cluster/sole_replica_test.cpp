@@ -16,10 +16,14 @@ TEST(SoleReplica, ends_when_a_voter_or_a_learner_is_added) {
     // No member has this id, so the change that adds a voter is never committed.
     raft::ConfChange change{raft::Transition::automatic, {{kind, MemberId{9999}}}, {}};
     auto added = TestNode::wait<Done>([&](auto reply) {
-      n1.raft.send_unbounded(replica::ChangeMembers{change, reply});
+      // This runs in the Raft actor, before the leader can remove the unknown learner again.
+      const Reply<Done> check([&n1, reply](const Result<Done>& result) {
+        EXPECT_FALSE(n1.leadership.sole_replica());
+        reply.answer(result);
+      });
+      n1.raft.send_unbounded(replica::ChangeMembers{change, check});
     });
     ASSERT_TRUE(added.ok()) << added.status().to_string();
-    EXPECT_FALSE(n1.leadership.sole_replica());
   }
 }
 
