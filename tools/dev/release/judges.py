@@ -128,7 +128,7 @@ JUDGES = [
     Judge("chaos-faults-end", 10, "faults end on time, whichever processes are killed",
           "cluster-tests/process/faults_end", r"^200 of 200 trials passed"),
 
-    Judge("storage-failover", 90, "PostgreSQL on a replicated volume loses no commit in 100 faults",
+    Judge("storage-failover", 35, "PostgreSQL on a replicated volume loses no commit in 100 faults",
           "tools/setup --for long; cluster-tests/storage/run", r"^100 of 100 trials passed"),
 
     *debian(12),
