@@ -134,27 +134,33 @@ TEST(Link, idle_connections_do_not_keep_a_member_out) {
 }
 
 TEST(Link, killing_an_actor_of_the_links_reconnects_and_gives_no_evidence_of_death) {
-  Pair p;
-  p.open();
-  for (auto [node, other] : {std::pair(&p.a, &p.b), std::pair(&p.b, &p.a)}) {
+  for (const bool first : {true, false}) {
+    Pair p;
+    p.open();
+    const auto [node, other] = first ? std::pair(&p.a, &p.b) : std::pair(&p.b, &p.a);
     const NodeName &name = node->options.name, &peer = other->options.name;
     const auto system = System::create({.node = name, .clock = &system_clock()});
     system->run({}, node->links->actors());
     for (const std::string& path : {name + "/links/" + peer, name + "/peer-listener"}) {
-      while (system->find(path).value_or(ActorView()).state != ActorState::running) ::usleep(200);
+      ASSERT_TRUE(eventually(
+          [&] { return system->find(path).value_or(ActorView()).state == ActorState::running; }));
       ASSERT_TRUE(system->kill(path).ok());
       EXPECT_TRUE(other->await("down " + name + " control")
                       .starts_with("down " + name + " control closed"));
       other->await("up " + name + " control");
       p.both_up("control");
     }
+    const auto has_actor = [&] { return system->find(name + "/links/" + peer).has_value(); };
+    const PeerAddress address = other->address();
     node->links->forget(peer);
-    while (system->find(name + "/links/" + peer)) ::usleep(200);
     node->await("down " + peer + " control forgotten");
-    p.meet();
-    while (!system->find(name + "/links/" + peer)) ::usleep(200);
-    std::lock_guard lock(node->mutex);
-    node->notes.clear();
+    other->links.reset();  // or it would connect again, and get a new actor at once
+    ASSERT_TRUE(eventually([&] {
+      node->links->forget(peer);
+      return !has_actor();
+    }));
+    node->links->remember(address);
+    ASSERT_TRUE(eventually(has_actor));
   }
 }
 

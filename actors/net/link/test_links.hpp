@@ -16,6 +16,13 @@ namespace shoal::link::testing {
 using Steady = std::chrono::steady_clock;
 inline constexpr auto timeout = std::chrono::seconds(20);
 
+template <class Condition>
+bool eventually(Condition holds) {
+  for (const auto until = Steady::now() + timeout; Steady::now() < until; ::usleep(200))
+    if (holds()) return true;
+  return false;
+}
+
 struct Pins {
   std::map<KeyPin, NodeName> owners;
   NodeName owner(const KeyPin& pin) const {
@@ -117,13 +124,9 @@ struct Pair {
     for (auto* lane : {"control", "bulk"}) both_up(lane);
   }
   void both_up(const std::string& lane) {
-    for (auto l : {LinkClass::control, LinkClass::bulk}) {
-      auto until = Steady::now() + timeout;
-      while (!(a.links->is_up("b", l) && b.links->is_up("a", l)) && Steady::now() < until) {
-        ::usleep(200);
-      }
-    }
-    ASSERT_TRUE(a.links->is_up("b", LinkClass::bulk)) << lane;
+    for (auto l : {LinkClass::control, LinkClass::bulk})
+      ASSERT_TRUE(eventually([&] { return a.links->is_up("b", l) && b.links->is_up("a", l); }))
+          << lane;
   }
   Pins pins;
   Node a{"a"};
