@@ -10,10 +10,24 @@ from harness.storage_cluster import StorageCluster
 from harness.waiting import until
 
 EXT4_IOC_SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2
+LOOP_SET_STATUS64, LOOP_GET_STATUS64, LOOP_INFO_BYTES, SIZE_LIMIT_OFFSET = 0x4C04, 0x4C05, 232, 32
 
 
 def call(*command):
     return subprocess.check_output([str(word) for word in command], text=True).strip()
+
+
+def cut_power(mount):
+    """Stops an ext4 on a loop device, which loses what was not synced."""
+    assert os.path.ismount(mount), "this would shut down the file system of the host"
+    folder = os.open(mount, os.O_RDONLY)
+    fcntl.ioctl(folder, EXT4_IOC_SHUTDOWN, struct.pack("I", WITHOUT_FLUSH))
+    os.close(folder)
+    # Its last unmount would still write old metadata, possibly over a new mount. So the device loses all its sectors.
+    with open(call("findmnt", "--noheadings", "--output", "SOURCE", "--mountpoint", mount), "r+b") as device:
+        info = bytearray(fcntl.ioctl(device, LOOP_GET_STATUS64, bytes(LOOP_INFO_BYTES)))
+        struct.pack_into("Q", info, SIZE_LIMIT_OFFSET, 1)
+        fcntl.ioctl(device, LOOP_SET_STATUS64, info)
 
 
 class Machines(StorageCluster):
@@ -32,10 +46,7 @@ class Machines(StorageCluster):
         for node in nodes:
             self.signal(node, signal.SIGSTOP)
         for node in nodes:
-            assert os.path.ismount(self.folder / "nodes" / node), "this would shut down the file system of the host"
-            folder = os.open(self.folder / "nodes" / node, os.O_RDONLY)
-            fcntl.ioctl(folder, EXT4_IOC_SHUTDOWN, struct.pack("I", WITHOUT_FLUSH))
-            os.close(folder)
+            cut_power(self.folder / "nodes" / node)
             self.signal(node, signal.SIGKILL, "nbdfuse")
         for node in nodes:
             call("umount", "--lazy", self.folder / "nodes" / node)
