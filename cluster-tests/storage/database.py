@@ -63,16 +63,16 @@ class Database:
     def _command(self, node, program, *words):
         return [f"{program_folder()}/{program}", "--host", self.cluster.ips[node], "--username", "postgres", *map(str, words), "postgres"]
 
-    def client(self, program, *words):
+    def client(self, program, *words, timeout_s=600):
         command = self._command(self.node(), program, *words)
         with inside(self.cluster.network("switch")):
-            done = subprocess.run(command, capture_output=True, text=True, timeout=600, check=False)
+            done = subprocess.run(["timeout", "--verbose", str(timeout_s), *command], capture_output=True, text=True, check=False)
         if done.returncode:
             raise CommandFailed(f"{program}: {done.stdout}{done.stderr}")
         return done.stdout
 
-    def query(self, text):
-        return self.client("psql", "--no-psqlrc", "--tuples-only", "--no-align", "--command", text).split()
+    def query(self, text, **options):
+        return self.client("psql", "--no-psqlrc", "--tuples-only", "--no-align", "--command", text, **options).split()
 
     def _load(self, node):
         command = self._command(node, "pgbench", "--no-vacuum", "--client", 2, "--rate", 20, "--time", 86400, "--random-seed=rand",
