@@ -6,7 +6,7 @@ from pathlib import Path
 
 import suite
 from harness.api import Refused
-from harness.containers import DEFAULT, IDLE, PODS, pod
+from harness.containers import DEFAULT, IDLE, PODS, container, pod
 from harness.waiting import until
 
 from driver_suite import ATTACHMENTS, CLAIM, CLAIMS, RESOURCE, SECRET, STORAGE, VOLUMES, DriverTest, user
@@ -150,12 +150,12 @@ class Drivers(DriverTest):
 
     def test_a_block_volume(self):
         self.claim("raw", volumeMode="Block")
-        self.cluster.create(pod("raw", "head -c 5 /dev/raw | wc -c", {"volumeDevices": [{"name": "raw", "devicePath": "/dev/raw"}]},
-                                volumes=[{"name": "raw", "persistentVolumeClaim": {"claimName": "raw"}}],
-                                nodeName="n1", restartPolicy="Never"))
+        script, fields = f"head -c 5 /dev/raw | wc -c; {IDLE}", {"volumeDevices": [{"name": "raw", "devicePath": "/dev/raw"}]}
+        self.cluster.create(pod("raw", script, fields, nodeName="n1", volumes=[{"name": "raw", "persistentVolumeClaim": {"claimName": "raw"}}]))
         self.attach("n1")
-        self.terminated("raw")
-        self.assertEqual(self.cluster.logs("raw"), "5\n")
+        self.cluster.patch("raw/ephemeralcontainers", {"spec": {"ephemeralContainers": [container("debugger", script, **fields)]}})
+        for name in ("app", "debugger"):
+            self.assertEqual(until(f"{name} reads", lambda: self.cluster.logs("raw", f"container={name}")), "5\n")
 
     def test_a_generic_ephemeral_volume_of_an_external_provisioner(self):
         self.post(f"{STORAGE}/storageclasses", "fake", provisioner=DRIVER, volumeBindingMode="WaitForFirstConsumer")

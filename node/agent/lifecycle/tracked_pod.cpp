@@ -108,6 +108,7 @@ void note_ephemeral(TrackedPod& tracked, const core::Pod& pod) {
     to.env = from.env;
     to.envFrom = from.envFrom;
     to.volumeMounts = from.volumeMounts;
+    to.volumeDevices = from.volumeDevices;
     to.terminationMessagePath = from.terminationMessagePath;
     to.terminationMessagePolicy = from.terminationMessagePolicy;
     to.securityContext = from.securityContext;
