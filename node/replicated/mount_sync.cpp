@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "actors/controllers/replicated/attachment.hpp"
+#include "actors/controllers/replicated/space.hpp"
 #include "node/replicated/step.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/log/logging.hpp"
@@ -80,7 +81,8 @@ class MountSync final : public node::Sync {
       for (const auto& entry : std::filesystem::directory_iterator(folder(""), missing))
         jobs_.try_emplace(entry.path().filename());
     // A worker has no index of writers.
-    for (const auto& volume : view.list<ReplicatedVolume>(""))
+    const auto space = view.derived<Space>();
+    for (const auto& volume : space->volumes)
       if (volume->status.writer.node == setup_.node) jobs_.try_emplace(volume->metadata.name);
     const MonoTime now = setup_.clock->mono();
     Status first;

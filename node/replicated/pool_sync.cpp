@@ -1,5 +1,6 @@
 // The Sync that checks the pool, and carries out the decisions of rules/pool.hpp.
 
+#include "actors/controllers/replicated/space.hpp"
 #include "node/replicated/rules/pool.hpp"
 #include "node/replicated/step.hpp"
 #include "schema/base/metrics/metrics.hpp"
@@ -49,7 +50,7 @@ std::vector<objects::Operation> match_images(const objects::View& view, const js
   return writes;
 }
 
-// What the host remembers between its checks.
+// The host keeps this between its checks.
 struct CheckHistory {
   std::string pool_id;
   Step step;
@@ -130,11 +131,9 @@ class PoolSync final : public node::Sync {
                 const cluster::Members& members) {
     const MonoTime now = setup_.clock->mono();
     PoolInput input{.pool = *pool, .members = members, .host = setup_.node};
-    for (const auto& volume : view.list<ReplicatedVolume>("")) {
-      input.writers.insert(volume->status.writer.node);
-      if (volume->status.pool.empty() || volume->status.pool == pool->spec.id)
-        input.reserved_bytes += volume->status.reservedBytes;
-    }
+    const auto space = view.derived<Space>();
+    input.reserved_bytes = space->reserved_bytes;
+    for (const auto& volume : space->volumes) input.writers.insert(volume->status.writer.node);
     for (const PoolMonitor& each : pool->status.monitors) {
       if (members.contains(each.node) && members.at(each.node).dead)
         history_.dead.insert(each.node);
