@@ -60,6 +60,28 @@ class Pool(unittest.TestCase):
             self.assertEqual(beginning(device), before)
         self.assert_refused("has room for", "--size", "500Ti")
 
+    def test_an_interrupted_setup_continues_and_a_new_pool_erases_nothing(self):
+        cluster = self.start(3)
+        for reached in (lambda pool: pool, lambda pool: pool["spec"]["id"]):
+            with subprocess.Popen([SHOAL, "storage", "enable", "--size", "2Gi", "--name", cluster.name], env=cluster.environment,
+                                  stderr=subprocess.PIPE, text=True) as setup:
+                until("the setup has begun", lambda: cluster.api.get(POOL), reached)
+                setup.send_signal(signal.SIGINT)
+                self.assertIn("repeat the command", setup.communicate(timeout=60)[1])
+        old = cluster.api.get(POOL)["spec"]["id"]
+        cluster.enable()
+        self.assertEqual(cluster.api.get(POOL)["spec"]["id"], old)
+        cluster.claim("old", "64Mi")
+        cluster.run_on("old", WRITE)
+
+        self.assertEqual(cluster.storage("enable", "--new").returncode, 1)
+        cluster.enable("2Gi", "--new", "--force")
+        self.assertNotEqual(cluster.await_health()["id"], old)
+        self.assertIn("LOST volumes: 1", cluster.storage("status").stdout)
+        self.assertEqual(len(list(cluster.folder.glob(f"nodes/*/data-volumes/.ceph/{old}/osd/block"))), 3)
+        cluster.claim("new", "64Mi")
+        self.assertEqual(cluster.run_on("new", WRITE, nodeName="n1"), cluster.run_on("new", READ, nodeName="n2"))
+
     def test_nodes_leave_return_and_are_replaced(self):
         cluster = self.start(4)
         device = self.device("disk")
