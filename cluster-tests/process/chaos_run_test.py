@@ -5,11 +5,13 @@ A busy machine can violate the properties that have a time limit, so this test e
     chaos_run_test.py SHOAL-BINARY
 """
 import json
+import os
 import pathlib
 import signal
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from xml.etree import ElementTree
 
@@ -109,6 +111,21 @@ class ChaosRun(unittest.TestCase):
         self.await_line(run, "killed")
         until("stop reaches a node", lambda: self.cluster.attempt("chaos", "stop").stdout)
         self.assertIn("stopped its faults", json.dumps(self.finish(run)))
+
+    def test_4_a_power_cut_loses_only_what_was_not_synced(self):
+        for cut in range(2):
+            run = self.start("{fault: PowerOff, node: n3, duration: 1s}", "--force")
+            path, lines = self.cluster.folder / f"nodes/n3/file-{cut}", 0
+            with open(path, "wb", buffering=0) as file:  # it also keeps the old file system alive beyond the next mount
+                file.write(b"synced\n")
+                os.fsync(file.fileno())
+                with self.assertRaises(OSError):
+                    while run.poll() is None:
+                        lines += file.write(b"\n")
+                        time.sleep(0.001)
+                self.assertIn("discarded all unsynced writes", json.dumps(self.finish(run)))
+            self.assertEqual(path.read_text().strip("\n\0"), "synced")
+            self.assertLess(path.read_text().count("\n") - 1, lines)
 
     def test_5_a_node_is_powered_on_although_the_runner_was_killed(self):
         run = self.start("{fault: PowerOff, node: n3, duration: 1s}", "--force")

@@ -31,6 +31,7 @@ Result<local::UpOptions> read_options(const Arguments& arguments) {
   options.runtime = arguments.get("runtime");
   if (options.runtime.empty()) options.runtime = default_runtime();
   options.programs = arguments.get("programs");
+  options.shared_disk = arguments.has("shared-disk");
   options.flags = arguments.rest();
   const std::vector<std::string> runtimes = {"cri", "process", "simulated"};
   if (std::find(runtimes.begin(), runtimes.end(), options.runtime) == runtimes.end()) {
@@ -81,7 +82,7 @@ Command up_command() {
   return {"up",
           "[--nodes N] [--name X] [--runtime R] [--json] [-- FLAGS for every shoald]",
           "Starts a cluster of several nodes on this machine",
-          "As root each node has a network namespace, a mount namespace and cgroups of its own;\n"
+          "As root each node has network and mount namespaces, cgroups and a disk of its own;\n"
           "otherwise nodes are process groups with an address in 127.0.0.0/8 each. Clusters of\n"
           "different names run side by side. The kubeconfig's context NAME leads to a live node,\n"
           "NAME-n1, NAME-n2, ... to one node.\n\n"
@@ -93,6 +94,7 @@ Command up_command() {
            {"runtime", "R", "cri (default, if root has containerd), process or simulated"},
            {"simulated-nodes", "M", "total number of additional simulated nodes", "0"},
            {"workers", "K", "how many of the nodes are workers, without a replica and keys", "0"},
+           {"shared-disk", "", "no disk for each node: faster, but PowerOff loses no writes"},
            {"timeout", "SECONDS", "how long a node may take to be ready", "60"},
            {"programs", "FOLDER", "directory of shoald and shoal-guard (default: that of shoal)"},
            {"json", "", "print the cluster as one JSON object at the end"}},

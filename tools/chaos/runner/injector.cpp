@@ -155,12 +155,19 @@ bool Injector::poll(Injection& injection) {
 
 Status Injector::power_cycle(Injection& injection) {
   FaultRecord& record = injection.record;
-  SHOAL_ASSIGN(const size_t processes,
+  SHOAL_ASSIGN(const local::PowerLoss loss,
                local::power_off(local_cluster_, record.node, record.duration));
   record.began = control_.now();
-  record.had_effect = processes > 0;
-  record.counters["killedProcesses"] = static_cast<int64_t>(processes);
-  record.evidence = fmt::format("killed {} processes", processes);
+  record.had_effect = loss.processes > 0;
+  record.counters["killedProcesses"] = static_cast<int64_t>(loss.processes);
+  record.evidence = fmt::format("killed {} processes", loss.processes);
+  if (loss.unsynced_bytes) {
+    record.counters["discardedBytes"] = *loss.unsynced_bytes;
+    record.evidence += fmt::format(", and discarded all unsynced writes (at least {} KiB)",
+                                   *loss.unsynced_bytes / 1024);
+  } else {
+    record.evidence += "; unsynced writes survive, because the node has no disk of its own";
+  }
   publish(injection);
   control_.say(fmt::format("#{:<3} {}", injection.number, record.description));
   const Duration due = *record.began + record.duration;

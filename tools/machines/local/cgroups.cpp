@@ -118,6 +118,12 @@ void set_frozen(const std::string& path, bool frozen) {
   }
 }
 
+std::string freeze_file(const std::string& path) {
+  for (const auto& hierarchy : hierarchies())
+    if (hierarchy.v2) return fmt::format("{}/{}/cgroup.freeze", hierarchy.mount, path);
+  return "";
+}
+
 bool kill_by_kernel(const std::string& path) {
   bool done = false;
   for (const auto& hierarchy : hierarchies()) {
@@ -163,6 +169,14 @@ std::set<pid_t> cgroup_members(const std::string& path) {
     }
   }
   return members;
+}
+
+bool freeze_cgroup(const std::string& path, bool frozen) {
+  return write_file(freeze_file(path), frozen ? "1" : "0");
+}
+
+bool is_cgroup_frozen(const std::string& path) {
+  return read_file(freeze_file(path)) == "1\n";
 }
 
 Status kill_cgroup(const std::string& path) {

@@ -22,6 +22,10 @@ Status enter_cgroup(const std::string& path);
 // Returns all processes in the group and in the groups below it.
 std::set<pid_t> cgroup_members(const std::string& path);
 
+// Freezes or thaws the group. Its processes can still be killed. Returns false without cgroup v2.
+bool freeze_cgroup(const std::string& path, bool frozen);
+bool is_cgroup_frozen(const std::string& path);
+
 // Kills all processes in the group, as simultaneously as the kernel allows (with cgroup.kill in v2,
 // otherwise with the freezer), and waits until they are gone.
 Status kill_cgroup(const std::string& path);

@@ -17,6 +17,7 @@
 #include "tools/client/poll.hpp"
 #include "tools/machines/local/cgroups.hpp"
 #include "tools/machines/local/containerd.hpp"
+#include "tools/machines/local/disk.hpp"
 #include "tools/machines/local/kubeconfig.hpp"
 #include "tools/machines/local/launch.hpp"
 #include "tools/machines/local/network.hpp"
@@ -64,6 +65,13 @@ Status prepare_machine(const ClusterRecord& record, const Progress& progress) {
   progress("networks and cgroups");
   for (const auto& node : record.nodes) SHOAL_TRY(make_cgroup(node.plan.cgroup));
   return make_networks(record.plan);
+}
+
+void make_disks(const ClusterPlan& plan, const Progress& progress) {
+  for (const NodePlan& node : plan.nodes)
+    if (const Status status = make_disk(node); !status.ok())
+      progress(fmt::format("{} has no disk of its own, so PowerOff keeps its unsynced writes: {}",
+                           node.name, status.message()));
 }
 
 Status start_forwarder(ClusterRecord& record) {
@@ -140,6 +148,7 @@ Status wait_ready(const ClusterRecord& record, const NodeRecord& node, const UpO
 
 Status start_all(ClusterRecord& record, const UpOptions& options, const Progress& progress) {
   SHOAL_TRY(prepare_machine(record, progress));
+  if (record.plan.as_root && !options.shared_disk) make_disks(record.plan, progress);
   SHOAL_TRY(start_forwarder(record));
   if (options.runtime == "cri") SHOAL_TRY(start_registry(record.plan));
   SHOAL_TRY(start_first(record, options, progress));
@@ -200,6 +209,8 @@ Status remove_everything(const ClusterRecord& record) {
   }
   for (const auto& node : record.nodes)
     if (first.ok()) remove_memory_folder(node.plan);
+  for (const auto& node : record.nodes)
+    if (first.ok() && record.plan.as_root) note(unmount_disk(node.plan));
   std::error_code error;
   if (first.ok()) fs::remove_all(record.plan.folder, error);
   if (error) note(Status(Code::internal, record.plan.folder + ": " + error.message()));
@@ -331,6 +342,7 @@ Status start_killed(ClusterRecord& record, const std::string& node, const std::s
   options.workers = record.workers;
   options.programs = programs;
   SHOAL_TRY(check_programs(options));
+  SHOAL_TRY(mount_disk(found->plan));
   found->killed = false;
   return start_node(record, *found, node_options(options, record.plan));
 }

@@ -23,7 +23,8 @@ struct UpOptions {
   std::vector<std::string> flags;  // for each shoald
   std::string programs;            // the folder of shoald and shoal-guard
   int ready_timeout_s = 60;
-  int workers = 0;  // the last nodes, which join as workers
+  int workers = 0;           // the last nodes, which join as workers
+  bool shared_disk = false;  // the nodes get no disks of their own (disk.hpp)
 };
 
 // If a step fails, everything that was created is removed. The error names the step and contains

@@ -96,10 +96,12 @@ std::string registry_marker(const ClusterPlan& plan) {
 }
 
 Status start_containerd(const ClusterPlan& plan, const NodePlan& node) {
+  std::error_code error;
+  const auto root = std::filesystem::weakly_canonical(node.folder + "/containerd", error);
+  if (error) return {Code::internal, node.folder + ": " + error.message()};
   const std::string config = node.folder + "/containerd.toml";
   SHOAL_TRY(write_private_file(
-      config, fmt::format(fmt::runtime(containerd_config),
-                          fmt::arg("root", json_quoted(node.folder + "/containerd")),
+      config, fmt::format(fmt::runtime(containerd_config), fmt::arg("root", json_quoted(root)),
                           fmt::arg("plugins", cni_plugin_folder()),
                           fmt::arg("networks", json_quoted(cni_config_folder(node))),
                           fmt::arg("registry", registry_address(plan)))));

@@ -1,6 +1,8 @@
 #include "tools/machines/local/power.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/file.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -9,7 +11,9 @@
 #include <thread>
 
 #include "schema/base/files.hpp"
+#include "tools/machines/local/cgroups.hpp"
 #include "tools/machines/local/cluster.hpp"
+#include "tools/machines/local/disk.hpp"
 #include "tools/machines/local/launch.hpp"
 
 namespace shoal::local {
@@ -38,6 +42,13 @@ std::optional<PowerCut> read_cut(const std::string& cluster, const std::string& 
   return PowerCut{MonoTime(Duration(deadline_ns)), programs};
 }
 
+// Keeps a node from being powered on while it is being powered off. Take it before ClustersLock.
+Fd lock_power(const std::string& cluster, const std::string& node) {
+  Fd file(open((cut_file(cluster, node) + ".lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  TEMP_FAILURE_RETRY(flock(file.get(), LOCK_EX));
+  return file;
+}
+
 // Several of these processes may wait for one node. Only one of them finds the file.
 Status schedule_power_on(const ClusterRecord& record, const NodeRecord& node, const PowerCut& cut) {
   const std::string& cluster = record.plan.name;
@@ -59,10 +70,28 @@ Status unknown_node(const std::string& cluster, const std::string& node) {
   return {Code::not_found, fmt::format("the local cluster '{}' has no node '{}'", cluster, node)};
 }
 
+// The disk goes first, because the end of a container syncs the file system below its overlay.
+// Can be repeated after an interruption.
+Result<PowerLoss> cut_power(ClusterRecord& record, const NodePlan& node) {
+  PowerLoss loss{marked_processes(node_marker(node)).size()};
+  if (!has_disk(node)) {
+    SHOAL_TRY(kill_node(record, node.name));
+    return loss;
+  }
+  if (!freeze_cgroup(node.cgroup, true)) return errno_status("cannot freeze " + node.name);
+  const auto lost = cut_disk(node);
+  SHOAL_TRY(kill_node(record, node.name));
+  SHOAL_TRY(unmount_disk(node));
+  SHOAL_TRY(mount_disk(node));
+  freeze_cgroup(node.cgroup, false);
+  SHOAL_ASSIGN(loss.unsynced_bytes, lost);
+  return loss;
+}
+
 }  // namespace
 
-Result<size_t> power_off(const std::string& cluster, const std::string& node, Duration duration) {
-  const ClustersLock lock;
+Result<PowerLoss> power_off(const std::string& cluster, const std::string& node,
+                            Duration duration) {
   SHOAL_ASSIGN(ClusterRecord record, load_record(cluster));
   const NodeRecord* found = record.find(node);
   if (!found) return unknown_node(cluster, node);
@@ -70,14 +99,18 @@ Result<size_t> power_off(const std::string& cluster, const std::string& node, Du
   const auto guard =
       std::filesystem::read_symlink(fmt::format("/proc/{}/exe", found->guard.pid), error);
   if (error || !is_alive(found->guard)) return Status(Code::conflict, node + " does not run");
-  const size_t processes = marked_processes(node_marker(found->plan)).size();
+  const NodePlan plan = found->plan;
+  const Fd cutting = lock_power(cluster, node);
   const PowerCut cut{system_clock().mono() + duration, guard.parent_path()};
   if (Status status = schedule_power_on(record, *found, cut); !status.ok()) {
     unlink(cut_file(cluster, node).c_str());
     return status;
   }
-  SHOAL_TRY(kill_node(record, node));
-  return processes;
+  // This does not wait for the lock, so that several nodes can stop at the same moment.
+  if (has_disk(plan)) freeze_cgroup(plan.cgroup, true);
+  const ClustersLock lock;
+  SHOAL_ASSIGN(record, load_record(cluster));
+  return cut_power(record, plan);
 }
 
 bool is_powered_off(const std::string& cluster, const std::string& node) {
@@ -125,11 +158,15 @@ Status power_on_at_deadline(const std::string& cluster, const std::string& node)
     const auto seen = read_cut(cluster, node);
     if (!seen) return {};
     if (system_clock().mono() < seen->deadline) continue;
+    const Fd starting = lock_power(cluster, node);
     const ClustersLock lock;
     const auto cut = read_cut(cluster, node);
     if (!cut || system_clock().mono() < cut->deadline) continue;
     SHOAL_ASSIGN(ClusterRecord record, load_record(cluster));
     const NodeRecord* found = record.find(node);
+    // power_off() was killed halfway.
+    if (found && has_disk(found->plan) && is_cgroup_frozen(found->plan.cgroup))
+      (void)cut_power(record, found->plan);
     if (found && !is_alive(found->guard)) SHOAL_TRY(start_killed(record, node, cut->programs));
     unlink(cut_file(cluster, node).c_str());
     return {};

@@ -3,6 +3,7 @@
 // starts the node again, even if the caller is killed. A file in the node's folder holds the
 // deadline. The functions block briefly, and are thread safe.
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,8 +12,12 @@
 
 namespace shoal::local {
 
-// Kills everything on the node, and returns the number of its processes. conflict: it does not run.
-Result<size_t> power_off(const std::string& cluster, const std::string& node, Duration duration);
+struct PowerLoss {
+  size_t processes = 0;
+  std::optional<int64_t> unsynced_bytes;  // a lower bound; empty if the node has no disk of its own
+};
+// Kills everything on the node, and discards what it has not synced. conflict: it does not run.
+Result<PowerLoss> power_off(const std::string& cluster, const std::string& node, Duration duration);
 
 // Whether power_off() has stopped the node, and it has not been started since.
 bool is_powered_off(const std::string& cluster, const std::string& node);
