@@ -30,6 +30,8 @@ enum class Bug : uint8_t {
   duties_kept_with_hung_disk,
   pods_evicted_at_once,
   owner_in_any_namespace,
+  read_without_quorum,
+  log_never_synced,
 };
 
 #ifdef SHOAL_PLANTED_BUGS
@@ -37,6 +39,7 @@ enum class Bug : uint8_t {
 struct Named {
   Bug bug;
   std::string_view name;
+  bool simulated = true;  // false: the simulator replaces the code that has the bug
 };
 inline constexpr Named all[] = {
     {Bug::acknowledge_before_sync, "acknowledge_before_sync"},
@@ -55,6 +58,8 @@ inline constexpr Named all[] = {
     {Bug::duties_kept_with_hung_disk, "duties_kept_with_hung_disk"},
     {Bug::pods_evicted_at_once, "pods_evicted_at_once"},
     {Bug::owner_in_any_namespace, "owner_in_any_namespace"},
+    {Bug::read_without_quorum, "read_without_quorum"},
+    {Bug::log_never_synced, "log_never_synced", false},
 };
 inline Bug active = Bug::none;
 inline bool on(Bug bug) {

@@ -115,6 +115,7 @@ void confirm_reads(RaftState& core) {
     return it == core.peers.end() ? 0 : it->second.acked_round;
   });
   reads.confirmed = std::max(reads.confirmed, echoed);
+  if (planted::on(planted::Bug::read_without_quorum)) reads.confirmed = reads.round;
   while (!reads.pending.empty() && reads.pending.front().round != 0 &&
          reads.pending.front().round <= reads.confirmed) {
     answer(core, reads.pending.front(), false);

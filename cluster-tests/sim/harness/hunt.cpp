@@ -99,14 +99,15 @@ int hunt(const HuntOptions& options) {
   uint64_t most = 0;
   bool missed = false;
   for (const auto& bug : planted::all) {
-    if (options.name != "all" && options.name != bug.name) continue;
+    if (!bug.simulated || (options.name != "all" && options.name != bug.name)) continue;
     all.push_back(hunt_one(bug, options));
     most = std::max(most, all.back().seeds);
     missed |= all.back().seeds == 0;
   }
   if (all.empty()) {
     std::fprintf(stderr, "there is no planted bug %s; choose from:\n", options.name.c_str());
-    for (const auto& bug : planted::all) std::fprintf(stderr, "  %s\n", bug.name.data());
+    for (const auto& bug : planted::all)
+      if (bug.simulated) std::fprintf(stderr, "  %s\n", bug.name.data());
     return 2;
   }
   Totals clean;
@@ -121,7 +122,7 @@ int hunt(const HuntOptions& options) {
 
 bool plant(const std::string& name) {
   for (const auto& bug : planted::all) {
-    if (bug.name != name) continue;
+    if (!bug.simulated || bug.name != name) continue;
     planted::active = bug.bug;
     return true;
   }

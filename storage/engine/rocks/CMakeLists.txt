@@ -1,2 +1,2 @@
 # The engine on RocksDB.
-shoal_module(rocks_engine LINKS engine disk_pressure EXTERNAL rocksdb)
+shoal_module(rocks_engine LINKS engine disk_pressure planted EXTERNAL rocksdb)

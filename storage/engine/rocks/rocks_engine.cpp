@@ -19,6 +19,7 @@
 
 #include "schema/base/files.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
+#include "storage/planted/planted.hpp"
 
 namespace shoal::engine {
 namespace {
@@ -276,7 +277,7 @@ class RocksEngine : public Engine {
       if (!status.ok()) return outcome(status);
     }
     rocksdb::WriteOptions options;
-    options.sync = durability_ == Durability::log;
+    options.sync = durability_ == Durability::log && !planted::on(planted::Bug::log_never_synced);
     options.disableWAL = durability_ == Durability::state;
     return outcome(db_->Write(options, &out));
   }
