@@ -32,6 +32,24 @@ Result<json::Value> read_live(const ui::Get& get, const std::string& path) {
   return json::parse(body);
 }
 
+bool names_leader(const json::Value& view) {
+  return std::ranges::any_of(json::list_at(view, "raft"), [](const json::Value& state) {
+    return !json::text_at(state, {"status", "leader"}).empty();
+  });
+}
+
+// Nodes renew their Leases as long as there is a quorum. Unlike a time in memory, the newest renewal
+// survives restarts. Empty if it cannot be read.
+std::string last_heartbeat(const ui::Get& get) {
+  const auto body =
+      get("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases?resourceVersion=0", "");
+  const json::Value leases = json::parse_or_null(body.ok() ? *body : "");
+  std::string newest;
+  for (const auto& lease : json::list_at(leases, "items"))
+    newest = std::max(newest, json::text_at(lease, {"spec", "renewTime"}));
+  return newest;
+}
+
 }  // namespace
 
 Result<std::shared_ptr<UiCluster>> UiCluster::open(const client::Kubeconfig& call) {
@@ -124,9 +142,11 @@ Result<json::Value> UiCluster::cluster(const http::Query& query) {
   const auto faults = read_live(reader(query), "faults?fieldSelector=status.phase%3DActive");
   json::Array views;
   for (auto& view : asked) views.push_back(view.get());
+  const bool led = std::ranges::any_of(views, names_leader);
   return json::Value(
       json::Members{{"context", context_},
                     {"namespace", namespace_},
+                    {"lastHeartbeat", led ? "" : last_heartbeat(reader(query))},
                     {"views", std::move(views)},
                     {"faults", faults.ok() ? json::list_at(*faults, "items") : json::Array()}});
 }

@@ -1,7 +1,8 @@
 // The frame of `shoal ui`: it shows the page that the address names, and the state of the cluster.
 //
 // A page is a class. Its constructor gets { parameters, signal }; the signal is aborted when the
-// user leaves. It has an `element`, and update(cluster), which gets the result of summarize().
+// user leaves. It has an `element`, and update(cluster), which gets the result of summarize(),
+// and as `ledAt` the time at which this tab last saw a leader.
 
 import { ActorsPage } from "./actors_page.js";
 import { adoptToken, preferNode, Source } from "./api.js";
@@ -113,7 +114,8 @@ const source = new Source(
     everyMs: 1500,
     changed() {
       if (!source.error) {
-        cluster = summarize(source.value);
+        cluster = { ledAt: cluster?.ledAt, ...summarize(source.value) };
+        if (cluster.leader) cluster.ledAt = Date.now();
         if (cluster.answered) lastAnswered = { ...cluster, at: Date.now() };
         preferNode(cluster.freshest);
       }

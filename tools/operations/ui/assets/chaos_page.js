@@ -31,7 +31,7 @@ function field(label, control) {
   return h("label.field", null, h("small", null, label), control);
 }
 
-function runForm(presets, onsubmit, starting) {
+function runForm(presets, onsubmit, disabled) {
   return h(
     "form.card",
     { onsubmit, "data-key": "form" },
@@ -63,7 +63,7 @@ function runForm(presets, onsubmit, starting) {
         "Probe of your application (optional)",
         h("input", { name: "probe", placeholder: "http://web/ gap<2s", spellcheck: "false" }),
       ),
-      h("button.primary", { disabled: starting }, icon("bolt"), "Start run"),
+      h("button.primary", { disabled }, icon("bolt"), "Start run"),
     ),
   );
 }
@@ -125,6 +125,7 @@ export class ChaosPage {
   #error = null; // of the last request to start or stop
   #pending = ""; // start or stop
   #formWanted = false;
+  #noQuorum = false;
 
   element = h("div", null, this.#control, this.#result, this.#log);
 
@@ -133,7 +134,8 @@ export class ChaosPage {
     this.#draw();
   }
 
-  update({ nodes }) {
+  update({ nodes, spare }) {
+    this.#noQuorum = spare < 0;
     this.#refusing = nodes.filter((node) => node.faultsAllowed === false).map((node) => node.name);
     this.#draw();
   }
@@ -174,7 +176,8 @@ export class ChaosPage {
           h("code", null, "--allow-faults"),
           " to turn them on.",
         ),
-      runForm(presets, start, this.#pending === "start"),
+      this.#noQuorum && notice("warn", "A run needs a quorum.", "The Cluster page says what to do."),
+      runForm(presets, start, this.#pending === "start" || this.#noQuorum),
       failure && h("div", { role: "alert" }, notice("bad", "The run failed.", sentence(failure))),
     ];
   }

@@ -4,6 +4,7 @@ import { objectLink, pageLink, Source } from "./api.js";
 import { linkFigure } from "./cluster_links.js";
 import { h, render } from "./dom.js";
 import { count, plural } from "./format.js";
+import { lostQuorumCard, sinceWhen } from "./lost_quorum.js";
 import { columnOf, statusOf } from "./object_status.js";
 import { badge, empty, headedTable, hero, icon, loading, sectionHead } from "./widgets.js";
 
@@ -17,7 +18,7 @@ const healths = {
 };
 const healthOf = (node) => healths[node.health];
 
-function quorumHero({ leader, term, spare, voters, workingVoters, nodes, link, outdated }) {
+function quorumHero({ leader, term, spare, voters, workingVoters, nodes, link, outdated }, since) {
   const majority = (voters.length >> 1) + 1;
   const cut = workingVoters.some((a) => workingVoters.some((b) => a < b && link(a, b) === "down"));
   const working =
@@ -33,7 +34,7 @@ function quorumHero({ leader, term, spare, voters, workingVoters, nodes, link, o
       "The number of voters is unknown. It needs the permission to read raftstatuses.",
     );
   }
-  if (spare < 0) return hero("bad", "No quorum", `${working} No object can be written.`);
+  if (spare < 0) return hero("bad", "No quorum", `${since} ${working} No object can be written.`);
   if (!leader) return hero("warn", "Electing a leader", working);
   const learners = nodes.filter((node) => node.role === "Learner" && node.health === "healthy");
   return hero(
@@ -191,7 +192,7 @@ function podList(pods, node) {
   );
 }
 
-function hostCard(node, pods, external) {
+function hostCard(node, pods, external, led) {
   const own = pods.value?.items.filter((pod) => columnOf(pod, "Node") === node.name);
   // The actors of an external controller run on the node of its active process.
   const shards = [
@@ -216,7 +217,7 @@ function hostCard(node, pods, external) {
     heading("Pods", own && `${count(own.length)}${pods.value.truncated ? " or more" : ""}`),
     pods.placeholder("pods") ?? podList(own, node),
     heading("Controllers", count(shards.length)),
-    h("div.chips", null, shards.map(chip)),
+    led ? h("div.chips", null, shards.map(chip)) : h("small", null, "They wait for a leader."),
   );
 }
 
@@ -246,23 +247,29 @@ export class ClusterPage {
       h(
         "section",
         null,
-        quorumHero(cluster),
+        quorumHero(cluster, sinceWhen([cluster.ledAt, Date.parse(cluster.lastHeartbeat)])),
+        cluster.spare < 0 && !cluster.outdated && lostQuorumCard(cluster),
         h("div.overview", null, nodeTable(cluster.nodes), linkFigure(cluster, healthOf)),
       ),
       cluster.faults.length > 0 && faultSection(cluster.faults),
       this.#storage.value && storageSection(this.#storage),
-      external.length > 0 && externalSection(external),
       h(
         "section",
         { "data-key": "hosts" },
-        sectionHead("Who hosts what", "When a node dies, its controllers move to the other nodes."),
+        sectionHead(
+          "Who hosts what",
+          cluster.leader
+            ? "When a node dies, its pods and controllers move to the other nodes."
+            : "Nothing moves until the cluster has a leader.",
+        ),
         !cluster.outdated && this.#pods.staleNotice(),
         h(
           "div.hosts",
           { "data-key": "" },
-          cluster.nodes.map((node) => hostCard(node, this.#pods, external)),
+          cluster.nodes.map((node) => hostCard(node, this.#pods, external, cluster.leader)),
         ),
       ),
+      external.length > 0 && externalSection(external),
     );
   }
 }

@@ -26,7 +26,13 @@ function objectHero(object, why) {
   ];
 }
 
-function whyCard(why) {
+// Nearly every fix is a write, and the diagnosis may be out of date.
+function fixesWithoutLeader() {
+  const link = h("a", { href: pageLink("cluster") }, "Restore the quorum");
+  return [[link, " first. Until then, no object can be changed."]];
+}
+
+function whyCard(why, writable) {
   const part = (title, items) =>
     items.length > 0 &&
     h(
@@ -57,7 +63,7 @@ function whyCard(why) {
     ),
     part("Evidence", why.details),
     part("Nodes", nodes),
-    part("What would fix it", why.fixes),
+    part("What would fix it", writable || why.healthy ? why.fixes : fixesWithoutLeader()),
   );
 }
 
@@ -105,6 +111,7 @@ export class ObjectPage {
   element = h("div");
   #parameters;
   #nodes = [];
+  #writable = true;
   #relatives;
   #why;
   #timeline;
@@ -119,8 +126,10 @@ export class ObjectPage {
     this.#draw();
   }
 
-  update({ nodes }) {
+  update({ nodes, leader, outdated }) {
     this.#nodes = nodes;
+    this.#writable = Boolean(leader) && !outdated;
+    this.#draw();
   }
 
   #head() {
@@ -176,7 +185,10 @@ export class ObjectPage {
               "section",
               null,
               sectionHead("Diagnosis"),
-              card(why.placeholder("the diagnosis")) ?? [whyCard(why.value), why.staleNotice()],
+              card(why.placeholder("the diagnosis")) ?? [
+                whyCard(why.value, this.#writable),
+                why.staleNotice(),
+              ],
             ),
         ),
       (relatives.value || timeline.value) &&

@@ -188,9 +188,13 @@ class FailingClusterTest(PageTest):
         self.cluster.shoal("kill", "--node", "n2")
         self.browser.wait_for("h1", "No quorum")
         self.browser.wait_for("#banner", "the replica of n3")
+        self.browser.wait_for(".next-steps", "Start or reconnect n1 and n2.")
+        self.browser.wait_for(".hero", "Since about")
+        self.assertEqual(self.browser.texts(".host .chip"), [])
         self.assertEqual(self.browser.texts(".host:is([data-key=n1], [data-key=n2]) .mark.good"), [])
         self.visit("object?resource=deployments.apps&namespace=default&name=stuck")
-        for selector, text in (("#banner", "may be out of date"), (".relative", "Pod"), (".why-part", ""), (".chains", "")):
+        for selector, text in (("#banner", "may be out of date"), (".relative", "Pod"), (".why-part", "Restore the quorum"),
+                               (".chains", "")):
             self.browser.wait_for(selector, text)
         self.visit("actors?path=n3/proposer")
         self.browser.wait_for("main .notice", "The actors of n1 and n2 are missing.")
