@@ -10,9 +10,10 @@ namespace shoal::chaos {
 namespace {
 
 constexpr size_t lanes_min = 3, lanes_max = 7;
-// Each lane has two ordinary clients and one that creates short-lived objects. These are their
-// average intervals with lanes_min lanes.
-constexpr size_t clients_per_lane = 3;
+// Each lane has two ordinary clients, one that creates short-lived objects, and one that only reads:
+// on a node without a quorum, the others spend their time waiting for writes.
+constexpr size_t clients_per_lane = 4, creator_place = 0, reader_place = 1;
+// Their average intervals with lanes_min lanes.
 constexpr Duration client_interval = 200ms, creator_interval = 500ms;
 constexpr Duration lane_stays = 10s;  // on one node, if there are more nodes than lanes
 constexpr uint64_t first_watcher_client = 100, first_final_client = 200;
@@ -60,7 +61,7 @@ Status ApiClients::start(const std::stop_token& interrupt) {
   SHOAL_TRY(history_.start(interrupt));
   for (size_t i = 0; i < lanes_ * clients_per_lane; ++i)
     clients_.emplace_back([this, i](std::stop_token stop) {
-      run_client(i + 1, i / clients_per_lane, i % clients_per_lane == 0, stop);
+      run_client(i + 1, i / clients_per_lane, i % clients_per_lane, stop);
     });
   for (size_t i = 0; i < std::size(watch_colors); ++i)
     watchers_.emplace_back([this, i](std::stop_token stop) {
@@ -110,9 +111,10 @@ Call ApiClients::call(const Sender& sender, const Choose& choose) {
   return made;
 }
 
-void ApiClients::run_client(uint64_t client, size_t lane, bool creator,
+void ApiClients::run_client(uint64_t client, size_t lane, size_t place,
                             const std::stop_token& stop) {
   const auto& routes = connections_.routes();
+  const bool creator = place == creator_place;
   const Duration interval = (creator ? creator_interval : client_interval) *
                             static_cast<int64_t>(slowdown_ * lanes_) / int64_t{lanes_min};
   Random random(seed_ + client);
@@ -122,6 +124,7 @@ void ApiClients::run_client(uint64_t client, size_t lane, bool creator,
     const size_t turn = routes.size() > lanes_ ? began / lane_stays : 0;
     call({client, routes[(lane + turn * lanes_) % routes.size()], abandon_.get_token()},
          [&](uint64_t id) {
+           if (place == reader_place) return mix_.next_read();
            return creator ? mix_.next_short_lived(lane, id) : mix_.next(lane, id, began);
          });
   }

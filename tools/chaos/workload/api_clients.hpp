@@ -32,7 +32,7 @@ class ApiClients {
     Duration timeout = 2s;
   };
   Call call(const Sender& sender, const Choose& choose);
-  void run_client(uint64_t client, size_t lane, bool creator, const std::stop_token& stop);
+  void run_client(uint64_t client, size_t lane, size_t place, const std::stop_token& stop);
   void run_watcher(size_t index, uint64_t seed, const std::stop_token& stop);
   bool watch_once(size_t index, const Sender& sender, int seconds, bool resumes);
   void begin_span(const json::Value& list);

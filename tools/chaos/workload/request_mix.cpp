@@ -26,6 +26,12 @@ ApiRequest RequestMix::next(size_t lane, uint64_t id, Duration now) {
   return request;
 }
 
+ApiRequest RequestMix::next_read() {
+  ApiRequest request = read(fmt::format("{}{}", shared_prefix, random_.below(shared_names)));
+  request.at_least.reset();  // a node that lags would make it wait
+  return request;
+}
+
 ApiRequest RequestMix::next_short_lived(size_t lane, uint64_t id) {
   const auto turn = short_lived_[lane]++ % short_lived_names;
   return write(ApiVerb::create, fmt::format("{}{}-{}", short_lived_prefix, lane, turn), id);

@@ -25,6 +25,7 @@ class RequestMix {
   // `id` is the ID of the call.
   ApiRequest next(size_t lane, uint64_t id, Duration now);
   ApiRequest next_short_lived(size_t lane, uint64_t id);
+  ApiRequest next_read();  // linearizable
   ApiRequest list() const;
   // Creates an object that no other request uses.
   ApiRequest marker(uint64_t id) const;
