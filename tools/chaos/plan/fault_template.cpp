@@ -130,6 +130,10 @@ Result<live::FaultSpec> read_spec(const YamlFields& fields, const live::FaultTyp
 
 }  // namespace
 
+std::vector<std::string_view> fault_keys(unsigned takes) {
+  return keys_of(takes);
+}
+
 Result<FaultTemplate> read_fault_template(const YamlFields& fields) {
   SHOAL_ASSIGN(const live::FaultType* type, type_of(fields));
   const unsigned takes = type->required | type->optional;

@@ -103,7 +103,7 @@ Status check_damage(const std::vector<FaultTarget>& targets, const ClusterInvent
     return exceeds(
         fmt::format("the step takes {} of the nodes out of service, but limits.nodes is {}",
                     disabled.size(), *limits.nodes));
-  if (force) return {};
+  if (force || (cluster.local && !limits.keep_quorum)) return {};
   if (endangered.size() > spare)
     return exceeds(fmt::format(
         "the step could destroy the quorum for good: {} of {} voters may not come back, and the "

@@ -9,7 +9,6 @@
 namespace shoal::chaos {
 namespace {
 
-constexpr size_t parallel_faults_max = 16;
 constexpr size_t game_day_probes_max = 16;
 constexpr yaml::Limits game_day_limits{game_day_bytes_max, 20, 20'000};
 
@@ -74,7 +73,9 @@ Status read_steps(const YamlFields& parent, std::vector<GameStep>& steps) {
 }
 
 Status read_limits(const YamlFields& fields, DamageLimits& limits) {
-  SHOAL_TRY(fields.allow_only("limits", {"nodes", "pods", "recovery", "stopOnViolation"}));
+  SHOAL_TRY(
+      fields.allow_only("limits", {"nodes", "pods", "recovery", "stopOnViolation", "keepQuorum"}));
+  SHOAL_TRY(fields.read("keepQuorum", limits.keep_quorum));
   SHOAL_TRY(fields.read("nodes", limits.nodes, 0, step_targets_max));
   SHOAL_TRY(fields.read("pods", limits.pods, 0, step_targets_max));
   SHOAL_TRY(fields.read("recovery", limits.recovery, 1s, 1h));
@@ -110,6 +111,7 @@ Result<GameDay> parse_game_day(std::string_view text) {
   SHOAL_TRY(read_steps(fields, day.steps));
   if (std::ranges::all_of(day.steps, [](const GameStep& step) { return step.faults.empty(); }))
     return fields.error("steps", "a game day needs at least one fault");
+  day.written = *tree;
   return day;
 }
 

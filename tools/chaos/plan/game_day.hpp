@@ -21,6 +21,7 @@ inline constexpr const char* power_off_type = "PowerOff";
 
 inline constexpr size_t game_day_bytes_max = 64 * 1024;
 inline constexpr size_t game_day_steps_max = 1000;  // after repeats are expanded
+inline constexpr size_t parallel_faults_max = 16;
 inline constexpr size_t step_targets_max = 64;
 inline constexpr Duration run_length_max = 24h;
 
@@ -62,6 +63,7 @@ struct DamageLimits {
   std::optional<size_t> pods;  // that one step may affect
   Duration recovery = 60s;     // after each step
   bool stop_on_violation = false;
+  bool keep_quorum = true;  // if not, a step may take all nodes of a local cluster out of service
 };
 
 struct GameDay {
@@ -75,6 +77,7 @@ struct GameDay {
   std::vector<GameStep> steps;
   // Set for presets: a step that the cluster cannot carry out is left out, and is not an error.
   bool adapts = false;
+  json::Value written;  // the whole file
 };
 
 // Accepts any bytes. bad_request: "line 7: ...", which also says how to correct the mistake.
@@ -82,6 +85,9 @@ Result<GameDay> parse_game_day(std::string_view text);
 
 // Returns a duration as users write it: 2m, 1m30s, 250ms.
 std::string duration_text(Duration duration);
+
+// Returns the keys that a fault with these live::FaultFields may have in a game day.
+std::vector<std::string_view> fault_keys(unsigned takes);
 
 // Reads one fault of a game day, and checks its fields with the rules of the API.
 Result<FaultTemplate> read_fault_template(const YamlFields& fields);

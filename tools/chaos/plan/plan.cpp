@@ -36,7 +36,7 @@ struct ListedStep {
 
 std::vector<ListedStep> listed_steps(const ChaosPlan& plan) {
   std::vector<ListedStep> steps;
-  for (Duration at{0}; steps.size() < listed_steps_max;) {
+  for (Duration at{0}; !plan.explores && steps.size() < listed_steps_max;) {
     const auto planned = planned_step(plan, steps.size());
     if (!planned || (plan.day.length && at + planned->pause >= *plan.day.length)) break;
     steps.push_back({at + planned->pause, *planned});
@@ -110,6 +110,7 @@ json::Value plan_json(const ChaosPlan& plan) {
   document.set("recoveryMillis", int64_t{plan.day.limits.recovery / 1ms});
   document.set("probes", texts_json(plan.day.probes));
   document.set("leftOut", texts_json(plan.left_out));
+  if (plan.explores) document.set("explores", true);
   document.set("steps", std::move(steps));
   return document;
 }

@@ -15,6 +15,7 @@ struct ChaosPlan {
   GameDay day;
   uint64_t seed = 0;
   std::vector<std::string> left_out;  // steps of a preset, each with its reason
+  bool explores = false;  // the steps are drawn while it runs (tools/chaos/search/explorer.hpp)
 };
 
 struct PlannedStep {

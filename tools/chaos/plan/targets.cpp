@@ -12,11 +12,23 @@ namespace {
 
 using InventoryNodes = std::vector<const InventoryNode*>;
 
+// Returns "follower-2" for the second follower in the order of names, and likewise for workers.
+std::string numbered_role(const InventoryNode& node, const ClusterInventory& cluster) {
+  if (node.role != "Voter" && node.role != "Worker") return node.name;
+  const auto number = std::ranges::count_if(cluster.nodes, [&](const InventoryNode& other) {
+    return other.role == node.role && other.name <= node.name;
+  });
+  return fmt::format("{}-{}", node.role == "Voter" ? "follower" : "worker", number);
+}
+
 // In a cluster with one voter, the other nodes count as its followers.
 bool has_role(const InventoryNode& node, const std::string& wanted,
               const ClusterInventory& cluster) {
   if (wanted == "leader") return node.role == "Leader";
   if (wanted == "worker" && node.role == "Worker") return true;
+  if (wanted == numbered_role(node, cluster) &&
+      !std::ranges::count(cluster.nodes, wanted, &InventoryNode::name))
+    return true;
   if (wanted != "follower") return wanted.empty() || wanted == node.name;
   if (std::ranges::count(cluster.nodes, "Voter", &InventoryNode::role)) return node.role == "Voter";
   return node.role == "Learner" || node.role == "Worker";

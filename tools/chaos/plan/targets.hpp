@@ -22,6 +22,7 @@ struct InventoryNode {
 struct InventoryActor {
   std::string path;
   std::string type;
+  bool busy = false;  // it probably gets a message during a short fault
 };
 
 struct InventoryPod {

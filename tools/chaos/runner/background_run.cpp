@@ -10,6 +10,7 @@
 #include "tools/chaos/runner/run_control.hpp"
 #include "tools/chaos/runner/run_lock.hpp"
 #include "tools/chaos/runner/step_runner.hpp"
+#include "tools/chaos/search/replay.hpp"
 #include "tools/client/kubeconfig.hpp"
 
 namespace shoal::chaos {
@@ -43,6 +44,7 @@ class Runner final : public BackgroundRun {
   void work();
   Status prepare_and_run();
   Result<std::unique_ptr<Workload>> start_workload(const ClusterInventory& cluster);
+  void run_steps(StepRunner steps);
   void describe_run(const ClusterInventory& cluster);
   void finish(const Injector& injector, Workload& workload);
   void record(Run& run, const Injector& injector, const Workload& workload) const;
@@ -56,6 +58,7 @@ class Runner final : public BackgroundRun {
   RunControl control_;
   std::unique_ptr<Connections> connections_;
   Run description_;  // the parts that do not change while faults are injected
+  json::Value final_plan_;
   std::jthread thread_;
 };
 
@@ -86,14 +89,23 @@ Status Runner::prepare_and_run() {
   {
     const std::jthread judge_thread(
         [&](std::stop_token stop) { judge_meanwhile(injector, *workload, stop); });
-    const auto left_out = StepRunner{plan_,    request_.force, std::move(cluster), *connections_,
-                                     control_, injector,       *halt_monitor,      *workload}
-                              .run();
-    plan_.left_out.insert(plan_.left_out.end(), left_out.begin(), left_out.end());
+    run_steps({plan_, request_.force, std::move(cluster), *connections_, control_, injector,
+               *halt_monitor, *workload});
   }
   halt_monitor.reset();
   finish(injector, *workload);
   return {};
+}
+
+void Runner::run_steps(StepRunner steps) {
+  json::Value coverage;
+  if (plan_.explores)
+    coverage = steps.explore();
+  else
+    std::ranges::copy(steps.run(), std::back_inserter(plan_.left_out));
+  final_plan_ = plan_json(plan_);
+  final_plan_.set("replay", replay_json(plan_, std::move(steps.carried_out)));
+  if (plan_.explores) final_plan_.set("coverage", std::move(coverage));
 }
 
 void Runner::describe_run(const ClusterInventory& cluster) {
@@ -186,7 +198,7 @@ void Runner::finish(const Injector& injector, Workload& workload) {
   workload.stop();
   Run run;
   record(run, injector, workload);
-  run.plan = plan_json(plan_);
+  run.plan = final_plan_;
   run.end = end;
   run.end_reason = reason;
   const Report report = judge(run);

@@ -13,6 +13,7 @@ namespace {
 
 constexpr Duration members_timeout = 3s;  // a node waits a second for those that do not answer
 constexpr Duration inventory_timeout = 10s;
+constexpr double messages_at_start = 20;  // a busy actor has handled one more each second
 
 Result<json::Array> items_of(const Reply& reply) {
   if (!reply.ok()) return reply.error();
@@ -64,7 +65,9 @@ Status fetch_actors(Connections& connections, ClusterInventory& cluster) {
   SHOAL_ASSIGN(const auto items, list_items(connections, "/apis/shoal.dev/v1alpha1/actors"));
   for (const auto& item : items) {
     const json::Value& status = json::at(item, "status");
-    cluster.actors.push_back({json::text_at(status, "path"), json::text_at(status, "kind")});
+    const bool busy = json::number_at(status, {"handled"}) >
+                      messages_at_start + json::number_at(status, {"ageSeconds"});
+    cluster.actors.push_back({json::text_at(status, "path"), json::text_at(status, "kind"), busy});
   }
   std::ranges::sort(cluster.actors, {}, &InventoryActor::path);
   return {};

@@ -73,14 +73,6 @@ Status update_inventory_when_healthy(Connections& connections, const ChaosPlan& 
   }
 }
 
-Status try_fault_on_node(Connections& connections, const live::FaultSpec& spec) {
-  Reply reply;
-  for (int attempt = 0; attempt < try_attempts && reply.status == 0; ++attempt)
-    reply = post_fault(connections, "chaos-dry-run", "dry-run", spec, true);
-  if (reply.ok()) return {};
-  return {reply.status == 0 ? Code::unavailable : Code::invalid, refusal_of(reply).message()};
-}
-
 struct NeededRule {
   std::string_view group, resource, verbs;
   bool of_lock = false;  // needed only for the Lease kube-system/shoal-chaos
@@ -116,6 +108,14 @@ std::string review_of(const NeededRule& rule, std::string_view verb) {
 }
 
 }  // namespace
+
+Status try_fault_on_node(Connections& connections, const live::FaultSpec& spec) {
+  Reply reply;
+  for (int attempt = 0; attempt < try_attempts && reply.status == 0; ++attempt)
+    reply = post_fault(connections, "chaos-dry-run", "dry-run", spec, true);
+  if (reply.ok()) return {};
+  return {reply.status == 0 ? Code::unavailable : Code::invalid, refusal_of(reply).message()};
+}
 
 Result<std::unique_ptr<Connections>> connect_for_faults(const RunRequest& request) {
   auto opened = Connections::open(request.kubeconfig, request.context);

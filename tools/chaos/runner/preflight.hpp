@@ -22,6 +22,9 @@ Result<std::unique_ptr<Connections>> connect_for_faults(const RunRequest& reques
 Result<ClusterInventory> check_before_run(Connections& connections, const RunRequest& request,
                                           ChaosPlan& plan, std::stop_token interrupt = {});
 
+// Asks a node whether it would accept a fault. Errors: invalid, or unavailable without an answer.
+Status try_fault_on_node(Connections& connections, const live::FaultSpec& spec);
+
 // Sends a SelfSubjectAccessReview, which is given as JSON, and returns its decision.
 using AskReview = std::function<Result<bool>(const std::string& review)>;
 

@@ -11,6 +11,7 @@ namespace shoal::chaos {
 namespace {
 
 constexpr uint64_t random_seed_bound = 1'000'000'000;  // short enough to type
+constexpr Duration exploration_length = 10min;
 
 Result<GameDay> own_game_day(const std::string& text) {
   SHOAL_ASSIGN(GameDay day, parse_game_day(text));
@@ -20,6 +21,14 @@ Result<GameDay> own_game_day(const std::string& text) {
                     fmt::format("line {}: {}", yaml::line_of(text, {"probes", std::to_string(i)}),
                                 probe.status().message()));
   return day;
+}
+
+// A game day of the user keeps its own limits.
+void adapt_to_exploring(GameDay& day) {
+  if (day.adapts || !day.length) day.length = exploration_length;
+  if (day.adapts) day.limits.keep_quorum = false;
+  day.name = "explore " + day.name;
+  day.limits.stop_on_violation = true;
 }
 
 }  // namespace
@@ -33,6 +42,7 @@ Result<ChaosPlan> requested_plan(const RunRequest& request) {
   auto day =
       request.preset.empty() ? own_game_day(request.game_day) : preset_game_day(request.preset);
   if (!day.ok()) return in_game_day(request, day.status());
+  if (request.explores) adapt_to_exploring(*day);
   if (request.length) day->length = request.length;
   if (day->length && (*day->length < 1s || *day->length > run_length_max))
     return Status(Code::bad_request,
@@ -43,7 +53,7 @@ Result<ChaosPlan> requested_plan(const RunRequest& request) {
   }
   day->limits.stop_on_violation |= request.stop_on_violation;
   const uint64_t seed = request.seed.value_or(day->seed.value_or(entropy() % random_seed_bound));
-  return ChaosPlan{std::move(*day), seed};
+  return ChaosPlan{std::move(*day), seed, {}, request.explores};
 }
 
 }  // namespace shoal::chaos

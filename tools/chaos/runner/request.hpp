@@ -21,6 +21,7 @@ struct RunRequest {
   std::optional<uint64_t> seed;     // likewise; random if neither sets one
   std::vector<std::string> probes;  // in addition to those of the game day
   std::string image;                // of the workload; empty: the default
+  bool explores = false;  // draws its steps; the preset or game day only contributes to them
   bool force = false;
   bool stop_on_violation = false;
 };

@@ -7,7 +7,9 @@
 #include "tools/chaos/plan/describe.hpp"
 #include "tools/chaos/plan/fit.hpp"
 #include "tools/chaos/runner/inventory.hpp"
+#include "tools/chaos/runner/preflight.hpp"
 #include "tools/chaos/runner/run_control.hpp"
+#include "tools/chaos/search/replay.hpp"
 
 namespace shoal::chaos {
 namespace {
@@ -15,6 +17,7 @@ namespace {
 constexpr Duration target_patience = 10s;
 constexpr Duration target_poll_gap = 250ms;
 constexpr Duration remarkable_recovery = 1s;
+constexpr int undrawn_steps_max = 20;  // in a row
 
 }  // namespace
 
@@ -39,6 +42,7 @@ Result<std::vector<FaultTarget>> StepRunner::find_targets(const PlannedStep& pla
 Status StepRunner::inject_step(const PlannedStep& planned) {
   SHOAL_ASSIGN(const auto targets, find_targets(planned));
   SHOAL_TRY(check_damage(targets, cluster, plan.day.limits, force));
+  record_step(*planned.step, targets, control.now(), carried_out);
   return injector.inject(targets);
 }
 
@@ -68,7 +72,10 @@ std::vector<std::string> StepRunner::run() {
     if (!sleep_unless_stopped(std::min(pause, ends - control.now()), control.halted()) ||
         control.now() >= ends)
       break;
-    if (planned->step->faults.empty()) continue;
+    if (planned->step->faults.empty()) {
+      record_step(*planned->step, {}, control.now() - pause, carried_out);
+      continue;
+    }
     const Status status = inject_step(*planned);
     if (control.halted().stop_requested()) break;
     skipped = status.ok() ? 0 : skipped + 1;
@@ -93,6 +100,40 @@ std::vector<std::string> StepRunner::run() {
   if (2 * reported.size() > plan.day.steps.size() && !control.halted().stop_requested())
     control.halt(RunEnd::aborted, "the cluster could not carry out most steps of the preset");
   return left_out;
+}
+
+Result<GameStep> StepRunner::draw_step(Explorer& explorer, uint64_t choice) {
+  SHOAL_TRY(update_inventory({&explorer.scope(), 1}, connections, cluster));
+  GameStep step = explorer.draw(cluster, choice, [&](const auto& targets) -> Status {
+    SHOAL_TRY(check_damage(targets, cluster, plan.day.limits, force));
+    const live::FaultSpec& added = targets.back().spec;
+    return added.type == power_off_type ? Status() : try_fault_on_node(connections, added);
+  });
+  if (step.faults.empty()) return Status(Code::not_found, "none of its faults fits the cluster");
+  return step;
+}
+
+json::Value StepRunner::explore() {
+  if (cluster.local && !plan.day.limits.keep_quorum)
+    control.say("this is a local cluster, so a step may take all of its nodes out of service");
+  Explorer explorer(plan.day, plan.seed);
+  const Duration ends = control.now() + *plan.day.length;
+  int failures = 0;
+  for (size_t index = 0;; ++index) {
+    control.enter(RunPhase::injecting);
+    const PlannedStep planned = *planned_step(plan, index);
+    if (!sleep_unless_stopped(std::min(planned.pause, ends - control.now()), control.halted()) ||
+        control.now() >= ends)
+      return explorer.coverage(injector.records());
+    const auto step = draw_step(explorer, planned.choice);
+    // One fault may have removed the target of another.
+    const Status status = step.ok() ? inject_step({&*step, planned.choice}) : step.status();
+    if (!status.ok()) control.say("     not injected: " + status.message());
+    failures = status.ok() ? 0 : failures + 1;
+    await_recovery();
+    if (failures == undrawn_steps_max)
+      control.halt(RunEnd::aborted, "the cluster cannot carry out its steps: " + status.message());
+  }
 }
 
 }  // namespace shoal::chaos

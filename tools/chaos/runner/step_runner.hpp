@@ -3,6 +3,7 @@
 // for the recovery. A step that fails halts the run. Not thread safe.
 
 #include "tools/chaos/runner/halt_monitor.hpp"
+#include "tools/chaos/search/explorer.hpp"
 #include "tools/chaos/workload/workload.hpp"
 
 namespace shoal::chaos {
@@ -17,14 +18,18 @@ struct StepRunner {
   Injector& injector;
   const HaltMonitor& halt_monitor;
   Workload& workload;
+  json::Array carried_out = {};  // see record_step()
 
   // Blocks until the plan is finished or the run is halted. Returns the steps of a preset that it
   // had to leave out, each with its reason.
   std::vector<std::string> run();
+  // Like run(), but draws the steps. Returns their coverage.
+  json::Value explore();
 
  private:
   Result<std::vector<FaultTarget>> find_targets(const PlannedStep& planned);
   Status inject_step(const PlannedStep& planned);
+  Result<GameStep> draw_step(Explorer& explorer, uint64_t choice);
   void await_recovery();
 };
 

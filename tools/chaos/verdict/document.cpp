@@ -12,6 +12,8 @@ namespace {
 constexpr int64_t document_version = 1;
 
 json::Value run_json(const Run& run, const Report& report) {
+  json::Value plan = run.plan;
+  plan.erase("replay");
   json::Array nodes;
   for (const RunNode& node : run.nodes) nodes.emplace_back(node.name);
   return json::Members{{"name", run.name},
@@ -27,7 +29,7 @@ json::Value run_json(const Run& run, const Report& report) {
                        {"calls", json_count(run.calls.size())},
                        {"failedCalls", json_count(report.failed_calls)},
                        {"faults", json_count(run.faults.size())},
-                       {"plan", run.plan}};
+                       {"plan", std::move(plan)}};
 }
 
 json::Value finding_json(const Finding& finding) {

@@ -51,13 +51,23 @@ std::string doubt_about(const FaultRecord& fault, bool run_is_over) {
   return "shows no effect" + (fault.evidence.empty() ? "" : ": " + fault.evidence);
 }
 
+// Some drawn faults meet an idle target, or one that another fault has just removed. They do not
+// count as coverage.
+bool misses_are_expected(const Run& run) {
+  return run.plan.find("explores") &&
+         2 * std::ranges::count(run.faults, true, &FaultRecord::had_effect) >
+             std::ssize(run.faults);
+}
+
 std::vector<std::string> doubts_about(const Run& run, const std::vector<Verdict>& verdicts) {
   std::vector<std::string> reasons;
   const std::string why = run.end_reason.empty() ? "." : ": " + run.end_reason;
   if (run.end == RunEnd::interrupted) reasons.push_back("The run was interrupted" + why);
   if (run.end == RunEnd::aborted) reasons.push_back("The run was aborted" + why);
   size_t faults = 0;
+  const bool may_miss = misses_are_expected(run);
   for (const FaultRecord& fault : run.faults) {
+    if (may_miss && !fault.had_effect && (fault.ended || !fault.refusal.empty())) continue;
     const std::string doubt = doubt_about(fault, run.end != RunEnd::running);
     if (!doubt.empty() && ++faults <= fault_reasons_max)
       reasons.push_back(fmt::format("The fault {} ({}) {}", fault.name, fault_label(fault), doubt));
@@ -107,7 +117,9 @@ void set_result(const Run& run, Report& report) {
     report.headline = "No property was violated, but the run does not prove that all of them hold.";
   } else {
     report.result = RunResult::held;
-    report.headline = fmt::format("{} held under {}.", held, count_of(run.faults.size(), "fault"));
+    report.headline = fmt::format(
+        "{} held under {}.", held,
+        count_of(std::ranges::count(run.faults, true, &FaultRecord::had_effect), "fault"));
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
 #include "tools/chaos/verdict/wording.hpp"
 
@@ -60,6 +61,22 @@ std::string recovery_lines(const std::vector<RecoveryRow>& rows) {
   return "\nRecovery (median / worst):\n" + format_table(cells);
 }
 
+std::string coverage_lines(const json::Value& coverage) {
+  std::string text = fmt::format("\nCoverage: {} had an effect, {} of them during another one\n",
+                                 count_of(json::integer_at(coverage, "effectiveFaults"), "fault"),
+                                 json::integer_at(coverage, "overlappingFaults"));
+  for (const auto& [key, noun] :
+       {std::pair("actorKinds", "kinds of actors"), std::pair("faultTypes", "types of faults")}) {
+    const size_t reached = json::list_at(coverage, {key, "reached"}).size();
+    const auto missed = json::texts_at(coverage, {key, "missed"});
+    text += fmt::format("  {} of {} {}{}{}\n", reached, reached + missed.size(), noun,
+                        missed.empty() ? "" : "; not reached: ", fmt::join(missed, ", "));
+  }
+  for (const auto& refusal : json::texts_at(coverage, {"refusals"}))
+    text += "    " + refusal + "\n";
+  return text;
+}
+
 }  // namespace
 
 std::string report_text(const Run& run, const Report& report, bool colors) {
@@ -70,6 +87,8 @@ std::string report_text(const Run& run, const Report& report, bool colors) {
                   grouped_digits(report.failed_calls)));
   text += verdict_lines(report, colors);
   if (!report.recovery.empty()) text += printable_text(recovery_lines(report.recovery));
+  if (const auto* coverage = run.plan.find("coverage"))
+    text += printable_text(coverage_lines(*coverage));
   for (const Verdict& verdict : report.verdicts)
     if (verdict.outcome == Outcome::violated) text += printable_text(finding_lines(verdict));
 

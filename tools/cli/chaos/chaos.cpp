@@ -51,19 +51,22 @@ Status check_verb_options(const ChaosVerb& verb, const Arguments& arguments) {
 }
 
 Result<int> run_chaos(const Arguments& arguments) {
-  const ChaosVerb verbs[] = {{"run",
-                              run_chaos_run,
-                              true,
-                              {"preset", "for", "seed", "dry-run", "probe", "stop-on-violation",
-                               "force", "image", "out", "junit"}},
-                             {"stop", run_chaos_stop, true, {}},
-                             {"check", run_chaos_check, false, {"out", "junit", "export-history"}}};
+  const ChaosVerb verbs[] = {
+      {"run",
+       run_chaos_run,
+       true,
+       {"preset", "for", "seed", "dry-run", "probe", "stop-on-violation", "force", "image", "out",
+        "junit"}},
+      {"explore", run_chaos_run, true, {"for", "seed", "probe", "force", "image", "out", "junit"}},
+      {"shrink", run_chaos_shrink, true, {"for", "force", "image", "out"}},
+      {"stop", run_chaos_stop, true, {}},
+      {"check", run_chaos_check, false, {"out", "junit", "export-history"}}};
   for (const auto& verb : verbs) {
     if (arguments.words().empty() || arguments.words().front() != verb.name) continue;
     SHOAL_TRY(check_verb_options(verb, arguments));
     return verb.run(arguments);
   }
-  return Status(Code::bad_request, "the first word must be run, stop or check");
+  return Status(Code::bad_request, "the first word must be run, explore, shrink, stop or check");
 }
 
 std::string chaos_help() {

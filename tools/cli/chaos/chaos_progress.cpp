@@ -29,7 +29,7 @@ class CountedSignals {
   }
   ~CountedSignals() { handle_with(SIG_DFL); }
 
-  int count() const { return count_; }
+  static int count() { return count_; }
   std::string reason() const {
     return last_ == SIGINT ? "the user pressed Ctrl-C"
                            : fmt::format("it received SIG{}", sigabbrev_np(last_));
@@ -83,13 +83,17 @@ std::string run_status_line(const chaos::RunState& state) {
                      state.violations, state.failed_requests, state.requests);
 }
 
-chaos::RunState follow_run(chaos::BackgroundRun& run) {
+bool was_signalled() {
+  return CountedSignals::count() > 0;
+}
+
+chaos::RunState follow_run(chaos::BackgroundRun& run, Progress progress) {
   const CountedSignals signals;
   for (uint64_t shown = 0;; std::this_thread::sleep_for(progress_gap)) {
     if (signals.count() >= 1) run.interrupt(signals.reason());
     if (signals.count() >= 2) run.hurry();
     chaos::RunState state = run.state();
-    show_progress(state, shown);
+    show_progress(state, progress == Progress::all_lines ? shown : state.lines_total);
     shown = state.lines_total;
     if (state.phase == chaos::RunPhase::finished) return state;
   }

@@ -20,6 +20,11 @@ namespace {
 
 Status read_game_day(const Arguments& arguments, chaos::RunRequest& request) {
   const auto& words = arguments.words();
+  request.explores = words.front() == "explore";
+  if (request.explores && words.size() == 1) {
+    request.preset = "all";
+    return {};
+  }
   request.preset = arguments.get("preset");
   if (words.size() + arguments.has("preset") != 2 || (words.size() == 1 && request.preset.empty()))
     return {Code::bad_request, "name either a preset, such as --preset all, or one game day file"};
@@ -32,9 +37,48 @@ Status read_game_day(const Arguments& arguments, chaos::RunRequest& request) {
   return {};
 }
 
-Result<chaos::RunRequest> read_run_request(const Arguments& arguments) {
+bool names_cluster(const Arguments& arguments) {
+  const char* variable = std::getenv("KUBECONFIG");
+  return (variable && *variable) || arguments.has("kubeconfig") || arguments.has("name") ||
+         arguments.has("data-dir") || arguments.has("config");
+}
+
+Status print_plan(const Arguments& arguments, chaos::RunRequest request, chaos::ChaosPlan plan) {
+  const Status found = find_run_cluster(arguments, request);
+  if (found.code() == Code::not_found && !names_cluster(arguments)) {
+    say("found no cluster, so the selectors and the limits of the plan are not checked");
+  } else {
+    SHOAL_TRY(found);
+    SHOAL_ASSIGN(const auto connections, chaos::connect_for_faults(request));
+    SHOAL_TRY(chaos::check_before_run(*connections, request, plan));
+  }
+  print(arguments.json() ? json::print(chaos::plan_json(plan)) + "\n" : chaos::plan_text(plan));
+  return {};
+}
+
+struct RunOutput {
+  std::string folder, junit;
+  std::string summary = {};
+  int code = exit_inconclusive;
+  Status saved = {};
+};
+
+void take_judgement(const chaos::Run& run, const chaos::Report& report, bool json,
+                    RunOutput& output) {
+  const bool colors = isatty(STDOUT_FILENO) && !std::getenv("NO_COLOR");
+  output.summary = json ? report_json(run, report) + "\n" : report_text(run, report, colors);
+  output.code = exit_code(report);
+  output.saved = save_run_folder(run, report, output.folder);
+  if (output.junit.empty()) return;
+  Status saved = create_folder_of(output.junit);
+  if (saved.ok()) saved = save_text(report_junit(run, report), output.junit);
+  if (!saved.ok()) output.saved = saved;
+}
+
+}  // namespace
+
+Result<chaos::RunRequest> read_run_options(const Arguments& arguments) {
   chaos::RunRequest request;
-  SHOAL_TRY(read_game_day(arguments, request));
   if (arguments.has("for")) {
     const auto length = api::Duration::parse(arguments.get("for"));
     if (!length.ok())
@@ -66,33 +110,12 @@ Status find_run_cluster(const Arguments& arguments, chaos::RunRequest& request) 
   return {};
 }
 
-// A cluster that does not answer is not the user's mistake.
 Result<int> failed_before_run(const Status& status) {
   if (status.code() != Code::unavailable && status.code() != Code::timeout) return status;
   say(status.message());
   return exit_inconclusive;
 }
 
-bool names_cluster(const Arguments& arguments) {
-  const char* variable = std::getenv("KUBECONFIG");
-  return (variable && *variable) || arguments.has("kubeconfig") || arguments.has("name") ||
-         arguments.has("data-dir") || arguments.has("config");
-}
-
-Status print_plan(const Arguments& arguments, chaos::RunRequest request, chaos::ChaosPlan plan) {
-  const Status found = find_run_cluster(arguments, request);
-  if (found.code() == Code::not_found && !names_cluster(arguments)) {
-    say("found no cluster, so the selectors and the limits of the plan are not checked");
-  } else {
-    SHOAL_TRY(found);
-    SHOAL_ASSIGN(const auto connections, chaos::connect_for_faults(request));
-    SHOAL_TRY(chaos::check_before_run(*connections, request, plan));
-  }
-  print(arguments.json() ? json::print(chaos::plan_json(plan)) + "\n" : chaos::plan_text(plan));
-  return {};
-}
-
-// Finds out before the run that its results could not be saved. Creates nothing.
 Status check_writable(const std::string& file) {
   std::error_code error;
   std::filesystem::path folder = std::filesystem::absolute(file, error).parent_path();
@@ -109,27 +132,6 @@ Status create_folder_of(const std::string& file) {
   return error ? Status(Code::internal, file + ": " + error.message()) : Status();
 }
 
-struct RunOutput {
-  std::string folder, junit;
-  std::string summary = {};
-  int code = exit_inconclusive;
-  Status saved = {};
-};
-
-void take_judgement(const chaos::Run& run, const chaos::Report& report, bool json,
-                    RunOutput& output) {
-  const bool colors = isatty(STDOUT_FILENO) && !std::getenv("NO_COLOR");
-  output.summary = json ? report_json(run, report) + "\n" : report_text(run, report, colors);
-  output.code = exit_code(report);
-  output.saved = save_run_folder(run, report, output.folder);
-  if (output.junit.empty()) return;
-  Status saved = create_folder_of(output.junit);
-  if (saved.ok()) saved = save_text(report_junit(run, report), output.junit);
-  if (!saved.ok()) output.saved = saved;
-}
-
-}  // namespace
-
 Status save_run_folder(const chaos::Run& run, const chaos::Report& report,
                        const std::string& folder) {
   SHOAL_TRY(create_folder_of(folder + "/run.json"));
@@ -138,7 +140,8 @@ Status save_run_folder(const chaos::Run& run, const chaos::Report& report,
 }
 
 Result<int> run_chaos_run(const Arguments& arguments) {
-  SHOAL_ASSIGN(chaos::RunRequest request, read_run_request(arguments));
+  SHOAL_ASSIGN(chaos::RunRequest request, read_run_options(arguments));
+  SHOAL_TRY(read_game_day(arguments, request));
   SHOAL_ASSIGN(chaos::ChaosPlan plan, chaos::requested_plan(request));
   if (arguments.has("dry-run")) {
     const Status printed = print_plan(arguments, std::move(request), std::move(plan));
@@ -159,6 +162,9 @@ Result<int> run_chaos_run(const Arguments& arguments) {
   print(output.summary);
   if (output.saved.ok()) {
     say(fmt::format("wrote {0}/report.html and {0}/run.json", output.folder));
+    if (output.code == 1)
+      say(fmt::format("`shoal chaos shrink {}/run.json` finds the faults that matter",
+                      output.folder));
     return output.code;
   }
   say("cannot save the results: " + output.saved.message());

@@ -1,0 +1,266 @@
+#include "tools/chaos/search/explorer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "schema/base/json/lookup.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/base/text.hpp"
+#include "schema/codec/yaml/yaml.hpp"
+#include "tools/chaos/plan/describe.hpp"
+
+namespace shoal::chaos {
+
+std::span<const std::string_view> search_space_texts();  // generated from search_space.yaml
+
+namespace {
+
+constexpr int draws_per_fault_max = 6;
+constexpr int given_steps_per_round = 3;
+constexpr const char* kill_duration = "12s";  // more than the time in which its target must return
+constexpr const char* own_scope = R"(steps:
+- parallel:
+  - {fault: KillActor, actor: "**", duration: 1s}
+  - {fault: KillPod, workload: web, duration: 1s}
+  - {fault: KillPod, workload: singleton, duration: 1s})";
+
+std::set<std::string> all_fault_types() {
+  std::set<std::string> names = {power_off_type};
+  for (const auto& type : live::fault_types()) names.emplace(type.name);
+  return names;
+}
+
+// Nodes are named by their roles, so that a step means the same after an election.
+json::Array node_roles(const ClusterInventory& cluster) {
+  json::Array roles = {"leader", "leader"};
+  int followers = 0, workers = 0;
+  for (const auto& node : cluster.nodes) {
+    if (node.role == "Voter") roles.emplace_back(fmt::format("follower-{}", ++followers));
+    if (node.role == "Worker") roles.emplace_back(fmt::format("worker-{}", ++workers));
+    if (node.role == "Learner") roles.emplace_back(node.name);
+  }
+  return roles;
+}
+
+// Leaves out the names of nodes and objects, which differ in another run. Empty for a node's root.
+std::string portable_path(const std::string& path) {
+  const auto parts = split_at(path, '/');
+  if (parts.size() < 2) return "";
+  if (parts.size() > 2 && (parts[1] == "pods" || parts[1] == "links" || parts[1] == "simulated"))
+    return fmt::format("{}/**", parts[1]);
+  if (parts.size() > 3 && parts[1] == "controllers")
+    return fmt::format("controllers/{}/{}", parts[2],
+                       parts[3].starts_with("shard-") ? "shard-*" : "**");
+  return path.substr(parts[0].size() + 1);
+}
+
+std::string controller_of_actor(const std::string& path) {
+  const auto parts = split_at(path, '/');
+  if (parts.size() > 1 && parts[0] == "controllers") return std::string(parts[1]);
+  return path == "scheduler" ? path : "";
+}
+
+// Whether the node cannot accept `later` because of `earlier`.
+bool blocks_fault(const FaultTarget& earlier, const FaultTarget& later) {
+  const live::FaultSpec &a = earlier.spec, &b = later.spec;
+  if (a.node != b.node || later.after < earlier.after ||
+      later.after > earlier.after + Duration(a.duration.ns()))
+    return false;
+  if (a.type == power_off_type || a.type == "PauseNode" ||
+      (a.type == "StopProcess" && a.process == "shoald"))
+    return true;
+  const auto *first = live::find_fault_type(a.type), *second = live::find_fault_type(b.type);
+  if (!second || first->family != second->family) return false;
+  return first->family == live::FaultFamily::link || b.type == "PauseNode" ||
+         live::fault_target(a) == live::fault_target(b);
+}
+
+Status add_if_admitted(const FaultTemplate& fault, const ClusterInventory& cluster, uint64_t choice,
+                       const Explorer::Admit& admit, GameStep& step) {
+  GameStep larger = step;
+  larger.faults.push_back(fault);
+  SHOAL_TRY(choose_targets({{fault}}, cluster, choice));  // its error is shorter
+  SHOAL_ASSIGN(const auto targets, choose_targets(larger, cluster, choice));
+  for (const auto& a : targets)
+    for (const auto& b : targets)
+      if (&a != &b && blocks_fault(a, b))
+        return {Code::conflict, "it conflicted with another fault of its step"};
+  SHOAL_TRY(admit(targets));
+  step = std::move(larger);
+  return {};
+}
+
+json::Value reached_of(const std::set<std::string>& all, const std::set<std::string>& reached) {
+  json::Array hit, missed;
+  for (const auto& name : all) (reached.contains(name) ? hit : missed).emplace_back(name);
+  return json::Members{{"reached", std::move(hit)}, {"missed", std::move(missed)}};
+}
+
+}  // namespace
+
+Explorer::Explorer(const GameDay& day, uint64_t seed)
+    : random_(seed),
+      space_(*yaml::parse(search_space_texts().front())),
+      scope_(parse_game_day(own_scope)->steps.front()) {
+  for (const auto& step : day.steps) {
+    json::Array faults;
+    for (const auto& fault : step.faults) {
+      faults.push_back(fault.written);
+      scope_.faults.push_back(fault);
+    }
+    if (faults.size() < parallel_faults_max) faults.push_back(json::Value::object());
+    given_steps_.emplace_back(std::move(faults));
+  }
+}
+
+json::Value Explorer::pick(const json::Value& alternatives) {
+  if (!alternatives.is_array()) return alternatives;
+  const json::Array& all = alternatives.elements();
+  return all.empty() ? json::Value() : all[random_.below(all.size())];
+}
+
+std::string Explorer::least_tried(const std::set<std::string>& names) {
+  std::pair<size_t, uint64_t> least{SIZE_MAX, 0};
+  std::string chosen;
+  for (const auto& name : names) {
+    const std::pair rank{tries_[name], random_.next()};
+    if (rank > least) continue;
+    least = rank;
+    chosen = name;
+  }
+  ++tries_[chosen];
+  return chosen;
+}
+
+json::Array Explorer::next_pattern() {
+  if (round_.empty()) {
+    round_ = json::list_at(space_, "patterns");
+    for (int i = 0; i < given_steps_per_round; ++i) round_.push_back(pick(given_steps_));
+  }
+  std::swap(round_[random_.below(round_.size())], round_.back());
+  json::Array pattern = std::move(round_.back().elements());
+  round_.pop_back();
+  return pattern;
+}
+
+// Only a kill has an effect on an actor that gets no messages.
+void Explorer::draw_actor(json::Value& fault, bool may_wait, const ClusterInventory& cluster) {
+  const std::string type = json::text_at(fault, "fault");
+  const bool of_messages = live::find_fault_type(type)->required & live::fault_message;
+  const bool waits = may_wait && happens_once(type) && random_.below(2);
+  std::map<std::string, std::set<std::string>> paths;  // by kind
+  json::Array weighted_kinds;
+  for (const auto& actor : cluster.actors) {
+    const std::string path = portable_path(actor.path);
+    if (path.empty() || (!actor.busy && (waits || type != "KillActor"))) continue;
+    if ((waits || of_messages) && json::at(space_, {"messages", actor.type}).is_null()) continue;
+    if (paths[actor.type].insert(path).second) weighted_kinds.emplace_back(actor.type);
+  }
+  if (paths.empty()) return;
+  std::set<std::string> kinds;
+  for (const auto& [kind, of_kind] : paths) kinds.insert(kind);
+  // Some kinds, such as controllers, stand for many different actors.
+  const std::string kind = random_.below(4) ? least_tried(kinds) : pick(weighted_kinds).text();
+  fault.set("actor", least_tried(paths[kind]));
+  fault.set("kind", kind);
+  const json::Value message = pick(json::at(space_, {"messages", kind}));
+  if (of_messages) fault.set("message", message);
+  if (waits) fault.set("moment", json::Members{{"handling", message}});
+}
+
+Status Explorer::draw_pod(json::Value& fault, const live::FaultType& type,
+                          const ClusterInventory& cluster) {
+  json::Array choices;
+  for (const FaultTemplate& given : scope_.faults) {
+    if (given.select.pods.empty()) continue;
+    json::Value choice = fault;
+    for (const char* key : {"workload", "pods", "namespace"})
+      if (const auto* value = given.written.find(key)) choice.set(key, *value);
+    choices.push_back(choice);
+  }
+  (void)type, (void)cluster;
+  if (choices.empty()) return {Code::not_found, "no pod of the run has a volume; pass --target"};
+  fault = pick(choices);
+  return {};
+}
+
+void Explorer::draw_values(json::Value& fault, unsigned fields) {
+  const std::string type = json::text_at(fault, "fault");
+  if (happens_once(type) && !fault.find("duration") && !fault.find("moment"))
+    fault.set("duration", kill_duration);
+  const json::Value& values = json::at(space_, "values");
+  for (const std::string_view key : fault_keys(fields)) {
+    const json::Value* offered = values.find(fmt::format("{}.{}", type, key));
+    if (!offered) offered = values.find(key);
+    if (offered && !fault.find(key)) fault.set(key, pick(*offered));
+  }
+  if (json::text_at(fault, "after") == "0s") fault.erase("after");
+}
+
+Result<FaultTemplate> Explorer::complete(json::Value& fault, const std::string& focus,
+                                         const ClusterInventory& cluster) {
+  for (auto& field : fault.members()) field.value = pick(field.value);
+  const bool open = !fault.find("fault");
+  if (open)
+    fault.members().insert(fault.members().begin(), {"fault", least_tried(all_fault_types())});
+  const auto* known = live::find_fault_type(json::text_at(fault, "fault"));
+  const live::FaultType type = known ? *known : live::FaultType{};
+  const auto lacks = [&](auto... keys) { return (!fault.find(keys) && ...); };
+  if ((type.required & live::fault_actor) && lacks("actor")) draw_actor(fault, open, cluster);
+  if ((type.required & live::fault_pod) && lacks("pods", "workload"))
+    SHOAL_TRY(draw_pod(fault, type, cluster));
+  if (json::text_at(fault, "node") == "focus") fault.set("node", focus);
+  if (lacks("node", "hosts", "nodeLabels", "count", "pods", "workload")) {
+    const std::string controller = controller_of_actor(json::text_at(fault, "actor"));
+    if (controller.empty())
+      fault.set("node", pick(node_roles(cluster)));
+    else
+      fault.set("hosts", controller);
+  }
+  draw_values(fault, type.required | (open ? type.optional & random_.next() : 0));
+  const std::string text = json::print(fault);
+  return read_fault_template({text, fault});
+}
+
+GameStep Explorer::draw(const ClusterInventory& cluster, uint64_t choice, const Admit& admit) {
+  for (const auto& actor : cluster.actors) kinds_.insert(actor.type);
+  const std::string focus = pick(node_roles(cluster)).text();
+  GameStep step;
+  for (const json::Value& alternatives : next_pattern()) {
+    for (int draws = 0; draws < draws_per_fault_max; ++draws) {
+      json::Value written = pick(alternatives);
+      const auto fault = complete(written, focus, cluster);
+      const Status status =
+          fault.ok() ? add_if_admitted(*fault, cluster, choice, admit, step) : fault.status();
+      refusals_[json::text_at(written, "fault")] = status.message();
+      if (status.ok()) break;
+    }
+  }
+  return step;
+}
+
+json::Value Explorer::coverage(const std::vector<FaultRecord>& faults) const {
+  std::set<std::string> types, kinds;
+  int64_t effective = 0, overlapping = 0;
+  for (const FaultRecord& fault : faults) {
+    if (!fault.had_effect) continue;
+    types.insert(fault.type);
+    kinds.insert(fault.actor_type);
+    ++effective;
+    overlapping += std::ranges::any_of(faults, [&](const FaultRecord& other) {
+      return &other != &fault && other.had_effect && other.began < fault.ended &&
+             fault.began < other.ended;
+    });
+  }
+  json::Array refusals;
+  for (const auto& [type, why] : refusals_)
+    if (!why.empty() && !types.contains(type)) refusals.emplace_back(type + ": " + why);
+  return json::Members{{"effectiveFaults", effective},
+                       {"overlappingFaults", overlapping},
+                       {"faultTypes", reached_of(all_fault_types(), types)},
+                       {"actorKinds", reached_of(kinds_, kinds)},
+                       {"refusals", std::move(refusals)}};
+}
+
+}  // namespace shoal::chaos

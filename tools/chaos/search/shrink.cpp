@@ -1,0 +1,131 @@
+#include "tools/chaos/search/shrink.hpp"
+
+#include <algorithm>
+
+#include "schema/base/json/lookup.hpp"
+#include "tools/chaos/plan/describe.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr int trials_per_candidate = 2;
+constexpr int reproducing_rounds_max = 3;
+constexpr size_t measured_candidates_max = 3;
+constexpr Duration shortened_min = 500ms;
+
+Schedule last_steps(Schedule schedule, size_t steps) {
+  const size_t last = schedule.back().step;
+  std::erase_if(schedule, [&](const ReplayEntry& entry) { return entry.step + steps <= last; });
+  return schedule;
+}
+
+// Returns false if the time cannot be shortened. The duration of a kill is only a limit.
+bool halve_time(json::Value& written, std::string_view key) {
+  const auto time = api::Duration::parse(json::text_at(written, key));
+  if (!time.ok() || (key == "duration" && happens_once(json::text_at(written, "fault"))))
+    return false;
+  const Duration half = std::chrono::floor<std::chrono::milliseconds>(Duration(time->ns()) / 2);
+  if (half < shortened_min) return key == "after" && written.erase(key);
+  written.set(key, duration_text(half));
+  return true;
+}
+
+class ShrinkSearch {
+ public:
+  explicit ShrinkSearch(const RunTrial& trial) : trial_(trial) {}
+
+  // The cause of a violation is usually in the last steps before it.
+  bool reproduce(const Replay& replay) {
+    for (int round = 1; round <= reproducing_rounds_max; ++round) {
+      patience_ = round * trials_per_candidate;
+      for (size_t steps = 1;; steps *= 2) {
+        const Schedule candidate = last_steps(replay.by_selector, steps);
+        if (adopt(candidate, trials_per_candidate) || adopt(last_steps(replay.by_name, steps), 1))
+          return true;
+        if (candidate.size() == replay.by_selector.size()) break;
+      }
+    }
+    return false;
+  }
+
+  // Removes halves, then quarters, and so on down to single faults.
+  void remove_faults() {
+    for (size_t chunk = best().size(); chunk > 1;) {
+      chunk = (std::min(chunk, best().size()) + 1) / 2;
+      for (size_t at = 0; at < best().size();) {
+        Schedule rest = best();
+        rest.erase(rest.begin() + at, rest.begin() + std::min(at + chunk, rest.size()));
+        if (std::ranges::count(rejected_, rest) == 0 && adopt(rest, patience_)) continue;
+        rejected_.push_back(std::move(rest));
+        at += chunk;
+      }
+    }
+  }
+
+  // A shorter fault is not worth a rarer violation, so it must show it twice in a row.
+  void shorten_faults() {
+    for (size_t i = 0; i < best().size(); ++i)
+      for (const char* key : {"duration", "wait", "after"}) {
+        Schedule shorter = best();
+        while (halve_time(shorter[i].written, key) && violates(shorter) && violates(shorter))
+          adopted_.push_back(shorter);
+      }
+  }
+
+  const std::vector<Schedule>& adopted() const { return adopted_; }
+  bool stopped() const { return stopped_; }
+
+ private:
+  const Schedule& best() const { return adopted_.back(); }
+
+  bool violates(const Schedule& candidate) {
+    if (stopped_ || count_faults(candidate) == 0) return false;
+    const TrialResult result = trial_(candidate);
+    stopped_ = result == TrialResult::unavailable;
+    return result == TrialResult::violated;
+  }
+
+  bool adopt(const Schedule& candidate, int trials) {
+    for (int i = 0; i < trials; ++i) {
+      if (!violates(candidate)) continue;
+      adopted_.push_back(candidate);
+      return true;
+    }
+    return false;
+  }
+
+  const RunTrial& trial_;
+  std::vector<Schedule> adopted_;  // each is smaller than the one before
+  std::vector<Schedule> rejected_;
+  int patience_ = trials_per_candidate;  // more if the violation was hard to reproduce
+  bool stopped_ = false;
+};
+
+Shrunk with_frequency(Shrunk shrunk, const RunTrial& measure) {
+  for (; shrunk.trials < measuring_trials; ++shrunk.trials) {
+    const TrialResult result = measure(shrunk.schedule);
+    if (result == TrialResult::unavailable) break;
+    shrunk.violations += result == TrialResult::violated;
+  }
+  return shrunk;
+}
+
+}  // namespace
+
+Shrunk shrink(const Replay& replay, const RunTrial& search, const RunTrial& measure) {
+  ShrinkSearch state(search);
+  if (!state.reproduce(replay)) return {{}, !state.stopped()};
+  state.remove_faults();
+  state.shorten_faults();
+  const auto& adopted = state.adopted();
+  const Shrunk smallest = with_frequency({adopted.back(), !state.stopped()}, measure);
+  if (smallest.violations > 0 || smallest.trials < measuring_trials) return smallest;
+  // The last reductions were lucky.
+  for (size_t back = 1; back < std::min(adopted.size(), measured_candidates_max); ++back) {
+    const Shrunk larger = with_frequency({adopted.rbegin()[back], smallest.complete}, measure);
+    if (larger.violations > 0) return larger;
+  }
+  return smallest;
+}
+
+}  // namespace shoal::chaos
