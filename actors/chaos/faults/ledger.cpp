@@ -19,7 +19,10 @@ bool have_same_target(const live::FaultSpec& a, const live::FaultSpec& b) {
     case live::FaultFamily::link:
       return std::ranges::find_first_of(a.peers, b.peers) != a.peers.end();
     case live::FaultFamily::pod:
-      return a.type == b.type && a.pod->uid == b.pod->uid;
+      if (a.pod->uid != b.pod->uid) return false;
+      if (!a.volume.empty() && !b.volume.empty()) return true;  // a process has only one tracer
+      return a.type == b.type &&
+             (a.container == b.container || a.container.empty() || b.container.empty());
     case live::FaultFamily::disk:
     case live::FaultFamily::clock:
       break;

@@ -42,7 +42,8 @@ struct FaultSpec {
       "CutLink", "FlapLink", "DelayLink",
       "SlowDisk", "HangDisk", "FillDisk", "FailDisk",
       "JumpClock", "DriftClock",
-      "KillPod", "FreezePod", "CutPodNetwork", "StressCPU", "StressMemory", "FailDNS"]);
+      "KillPod", "FreezePod", "CutPodNetwork", "StressCPU", "StressMemory", "FailDNS",
+      "DelayPodNetwork", "SlowVolume", "FillVolume", "FailVolume"]);
   # The kind of failure.
   node @1 :Text $Api.proto(2);
   # The node that injects the fault. Defaults to the node of the actor or of the pod.
@@ -60,18 +61,20 @@ struct FaultSpec {
   # Makes a fault of an actor or of its messages wait for an event. Without it, the fault begins
   # at once. The wait counts towards the duration.
   delay @6 :Api.Duration $Api.proto(7);
-  # Time that is added to each message or write: between 1ms and 1m. Required for SlowActor,
-  # DelayMessages, DelayLink and SlowDisk. DelayLink does not delay the traffic of pods.
+  # Time that is added to each message, packet or write: between 1ms and 1m. Required for
+  # SlowActor, DelayMessages, DelayLink, SlowDisk, DelayPodNetwork and SlowVolume. DelayLink
+  # does not delay the traffic of pods.
   percent :union $Api.proto(8) { unset @7 :Void; value @8 :Int32; }
   # Share of the messages or packets that are affected, from 1 to 100. For DropMessages,
-  # DelayMessages, DuplicateMessages and CutLink. Defaults to 100.
+  # DelayMessages, DuplicateMessages, CutLink and CutPodNetwork. Defaults to 100.
   process @9 :Text $Api.proto(9) $Api.enum(["shoald", "guard", "containerd"]);
   # The process to kill or stop. For KillProcess and StopProcess. Defaults to shoald.
   peers @10 :List(Text) $Api.proto(10);
   # The nodes at the other end of the links. For CutLink, FlapLink and DelayLink. Defaults to all
   # other nodes.
   direction @11 :Text $Api.proto(11) $Api.enum(["Both", "Outgoing", "Incoming"]);
-  # The packets that are lost, as seen from the node. For CutLink and FlapLink. Defaults to Both.
+  # The packets that are lost, as seen from the node or the pod. For CutLink, FlapLink and
+  # CutPodNetwork. Defaults to Both.
   period @12 :Api.Duration $Api.proto(12);
   # For FlapLink: the link is cut for the first half of each period and works for the second half.
   # Between 200ms and 10m. Defaults to 2s.
@@ -86,12 +89,34 @@ struct FaultSpec {
   # For DriftClock, required: how much faster the clock runs, from -90 to 900. With 100, it runs
   # twice as fast; with -50, half as fast.
   pod @16 :FaultPod $Api.proto(16);
-  # The affected pod. Required for KillPod, FreezePod, CutPodNetwork, StressCPU, StressMemory and
-  # FailDNS.
+  # The affected pod. Required for KillPod, FreezePod, CutPodNetwork, StressCPU, StressMemory,
+  # FailDNS, DelayPodNetwork, SlowVolume, FillVolume and FailVolume.
   workers @17 :Int32 $Api.proto(17);
   # For StressCPU: the number of busy threads in the pod, from 1 to 64. Defaults to 1.
   memory @18 :Api.Quantity $Api.proto(18);
   # For StressMemory, required: the memory to occupy in the pod, such as 256Mi.
+  container @19 :Text $Api.proto(19);
+  # The affected container of the pod. By default, KillPod and FreezePod affect the whole pod, and
+  # StressCPU and StressMemory its first running container.
+  volume @20 :Text $Api.proto(20);
+  # For SlowVolume, FillVolume and FailVolume, required: a name in spec.volumes of the pod.
+  remote @21 :FaultRemote $Api.proto(21);
+  # For CutPodNetwork and DelayPodNetwork: the other end of the affected traffic. By default, all
+  # traffic of the pod is affected.
+}
+
+struct FaultRemote {
+  # Chooses other pods. Exactly one of pod, pods and service must be set.
+  namespace @0 :Text $Api.proto(1);
+  # Namespace of the pods or the Service. Defaults to that of the affected pod.
+  pod @1 :Text $Api.proto(2);
+  # Name of a pod.
+  pods @2 :Text $Api.proto(3);
+  # A label selector, such as app=db.
+  service @3 :Text $Api.proto(4);
+  # Name of a Service. Chooses its endpoints, also those that are not ready.
+  addresses @4 :List(Text) $Api.proto(5);
+  # At most 256 IPv4 addresses. Defaults to those of the chosen pods when the fault is created.
 }
 
 struct FaultMoment {

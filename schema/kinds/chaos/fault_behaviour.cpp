@@ -3,11 +3,13 @@
 
 #include <algorithm>
 
+#include "schema/base/ipv4.hpp"
 #include "schema/kinds/chaos/fault_types.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/common/rules_of.hpp"
 #include "schema/model/walk/defaults.hpp"
+#include "schema/model/walk/select.hpp"
 #include "schema/model/walk/validate.hpp"
 
 namespace shoal {
@@ -40,7 +42,10 @@ std::vector<TypedField> typed_fields(const FaultSpec& spec) {
           {live::fault_drift_percent, "driftPercent", spec.driftPercent != 0},
           {live::fault_pod, "pod", spec.pod.has_value()},
           {live::fault_workers, "workers", spec.workers != 0},
-          {live::fault_memory, "memory", !spec.memory.is_zero()}};
+          {live::fault_memory, "memory", !spec.memory.is_zero()},
+          {live::fault_container, "container", !spec.container.empty()},
+          {live::fault_volume, "volume", !spec.volume.empty()},
+          {live::fault_remote, "remote", spec.remote.has_value()}};
 }
 
 std::string node_of_actor(const std::string& path) {
@@ -153,6 +158,23 @@ void check_fault_peers(const FaultSpec& spec, FieldErrors& errors) {
   }
 }
 
+void check_fault_remote(const live::FaultRemote& remote, FieldErrors& errors) {
+  if (!remote.pod.empty() + !remote.pods.empty() + !remote.service.empty() != 1)
+    errors.push_back(
+        schema::invalid("spec.remote", "", "exactly one of pod, pods and service must be set"));
+  const auto selector = schema::LabelSelector::parse(remote.pods);
+  if (!selector.ok() || selector->empty() != remote.pods.empty())
+    errors.push_back(schema::invalid("spec.remote.pods", schema::quoted(remote.pods),
+                                     "must be a label selector, such as app=db"));
+  const char* path = "spec.remote.addresses";
+  if (remote.addresses.size() > live::fault_addresses_max)
+    return errors.push_back(
+        schema::too_many(path, remote.addresses.size(), live::fault_addresses_max));
+  for (const std::string& address : remote.addresses)
+    if (!parse_ipv4(address))
+      errors.push_back(schema::invalid(path, schema::quoted(address), "must be an IPv4 address"));
+}
+
 void validate_fault(const live::Fault& fault, const std::string&, FieldErrors& errors) {
   if (!fault.metadata.finalizers.empty())
     errors.push_back(
@@ -166,6 +188,7 @@ void validate_fault(const live::Fault& fault, const std::string&, FieldErrors& e
   check_fault_amounts(fault.spec, errors);
   check_fault_actor(fault.spec, errors);
   check_fault_peers(fault.spec, errors);
+  if (fault.spec.remote) check_fault_remote(*fault.spec.remote, errors);
 }
 
 constexpr schema::Rules fault_rules[] = {rules_of<FaultSpec, default_fault_spec, nullptr>(),

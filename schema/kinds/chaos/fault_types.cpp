@@ -30,12 +30,16 @@ constexpr FaultType fault_type_table[] = {
     {"FailDisk", FaultFamily::disk},
     {"JumpClock", FaultFamily::clock, fault_offset, fault_clock},
     {"DriftClock", FaultFamily::clock, fault_drift_percent, fault_clock},
-    {"KillPod", FaultFamily::pod, fault_pod},
-    {"FreezePod", FaultFamily::pod, fault_pod},
-    {"CutPodNetwork", FaultFamily::pod, fault_pod},
-    {"StressCPU", FaultFamily::pod, fault_pod, fault_workers},
-    {"StressMemory", FaultFamily::pod, fault_pod | fault_memory},
+    {"KillPod", FaultFamily::pod, fault_pod, fault_container},
+    {"FreezePod", FaultFamily::pod, fault_pod, fault_container},
+    {"CutPodNetwork", FaultFamily::pod, fault_pod, fault_remote | fault_direction | fault_percent},
+    {"StressCPU", FaultFamily::pod, fault_pod, fault_workers | fault_container},
+    {"StressMemory", FaultFamily::pod, fault_pod | fault_memory, fault_container},
     {"FailDNS", FaultFamily::pod, fault_pod},
+    {"DelayPodNetwork", FaultFamily::pod, fault_pod | fault_delay, fault_remote},
+    {"SlowVolume", FaultFamily::pod, fault_pod | fault_volume | fault_delay},
+    {"FillVolume", FaultFamily::pod, fault_pod | fault_volume},
+    {"FailVolume", FaultFamily::pod, fault_pod | fault_volume},
 };
 
 }  // namespace

@@ -31,7 +31,12 @@ enum FaultField : unsigned {
   fault_pod = 1 << 12,
   fault_workers = 1 << 13,
   fault_memory = 1 << 14,
+  fault_container = 1 << 15,
+  fault_volume = 1 << 16,
+  fault_remote = 1 << 17,
 };
+
+inline constexpr size_t fault_addresses_max = 256;  // of spec.remote
 
 struct FaultType {
   std::string_view name;  // spec.type

@@ -35,14 +35,33 @@ constexpr Wording wordings[] = {
     {"DriftClock", "let the clock of {target} drift by {drift}%"},
     {"KillPod", "kill {target}"},
     {"FreezePod", "freeze {target}"},
-    {"CutPodNetwork", "cut the network of {target}"},
+    {"CutPodNetwork", "drop {share}{direction}packets between {target} and {peers}"},
     {"StressCPU", "stress the CPU of {target}"},
     {"StressMemory", "occupy {memory} in {target}"},
     {"FailDNS", "fail DNS in {target}"},
+    {"DelayPodNetwork", "delay the packets from {peers} to {target} by {delay}"},
+    {"SlowVolume", "slow {target} by {delay} a write"},
+    {"FillVolume", "fill {target}"},
+    {"FailVolume", "fail {target}"},
 };
 
 std::string text_of(api::Duration duration) {
   return duration_text(Duration(duration.ns()));
+}
+
+std::string part_phrase(const live::FaultSpec& spec) {
+  if (!spec.volume.empty()) return "the volume " + spec.volume + " of ";
+  return spec.container.empty() ? "" : "the container " + spec.container + " of ";
+}
+
+std::string peers_phrase(const live::FaultSpec& spec, const std::vector<std::string>& peers) {
+  if (!spec.type.ends_with("PodNetwork"))
+    return peers.empty() ? "the other nodes" : fmt::format("{}", fmt::join(peers, ", "));
+  if (!spec.remote) return "the network";
+  const live::FaultRemote& remote = *spec.remote;
+  const std::string place = remote.namespace_.empty() ? "" : " in " + remote.namespace_;
+  if (!remote.service.empty()) return "the Service " + remote.service + place;
+  return (remote.pod.empty() ? "the pods with " + remote.pods : "pod " + remote.pod) + place;
 }
 
 std::string sentence(const live::FaultSpec& spec, const std::string& target,
@@ -54,13 +73,12 @@ std::string sentence(const live::FaultSpec& spec, const std::string& target,
   const std::string direction = spec.direction == "Incoming"   ? "incoming "
                                 : spec.direction == "Outgoing" ? "outgoing "
                                                                : "";
-  const std::string others =
-      peers.empty() ? "the other nodes" : fmt::format("{}", fmt::join(peers, ", "));
-  const bool full_cut = spec.type == "CutLink" && percent == 100 && direction.empty();
+  const std::string others = peers_phrase(spec, peers);
+  const bool full_cut = spec.type.starts_with("Cut") && percent == 100 && direction.empty();
   std::string text = fmt::format(
       fmt::runtime(full_cut ? "cut {target} off from {peers}" : wording->text),
-      fmt::arg("target", target), fmt::arg("peers", others), fmt::arg("share", share),
-      fmt::arg("direction", direction), fmt::arg("message", spec.message),
+      fmt::arg("target", part_phrase(spec) + target), fmt::arg("peers", others),
+      fmt::arg("share", share), fmt::arg("direction", direction), fmt::arg("message", spec.message),
       fmt::arg("process", spec.process), fmt::arg("delay", text_of(spec.delay)),
       fmt::arg("period", text_of(spec.period)), fmt::arg("offset", text_of(spec.offset)),
       fmt::arg("drift", spec.driftPercent), fmt::arg("memory", spec.memory.to_string()));

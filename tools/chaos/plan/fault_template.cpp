@@ -15,12 +15,14 @@ struct SpecKey {
 };
 // The fields that a game day passes on to the Fault as they are.
 constexpr SpecKey spec_keys[] = {
-    {live::fault_message, "message"}, {live::fault_moment, "moment"},
-    {live::fault_delay, "delay"},     {live::fault_percent, "percent"},
-    {live::fault_process, "process"}, {live::fault_direction, "direction"},
-    {live::fault_period, "period"},   {live::fault_clock, "clock"},
-    {live::fault_offset, "offset"},   {live::fault_drift_percent, "driftPercent"},
-    {live::fault_workers, "workers"}, {live::fault_memory, "memory"}};
+    {live::fault_message, "message"},     {live::fault_moment, "moment"},
+    {live::fault_delay, "delay"},         {live::fault_percent, "percent"},
+    {live::fault_process, "process"},     {live::fault_direction, "direction"},
+    {live::fault_period, "period"},       {live::fault_clock, "clock"},
+    {live::fault_offset, "offset"},       {live::fault_drift_percent, "driftPercent"},
+    {live::fault_workers, "workers"},     {live::fault_memory, "memory"},
+    {live::fault_container, "container"}, {live::fault_volume, "volume"},
+    {live::fault_remote, "remote"}};
 
 // PowerOff has the same fields as PauseNode.
 Result<const live::FaultType*> type_of(const YamlFields& fields) {

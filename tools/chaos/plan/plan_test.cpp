@@ -97,7 +97,10 @@ TEST(ChaosPlan, the_presets_have_every_type_of_fault_and_touch_only_their_own_po
   const auto all = preset_game_day("all");
   ASSERT_TRUE(all.ok()) << all.status().message();
   std::set<std::string> missing = {power_off_type};
-  for (const auto& type : live::fault_types()) missing.emplace(type.name);
+  // The run's own pods write to no volume, and many kernels cannot delay packets.
+  for (const auto& type : live::fault_types())
+    if (!(type.required & live::fault_volume) && type.name != "DelayPodNetwork")
+      missing.emplace(type.name);
   for (const auto& step : all->steps)
     for (const auto& fault : step.faults) {
       missing.erase(fault.spec.type);

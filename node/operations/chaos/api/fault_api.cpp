@@ -9,8 +9,11 @@
 #include "actors/api/server/resolve.hpp"
 #include "actors/api/writes/admission/admission.hpp"
 #include "actors/chaos/faults/ledger.hpp"
+#include "schema/base/ipv4.hpp"
 #include "schema/base/random.hpp"
 #include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/discovery/discovery.hpp"
+#include "schema/model/walk/select.hpp"
 #include "storage/objects/read_check.hpp"
 
 namespace shoal::chaos {
@@ -82,6 +85,43 @@ Status as_invalid(const FaultCall& client, const live::Fault& fault, const Statu
                       status.details().causes);
 }
 
+std::set<std::string> remote_addresses(const live::FaultRemote& remote, const objects::View& view) {
+  std::set<std::string> found;
+  if (!remote.service.empty()) {
+    for (const auto& slice : view.list<discovery::EndpointSlice>(remote.namespace_)) {
+      const auto* owner = slice->metadata.labels.get("kubernetes.io/service-name");
+      if (!owner || *owner != remote.service) continue;
+      for (const auto& endpoint : slice->endpoints)
+        found.insert(endpoint.addresses.begin(), endpoint.addresses.end());
+    }
+    return found;
+  }
+  const auto selector = schema::LabelSelector::parse(remote.pods);
+  for (const auto& pod : view.list<core::Pod>(remote.namespace_)) {
+    const bool has_ended = pod->status.phase == "Succeeded" || pod->status.phase == "Failed";
+    if (!has_ended && (remote.pod.empty() || remote.pod == pod->metadata.name) && selector.ok() &&
+        selector->matches(pod->metadata.labels))
+      found.insert(pod->status.podIP);
+  }
+  return found;
+}
+
+// The pod's node cannot do this, because a worker does not know the pods of other nodes.
+Status resolve_remote(live::FaultRemote& remote, const live::FaultPod& affected,
+                      const objects::View& view) {
+  if (remote.namespace_.empty()) remote.namespace_ = affected.namespace_;
+  if (!remote.addresses.empty()) return {};
+  const auto own = view.get<core::Pod>(affected.namespace_, affected.name);
+  for (const std::string& address : remote_addresses(remote, view))
+    if (parse_ipv4(address) && address != own->status.podIP) remote.addresses.push_back(address);
+  if (remote.addresses.empty())
+    return refuse_field("spec.remote", "it matches no other pod with an address in the namespace " +
+                                           remote.namespace_);
+  if (remote.addresses.size() <= live::fault_addresses_max) return {};
+  return refuse_field("spec.remote",
+                      fmt::format("it matches more than {} pods", live::fault_addresses_max));
+}
+
 // Sets all defaults, so that admission policies see the node and the peers.
 Status complete_fault(live::Fault& fault, const objects::View& view,
                       std::vector<NodeName> members) {
@@ -92,6 +132,7 @@ Status complete_fault(live::Fault& fault, const objects::View& view,
   if (!fault.spec.pod && std::ranges::count(members, node) == 0)
     return refuse_field("spec.node", "there is no node " + node + "; see kubectl get peers");
   SHOAL_TRY(resolve_targets(fault.spec, targets));
+  if (fault.spec.remote) SHOAL_TRY(resolve_remote(*fault.spec.remote, *fault.spec.pod, view));
   if (std::ranges::count(members, node) != 0) return {};
   return refuse_field("spec.pod", "the pod's node " + node + " is simulated or has left");
 }

@@ -4,4 +4,5 @@ shoal_module(host_faults
                shim_host process_runtime
              EXTERNAL fmt)
 shoal_program(shoal-stress SMALL SOURCES stress_main.cpp ../../../guard/process_id.cpp)
+shoal_program(shoal-volume-fault SMALL SOURCES volume_fault_main.cpp ../../../guard/process_id.cpp)
 shoal_subfolders()

@@ -17,9 +17,10 @@ Result<int64_t> dropped_packets(const ActiveFault& fault) {
 Status record_drops(ActiveFault& fault) {
   SHOAL_ASSIGN(const int64_t packets, dropped_packets(fault));
   const bool dns = fault.spec.type == "FailDNS";
-  fault.evidence.counters[dns ? "refusedPackets" : "droppedPackets"] = packets;
-  fault.evidence.summary = fmt::format("{} {} {}packet{}", dns ? "refused" : "dropped", packets,
-                                       dns ? "DNS " : "", packets == 1 ? "" : "s");
+  const std::string verb = dns ? "refused" : fault.spec.delay.is_zero() ? "dropped" : "delayed";
+  fault.evidence.counters[verb + "Packets"] = packets;
+  fault.evidence.summary =
+      fmt::format("{} {} {}packet{}", verb, packets, dns ? "DNS " : "", packets == 1 ? "" : "s");
   fault.evidence.effective = packets > 0;
   return {};
 }

@@ -10,6 +10,7 @@
 #include "node/operations/chaos/host/injections.hpp"
 #include "node/operations/chaos/host/pod_faults.hpp"
 #include "node/runtime/shim/host/cgroup.hpp"
+#include "node/runtime/shim/host/subfolders.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "storage/objects/view.hpp"
@@ -21,13 +22,46 @@ std::string counted_processes(int64_t count) {
   return fmt::format("{} process{}", count, count == 1 ? "" : "es");
 }
 
-// The memo contains the folder of the pod's cgroup, and its oldest process.
+// The process runtime names a cgroup "NAME.ATTEMPT". containerd uses the id of the container, with
+// a prefix and a suffix for systemd.
+bool is_cgroup_of(const std::string& name, const core::Container& container, const core::Pod& pod) {
+  for (const auto* statuses : {&pod.status.containerStatuses, &pod.status.initContainerStatuses})
+    for (const auto& status : *statuses) {
+      const std::string id = status.containerID.substr(status.containerID.rfind('/') + 1);
+      if (status.name == container.name && !id.empty() && name.find(id) != std::string::npos)
+        return true;
+    }
+  return name.starts_with(container.name + ".");
+}
+
+// An empty `wanted` stands for all containers.
+void find_containers(RunningPod& pod, const std::string& hierarchy, const std::string& wanted) {
+  const auto names = shim::subfolders(hierarchy + pod.cgroup);
+  for (const auto* containers : {&pod.object.spec.containers, &pod.object.spec.initContainers})
+    for (const core::Container& container : *containers) {
+      if (!wanted.empty() && wanted != container.name) continue;
+      for (const auto& name : names) {
+        if (!is_cgroup_of(name, container, pod.object)) continue;
+        const std::string cgroup = pod.cgroup + "/" + name;
+        const auto members = cgroup_members(hierarchy + cgroup);
+        if (!members.empty()) pod.containers.push_back({&container, cgroup, members.front()});
+      }
+    }
+}
+
+const std::string& affected_cgroup(const ActiveFault& fault, const RunningPod& pod) {
+  return fault.spec.container.empty() ? pod.cgroup : pod.containers.front().cgroup;
+}
+
+// The memo contains the folder of the affected cgroup, and its oldest process.
 class KillPod final : public PodFault {
  public:
   explicit KillPod(std::string hierarchy) : hierarchy_(std::move(hierarchy)) {}
 
   Status prepare(ActiveFault& fault, const RunningPod& pod) override {
-    fault.memo = hierarchy_ + pod.cgroup + "\n" + to_memo(pod.processes.front());
+    const auto oldest =
+        fault.spec.container.empty() ? pod.processes.front() : pod.containers.front().oldest;
+    fault.memo = hierarchy_ + affected_cgroup(fault, pod) + "\n" + to_memo(oldest);
     return {};
   }
   Status begin(ActiveFault& fault) override {
@@ -57,7 +91,7 @@ class KillPod final : public PodFault {
   const std::string hierarchy_;
 };
 
-// The memo is the folder of the pod's cgroup.
+// The memo is the folder of the affected cgroup.
 class FreezePod final : public PodFault {
  public:
   explicit FreezePod(std::string hierarchy) : hierarchy_(std::move(hierarchy)) {}
@@ -65,7 +99,7 @@ class FreezePod final : public PodFault {
   Status prepare(ActiveFault& fault, const RunningPod& pod) override {
     if (hierarchy_.empty())
       return refuse_pod(fault, "cannot be frozen, because its machine has no freezer cgroup");
-    fault.memo = hierarchy_ + pod.cgroup;
+    fault.memo = hierarchy_ + affected_cgroup(fault, pod);
     SHOAL_ASSIGN(const auto injection, injection_for(fault, fault.memo));
     return check_injection(injection);
   }
@@ -113,6 +147,8 @@ class PodFamily final : public Family {
     const std::string& type = fault.spec.type;
     if (type == "KillPod") return kill_;
     if (type == "FreezePod") return freeze_;
+    if (!fault.spec.volume.empty()) return *volume_;
+    if (type == "DelayPodNetwork" || fault.spec.remote) return *link_;
     return type.starts_with("Stress") ? *stress_ : *network_;
   }
 
@@ -121,6 +157,8 @@ class PodFamily final : public Family {
   KillPod kill_{layout_.pids};
   FreezePod freeze_{layout_.freezer};
   const std::unique_ptr<PodFault> network_ = make_pod_network_fault(layout_);
+  const std::unique_ptr<PodFault> link_ = make_pod_link_fault();
+  const std::unique_ptr<PodFault> volume_ = make_pod_volume_fault(layout_);
   const std::unique_ptr<PodFault> stress_ = make_pod_stress_fault(layout_);
 };
 
@@ -139,8 +177,11 @@ Status PodFamily::prepare(ActiveFault& fault) {
   const std::string cgroup = cgroup_folder(
       setup_.cgroup_driver, shim::pod_cgroup(agent::cgroup_parent_of(*pod, setup_.pods_cgroup),
                                              setup_.runtime_uid(wanted.uid)));
-  const RunningPod running{*pod, cgroup, cgroup_members(layout_.pids + cgroup)};
+  RunningPod running{*pod, cgroup, cgroup_members(layout_.pids + cgroup)};
   if (running.processes.empty()) return refuse_pod(fault, "has no running container");
+  find_containers(running, layout_.pids, fault.spec.container);
+  if (!fault.spec.container.empty() && running.containers.empty())
+    return refuse_pod(fault, "has no running container " + fault.spec.container);
   return of(fault).prepare(fault, running);
 }
 

@@ -8,16 +8,24 @@
 #include "node/runtime/shim/protocol/cgroup_layout.hpp"
 
 namespace shoal::core {
+struct Container;
 struct Pod;
-}
+}  // namespace shoal::core
 
 namespace shoal::chaos {
+
+struct RunningContainer {
+  const core::Container* object;
+  std::string cgroup;  // relative to the root of each hierarchy
+  guard::ProcessId oldest;
+};
 
 // A pod that has processes on this node.
 struct RunningPod {
   const core::Pod& object;
-  std::string cgroup;                       // relative to the root of each hierarchy
-  std::vector<guard::ProcessId> processes;  // the oldest comes first; never empty
+  std::string cgroup;                        // relative to the root of each hierarchy
+  std::vector<guard::ProcessId> processes;   // the oldest comes first; never empty
+  std::vector<RunningContainer> containers;  // with spec.container, exactly that one
 };
 
 // The functions have the contracts of those of Family.
@@ -32,6 +40,8 @@ class PodFault {
 };
 
 std::unique_ptr<PodFault> make_pod_network_fault(shim::CgroupLayout layout);
+std::unique_ptr<PodFault> make_pod_link_fault();
+std::unique_ptr<PodFault> make_pod_volume_fault(shim::CgroupLayout layout);
 std::unique_ptr<PodFault> make_pod_stress_fault(shim::CgroupLayout layout);
 
 // Returns a line of the memo, or an empty string.

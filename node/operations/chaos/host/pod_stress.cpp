@@ -1,4 +1,4 @@
-// StressCPU and StressMemory. shoal-stress runs in the cgroups of the pod's first running
+// StressCPU and StressMemory. shoal-stress runs in the cgroups of the chosen or first running
 // container, so the limits of that container apply, and its metrics show the load. The memo
 // contains that cgroup, the cgroup that counts its OOM kills, and their number at the beginning.
 
@@ -14,24 +14,11 @@
 #include "node/operations/chaos/host/pod_faults.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 #include "node/runtime/shim/host/files.hpp"
-#include "node/runtime/shim/host/subfolders.hpp"
-#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::chaos {
 namespace {
 
 constexpr const char* stress_name = "shoal-stress";
-
-// The process runtime names a cgroup "NAME.ATTEMPT". containerd uses the id of the container, with
-// a prefix and a suffix for systemd.
-bool is_cgroup_of(const std::string& name, const core::Container& container, const core::Pod& pod) {
-  for (const auto& status : pod.status.containerStatuses) {
-    const std::string id = status.containerID.substr(status.containerID.rfind('/') + 1);
-    if (status.name == container.name && !id.empty() && name.find(id) != std::string::npos)
-      return true;
-  }
-  return name.starts_with(container.name + ".");
-}
 
 Status run_stress(const std::vector<std::string>& words) {
   const std::string program = runtime::beside_own_executable(stress_name);
@@ -79,19 +66,12 @@ Status PodStress::prepare(ActiveFault& fault, const RunningPod& pod) {
   if (const auto program = runtime::beside_own_executable(stress_name);
       access(program.c_str(), X_OK) != 0)
     return refuse_field("spec.type", "this fault needs the program " + program);
-  const auto names = shim::subfolders(layout_.pids + pod.cgroup);
-  for (const auto& container : pod.object.spec.containers) {
-    for (const auto& name : names) {
-      const std::string cgroup = pod.cgroup + "/" + name;
-      if (!is_cgroup_of(name, container, pod.object)) continue;
-      if (cgroup_members(layout_.pids + cgroup).empty()) continue;
-      // Version 2 also counts in the cgroup of the pod, which outlives a killed container.
-      const auto& counting = layout_.version == shim::CgroupVersion::v2 ? pod.cgroup : cgroup;
-      fault.memo = fmt::format("{}\n{}\n{}", cgroup, counting, oom_kills_in(counting));
-      return {};
-    }
-  }
-  return refuse_pod(fault, "has no running container");
+  if (pod.containers.empty()) return refuse_pod(fault, "has no running container");
+  const std::string& cgroup = pod.containers.front().cgroup;
+  // Version 2 also counts in the cgroup of the pod, which outlives a killed container.
+  const auto& counting = layout_.version == shim::CgroupVersion::v2 ? pod.cgroup : cgroup;
+  fault.memo = fmt::format("{}\n{}\n{}", cgroup, counting, oom_kills_in(counting));
+  return {};
 }
 
 Status PodStress::begin(ActiveFault& fault) {

@@ -131,10 +131,40 @@ std::string pod_script(uint64_t fault, const live::FaultSpec& spec, Duration lef
         fault, left,
         fault_chain(spec, "reject") +
             nft_chain("outgoing", {output, "meta l4proto { tcp, udp } th dport 53 goto fault"}));
-  return nft_table(fault, left,
-                   fault_chain(spec, "drop") +
-                       nft_chain("incoming", {input, "iif != lo goto fault"}) +
-                       nft_chain("outgoing", {output, "oif != lo goto fault"}));
+  std::string content = fault_chain(spec, "drop");
+  if (spec.direction != "Outgoing")
+    content += nft_chain("incoming", {input, "iif != lo goto fault"});
+  if (spec.direction != "Incoming")
+    content += nft_chain("outgoing", {output, "oif != lo goto fault"});
+  return nft_table(fault, left, content);
+}
+
+// Inside the pod, traffic through a Service would not have the address of the remote pod.
+std::string pod_link_script(uint64_t fault, const live::FaultSpec& spec, std::string_view device,
+                            Duration left) {
+  const auto rules = [&](const char* hook, const char* interface, const char* address) {
+    const std::string remote = spec.remote ? fmt::format("ip {} {{ {} }} ", address,
+                                                         fmt::join(spec.remote->addresses, ", "))
+                                           : "";
+    return Rules{fmt::format("type filter hook {} priority 0;", hook),
+                 fmt::format("{} \"{}\" {}goto fault", interface, device, remote)};
+  };
+  const bool delays = !spec.delay.is_zero();
+  std::string content =
+      fault_chain(spec, delays ? fmt::format("meta priority set \"{}1\"", delay_handle) : "drop");
+  if (spec.direction != "Outgoing")
+    content += nft_chain("incoming", rules("postrouting", "oifname", "saddr"));
+  if (spec.direction != "Incoming" && !delays)
+    content += nft_chain("outgoing", rules("prerouting", "iifname", "daddr"));
+  return nft_table(fault, left, content);
+}
+
+std::string delay_script(std::string_view device, Duration delay) {
+  return fmt::format(
+      "qdisc add dev {0} root handle {1} htb direct_qlen 1000\n"
+      "class add dev {0} parent {1} classid {1}1 htb rate 30gbit quantum 65536\n"
+      "qdisc add dev {0} parent {1}1 netem limit 10000 delay {2}us\n",
+      device, delay_handle, delay / 1us);
 }
 
 }  // namespace shoal::chaos

@@ -30,4 +30,14 @@ std::string link_script(uint64_t fault, const live::FaultSpec& spec,
 // For CutPodNetwork and FailDNS, in the network namespace of the pod.
 std::string pod_script(uint64_t fault, const live::FaultSpec& spec, Duration left);
 
+// The handle of the qdisc of DelayPodNetwork. Its class 1 delays packets.
+inline constexpr const char* delay_handle = "5a:";
+
+// For DelayPodNetwork, and for CutPodNetwork with a remote, in the network namespace of the node.
+// `device` leads to the pod.
+std::string pod_link_script(uint64_t fault, const live::FaultSpec& spec, std::string_view device,
+                            Duration left);
+// The commands for tc. Only the packets that pod_link_script() classifies are delayed.
+std::string delay_script(std::string_view device, Duration delay);
+
 }  // namespace shoal::chaos
