@@ -125,7 +125,6 @@ Status run(int argc, char** argv) {
   guard::replace_lost_guard(options.data_dir, argc, argv);
   log_thread();
   log_to_stderr(options.log_level);
-  guard::log_restarts(options.data_dir);
   SHOAL_TRY(daemon::follow_own_address(options));
   prepare_machine(options);
   return serve(options, signals);

@@ -5,7 +5,7 @@
 //   slot actor=n2/raft message=4711 busy_ms=12        a message that was being handled
 // `kind` is exit (value: the exit code), signal (value: its number) or spin (killed by the guard,
 // value: 9). The guard appends to <dir>/crashes until the file has crashes_bytes_max bytes; shoald
-// reads the whole file and removes it.
+// reads the whole file and removes it. A shoald that has lost its guard appends the kind guard.
 
 #include <cstdint>
 #include <string>

@@ -135,6 +135,21 @@ struct PeerStatus {
   # ends when this time changes.
   faultsStoppedBy @15 :Text $Api.proto(16);
   # The user who did so.
+  startedAt @16 :Api.MicroTime $Api.proto(17);
+  # When its shoald started, by the clock of its machine.
+  crashes @17 :List(PeerCrash) $Api.proto(18);
+  # The last 16 actors and programs that have crashed or were killed since then, oldest first. The
+  # list begins with the previous shoald, if that did not end normally.
+}
+
+struct PeerCrash {
+  # The unplanned end of an actor or a program of a node.
+  number @0 :Int64 $Api.proto(1) $Api.always;
+  # Counts the crashes since startedAt, from 1.
+  name @1 :Text $Api.proto(2) $Api.always;
+  # The path of the actor, or the name of the program, such as shoald or guard.
+  reason @2 :Text $Api.proto(3) $Api.always;
+  # Why it ended, such as SIGSEGV.
 }
 
 struct RaftStatus

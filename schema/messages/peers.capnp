@@ -148,6 +148,14 @@ struct NodeStatus {
   faultsAllowed @7 :Bool;  # The node runs with --allow-faults.
   faultsStoppedAt @8 :Mail.WallTime;  # When a user last ended all of its faults. 0: never.
   faultsStoppedBy @9 :Text;  # That user.
+  startedAt @10 :Mail.WallTime;  # When its process started. 0: it does not report crashes.
+  crashes @11 :List(CrashRow) $Mail.max(16);  # The newest ones, oldest first.
+}
+
+struct CrashRow {
+  number @0 :UInt32;  # Counts from 1 in each process.
+  name @1 :Text;  # The path of an actor, or the name of a program.
+  reason @2 :Text;  # Why it ended.
 }
 
 struct GetRaftReport {

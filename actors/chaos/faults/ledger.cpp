@@ -92,6 +92,22 @@ std::vector<std::string> expired_faults(const Ledger& ledger, MonoTime now) {
   return expired;
 }
 
+std::string killing_fault(const Ledger& ledger, const std::string& pod_uid,
+                          const std::string& container, WallTime ended) {
+  // The status of a container has whole seconds, and the runtime notices its end a little later.
+  constexpr Duration rounding = 1s, noticed_within = 3s;
+  std::pair<WallTime, std::string> newest;
+  for (const auto& [name, record] : ledger) {
+    const live::FaultSpec& spec = record.active.spec;
+    if (!record.begun || (spec.type != "KillPod" && spec.type != "StressMemory")) continue;
+    if (spec.pod->uid != pod_uid || container.empty()) continue;
+    const Duration lasted = record.ended.value_or(record.active.ends) - record.active.armed;
+    if (ended + rounding >= record.armed_at && ended <= record.armed_at + lasted + noticed_within)
+      newest = std::max(newest, {record.armed_at, name});
+  }
+  return newest.second;
+}
+
 Step next_step(const LedgerEntry& record, MonoTime now) {
   if (record.ended) return Step::none;
   if (record.inherited) return Step::adopt;

@@ -37,6 +37,10 @@ Status check_room(const Ledger& ledger, const live::Fault& fault);
 // Returns the names of the ended faults that are too old or too many.
 std::vector<std::string> expired_faults(const Ledger& ledger, MonoTime now);
 
+// Returns the newest fault that can have killed this container at `ended`, or an empty text.
+std::string killing_fault(const Ledger& ledger, const std::string& pod_uid,
+                          const std::string& container, WallTime ended);
+
 // The call of its family that a fault needs now.
 enum class Step { none, begin, adopt, observe, end };
 Step next_step(const LedgerEntry& record, MonoTime now);

@@ -32,6 +32,21 @@ void write_death(json::Writer& out, const DeathRow& death) {
   out.end_object();
 }
 
+void write_crashes(json::Writer& out, const NodeStatus& status) {
+  member(out, "startedAt", api::MicroTime::from_unix_ns(to_unix_ns(status.started_at)).to_string());
+  if (status.crashes.empty()) return;
+  out.plain_key("crashes");
+  out.begin_array();
+  for (const CrashRow& crash : status.crashes) {
+    out.begin_object();
+    member(out, "number", uint64_t{crash.number});
+    member(out, "name", crash.name);
+    member(out, "reason", crash.reason);
+    out.end_object();
+  }
+  out.end_array();
+}
+
 }  // namespace
 
 std::string peers_document(const std::vector<PeerRow>& rows) {
@@ -56,6 +71,7 @@ std::string peers_document(const std::vector<PeerRow>& rows) {
       member(out, "faultsStoppedAt", api::MicroTime::from_unix_ns(stopped).to_string());
       member(out, "faultsStoppedBy", row.status.faults_stopped_by);
     }
+    if (row.status.started_at != WallTime{}) write_crashes(out, row.status);
     out.plain_key("controllers");
     out.begin_array();
     for (const auto& shard : row.shards) out.text(shard);

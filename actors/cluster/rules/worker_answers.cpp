@@ -10,6 +10,7 @@ namespace {
 constexpr size_t answer_bytes_per_node = 4u << 20;
 constexpr size_t answer_nodes_max = 16;
 constexpr size_t stopping_user_bytes_max = 256;
+constexpr size_t crash_row_bytes_max = 512;
 
 // A witness has a log and a vote, but it never leads, and it belongs to a group only as a witness.
 void confine_witness_report(RaftReport& answer, const Member& witness) {
@@ -41,6 +42,9 @@ void confine(NodeStatus& answer, const Member& sender, const store::Snapshot&) {
   answer.held_at = {};
   if (!sender.witness) answer.unheard.clear();  // a witness helps to decide who is dead
   if (answer.faults_stopped_by.size() > stopping_user_bytes_max) answer.faults_stopped_by.clear();
+  std::erase_if(answer.crashes, [](const CrashRow& crash) {
+    return crash.name.size() + crash.reason.size() > crash_row_bytes_max;
+  });
 }
 
 // Commands take the leader and the voters from the report with the highest term.

@@ -6,6 +6,7 @@ namespace shoal::agent {
 namespace {
 
 struct Changes {
+  const FindFault& find_fault;
   std::string text;
   bool failure = false;
   void add(const std::string& words) { text.append(text.empty() ? "" : ", ").append(words); }
@@ -28,6 +29,8 @@ void compare(const core::ContainerStatus& before, const core::ContainerStatus& a
   const auto *ended = last_end(after), *ended_before = last_end(before);
   if (ended && (!ended_before || ended_before->containerID != ended->containerID)) {
     changes.add("container " + after.name + " exited with " + std::to_string(ended->exitCode));
+    const std::string fault = changes.find_fault ? changes.find_fault(after.name, *ended) : "";
+    if (!fault.empty()) changes.text += " (killed by the Fault " + fault + ")";
     changes.failure |= ended->exitCode != 0 || before.ready;
   }
   if (after.state.running && (!before.state.running || before.restartCount != after.restartCount))
@@ -47,9 +50,10 @@ void compare(const std::vector<core::ContainerStatus>& before,
 
 }  // namespace
 
-journal::Cause status_cause(const core::Pod& pod, const core::PodStatus& next) {
+journal::Cause status_cause(const core::Pod& pod, const core::PodStatus& next,
+                            const FindFault& find_fault) {
   const core::PodStatus& before = pod.status;
-  Changes changes;
+  Changes changes{find_fault};
   compare(before.initContainerStatuses, next.initContainerStatuses, changes);
   compare(before.containerStatuses, next.containerStatuses, changes);
   if (const bool ready = status_is_ready(next); ready != status_is_ready(before)) {

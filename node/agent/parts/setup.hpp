@@ -87,6 +87,9 @@ struct AgentSetup {
   std::shared_ptr<HostPorts> host_ports;  // null: the runtime forwards them, or nobody does
   std::vector<uint16_t> own_ports;        // TCP ports of shoald, which no pod gets as a hostPort
   EventRecorder record_event;
+  // Returns the Fault that has killed a container of a pod at this time, or an empty text.
+  std::function<std::string(const Uid& pod, const std::string& container, WallTime ended)>
+      find_killing_fault;
   std::shared_ptr<AgentMetrics> metrics;  // null without a metrics registry
   BlockingPool* pool = nullptr;           // runs the following executors; null for simulated nodes
   // Runs file operations for volumes. The group is the pod's namespace, if that is known, and the

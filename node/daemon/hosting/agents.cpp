@@ -233,6 +233,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const options::Options& options,
   std::unique_ptr<Agents> agents(new Agents());
   auto setup = common_setup(options, common);
   setup->record_event = common.record_event;
+  setup->find_killing_fault = common.find_killing_fault;
   if (common.metrics) setup->metrics = std::make_shared<agent::AgentMetrics>(*common.metrics);
   agents->own_ = {setup, agent::make_agent()};
   SHOAL_ASSIGN(agents->runtime_actors_, common.open_runtime(*setup));

@@ -21,6 +21,7 @@ struct AgentsSetup {
   replica::CatchUp catch_up;
   node::NodeWriter writer;
   agent::EventRecorder record_event;  // for the real node; simulated nodes report none
+  decltype(agent::AgentSetup::find_killing_fault) find_killing_fault;  // may be null
   node::TokenSource tokens;
   std::shared_ptr<runtime::ImageSource> image_source;  // may be null
   metrics::Registry* metrics = nullptr;

@@ -10,8 +10,7 @@
 namespace shoal::daemon {
 namespace {
 
-constexpr int code_disk_failed = 74;   // EX_IOERR
-constexpr int code_role_changed = 75;  // EX_TEMPFAIL
+constexpr int code_disk_failed = 74;  // EX_IOERR
 
 [[noreturn]] void exit_with(int code) {
   flush_log();

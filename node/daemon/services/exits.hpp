@@ -9,6 +9,7 @@ namespace shoal::daemon {
 
 // A file in the data directory that contains the reason for exit_to_rebuild().
 inline constexpr const char* rebuild_file = "/rebuild";
+inline constexpr int code_role_changed = 75;  // EX_TEMPFAIL
 
 // After a failed write, it is unknown what is on the disk, so the next process reads it again.
 [[noreturn]] void exit_failed_disk(const Status& status);

@@ -37,6 +37,8 @@ struct ApiAddress;
 
 namespace shoal::daemon {
 
+class CrashHistory;
+
 struct Parts {
   Parts(options::Options node_options, Environment& node_environment)
       : options(std::move(node_options)), environment(node_environment) {}
@@ -77,6 +79,7 @@ struct Parts {
   Ref<api::TimelineMail> timeline{std::make_shared<Mailbox>(64)};
   api::ApiActors api_actors = api::make_api_actors(environment.system_options().threads);
 
+  std::shared_ptr<CrashHistory> crashes;
   api::DisabledPlugins disabled_plugins;
   std::unique_ptr<node::State> state;
   std::unique_ptr<identity::ClusterKeys> keys;

@@ -6,6 +6,7 @@
 #include "actors/cluster/identity/identity.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/runtime/services/thread_executor.hpp"
+#include "node/daemon/services/crash_history.hpp"
 #include "node/daemon/services/node_metrics.hpp"
 #include "node/daemon/services/services.hpp"
 #include "node/guard/watchdog/watchdog.hpp"
@@ -49,6 +50,17 @@ Status follow_promotion(Parts& node) {
 }
 
 }  // namespace
+
+// As with the kubelet, the name of the Node stands for its uid, which is not known yet.
+Status open_crash_history(Parts& node) {
+  node.crashes = std::make_shared<CrashHistory>(
+      [record = agent::EventRecorder(node.pod_events), name = node.options.name](
+          std::string reason, std::string message) {
+        record("", name, name, {true, std::move(reason), std::move(message), ""});
+      });
+  guard::log_restarts(node.options.data_dir);
+  return {};
+}
 
 Status open_actor_system(Parts& node) {
   auto& broken = node.metrics.counter("shoal_invariants_broken_total",

@@ -10,6 +10,7 @@
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/api/health.hpp"
 #include "node/base/state/cache_actor.hpp"
+#include "node/daemon/services/crash_history.hpp"
 #include "node/daemon/services/exits.hpp"
 #include "node/daemon/services/services.hpp"
 #include "node/identity/credentials.hpp"
@@ -120,7 +121,11 @@ Status open_links(Parts& node) {
   if (node.keys) connect_to_keys(node, setup);
   if (node.faults) {
     setup.serve_faults = std::bind_front(&chaos::FaultInjector::serve, node.faults);
-    setup.describe_faults = std::bind_front(&chaos::FaultInjector::describe, node.faults);
+    setup.describe_faults = [faults = node.faults,
+                             crashes = node.crashes](cluster::NodeStatus& status) {
+      faults->describe(status);
+      crashes->describe(status);
+    };
   }
   node.environment.set_links(setup);
   SHOAL_ASSIGN(node.cluster, cluster::Cluster::create(std::move(setup)));

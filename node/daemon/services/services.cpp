@@ -16,6 +16,7 @@ constexpr Needs needs_network = needs_cryptography | needs_sockets;
 // clang-format off
 constexpr Service service_table[] = {
     // The parts that actors work with.
+    {open_crash_history,       all_roles,     needs_host},
     {choose_admission_plugins, role_replica},
     {open_state,               all_roles},
     {adapt_options_to_worker,  role_worker},

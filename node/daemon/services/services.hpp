@@ -74,6 +74,7 @@ Status add_faults(Parts& node);
 Status add_fault_api(Parts& node);
 Status start_faults(Parts& node);
 // process_services.cpp
+Status open_crash_history(Parts& node);
 Status open_actor_system(Parts& node);
 Status open_metrics(Parts& node);
 Status add_log(Parts& node);

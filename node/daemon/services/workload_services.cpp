@@ -9,6 +9,7 @@
 #include "node/daemon/hosting/syncs.hpp"
 #include "node/daemon/services/services.hpp"
 #include "node/identity/credentials.hpp"
+#include "node/operations/chaos/injector/injector.hpp"
 #include "node/replicated/syncs.hpp"
 #include "node/runtime/images/copies_sync.hpp"
 #include "node/runtime/images/worker_blobs.hpp"
@@ -110,6 +111,9 @@ Status open_agents(Parts& node) {
   setup.metrics = &node.metrics;
   setup.image_source = node.images;
   setup.record_event = agent::EventRecorder(node.pod_events);
+  if (node.faults)
+    setup.find_killing_fault =
+        std::bind_front(&chaos::FaultInjector::find_killing_fault, node.faults);
   setup.clock = &node.clock;
   setup.pod_cidr = own_pod_cidr(node);
   setup.facts = node.environment.measure_machine();

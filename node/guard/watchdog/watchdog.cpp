@@ -95,6 +95,12 @@ void log_restart(const Death& death) {
                {"busy_actors", actors}});
 }
 
+void record_lost_guard(const std::string& data_dir) {
+  const std::string path = data_dir + "/guard/" + crashes_file;
+  const Fd file(open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
+  if (file) write_all(file.get(), "death kind=guard\n");
+}
+
 }  // namespace
 
 Status make_private_directory(const std::string& path) {
@@ -156,6 +162,7 @@ void replace_lost_guard(const std::string& data_dir, int argc, char** argv) {
   const bool supervised = main_process && std::atoi(main_process) == getppid();
   const auto replace = [supervised, data_dir, argc, argv] {
     std::lock_guard lock(exec_or_stop);
+    record_lost_guard(data_dir);
     unsetenv(page_variable);
     unsetenv(alive_variable);
     if (!supervised) (void)exec_under_guard(data_dir, argc, argv);

@@ -147,6 +147,12 @@ void FaultInjector::describe(cluster::NodeStatus& status) const {
   status.faults_stopped_by = last_stop_.user;
 }
 
+std::string FaultInjector::find_killing_fault(const Uid& pod, const std::string& container,
+                                              WallTime ended) const {
+  const std::lock_guard lock(mutex_);
+  return killing_fault(ledger_, pod, container, ended);
+}
+
 void FaultInjector::serve(const cluster::FaultRequest& request) {
   if (request.verb != FaultVerb::list) {
     const Status queued = request.verb == FaultVerb::create ? submit(request) : end(request);

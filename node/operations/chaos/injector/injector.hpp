@@ -47,6 +47,8 @@ class FaultInjector {
   // Never blocks. The reply lists the faults that the request has found, created or ended.
   void serve(const cluster::FaultRequest& request);
   void describe(cluster::NodeStatus& status) const;
+  std::string find_killing_fault(const Uid& pod, const std::string& container,
+                                 WallTime ended) const;
 
  private:
   struct Lane;                              // a family with its thread

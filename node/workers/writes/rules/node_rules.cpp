@@ -96,7 +96,8 @@ bool is_own_subject(const Requester& by, const core::Event& event) {
   if (about.kind == "Node") {
     const auto node = by.view.get<core::Node>("", by.node);
     return about.name == by.node && about.namespace_.empty() &&
-           event.metadata.namespace_ == "default" && node && node->metadata.uid == about.uid;
+           event.metadata.namespace_ == "default" && node &&
+           (node->metadata.uid == about.uid || about.uid == by.node);
   }
   if (about.kind != "Pod" || about.namespace_ != event.metadata.namespace_) return false;
   if (by.has_deleted && by.has_deleted(pod_id(about.namespace_, about.name, about.uid)))
