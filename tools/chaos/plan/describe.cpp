@@ -91,6 +91,9 @@ std::string nodes_phrase(const TargetSelector& select, size_t count) {
 
 std::string target_phrase(const TargetSelector& select) {
   if (select.actors.empty() && select.pods.empty()) return nodes_phrase(select, select.count);
+  if (select.node_of_pods)
+    return fmt::format("{} running {}{}{}", nodes_phrase(select, select.count), select.pods,
+                       select.pod_namespace.empty() ? "" : " in ", select.pod_namespace);
   std::string text;
   if (!select.actors.empty()) {
     text = select.count == 1 ? "the actor " : counted(select.count, "actor") + " ";

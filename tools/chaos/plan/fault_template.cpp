@@ -38,7 +38,7 @@ std::vector<std::string_view> keys_of(unsigned takes) {
                                         "hosts", "nodeLabels", "count"};
   if (takes & live::fault_actor) keys.insert(keys.end(), {"actor", "kind"});
   if (takes & live::fault_peers) keys.push_back("peers");
-  if (takes & live::fault_pod) keys.insert(keys.end(), {"pods", "namespace", "workload"});
+  if (!(takes & live::fault_actor)) keys.insert(keys.end(), {"pods", "namespace", "workload"});
   for (const auto& key : spec_keys)
     if (takes & key.field) keys.push_back(key.name);
   return keys;
@@ -79,7 +79,9 @@ Result<TargetSelector> read_selector(const YamlFields& fields, unsigned takes) {
   SHOAL_TRY(fields.read("actor", select.actors));
   SHOAL_TRY(fields.read("kind", select.actor_kind));
   SHOAL_TRY(fields.read("peers", select.peers));
-  if (takes & live::fault_pod) SHOAL_TRY(read_pods(fields, select));
+  select.node_of_pods = !(takes & live::fault_pod) &&
+                        (fields.has("pods") || fields.has("workload") || fields.has("namespace"));
+  if (takes & live::fault_pod || select.node_of_pods) SHOAL_TRY(read_pods(fields, select));
   std::optional<uint64_t> count = 1;
   if (json::text_at(fields.value(), "count") == "all")
     count = TargetSelector::all;

@@ -55,6 +55,35 @@ Status exceeds(std::string message) {
   return {Code::forbidden, std::move(message)};
 }
 
+// Whether the fault takes the pod out of service, as opposed to slowing it down.
+bool disrupts(const live::FaultSpec& spec, const InventoryPod& pod) {
+  if (spec.pod)
+    return spec.pod->namespace_ == pod.namespace_ && spec.pod->name == pod.name &&
+           !is_one_of(spec.type, {"StressCPU", "SlowVolume", "DelayPodNetwork"});
+  return spec.node == pod.node &&
+         (is_one_of(spec.type, {"PauseNode", "CutLink", "FlapLink", power_off_type}) ||
+          (spec.type == "StopProcess" && spec.process == "shoald"));
+}
+
+Status check_budgets(const std::vector<FaultTarget>& targets, const ClusterInventory& cluster) {
+  for (const auto& [name, needed, ready] : cluster.budgets) {
+    const int64_t spared = std::ranges::count_if(ready, [&](const InventoryPod& pod) {
+      return std::ranges::none_of(targets,
+                                  [&](const auto& target) { return disrupts(target.spec, pod); });
+    });
+    if (spared < std::ssize(ready) && spared < needed)
+      return exceeds(
+          fmt::format("the step leaves {} of {} ready pods, but the PodDisruptionBudget {} needs "
+                      "{}; pass --force to run it anyway",
+                      spared, ready.size(), name, needed));
+  }
+  return {};
+}
+
+std::string already_down(size_t count) {
+  return count ? fmt::format(" while {} more {} down", count, count == 1 ? "is" : "are") : "";
+}
+
 }  // namespace
 
 Status fit_to_cluster(ChaosPlan& plan, const ClusterInventory& cluster, bool force,
@@ -96,14 +125,17 @@ Status check_damage(const std::vector<FaultTarget>& targets, const ClusterInvent
     if (spec.pod) pods.insert(spec.pod->namespace_ + "/" + spec.pod->name);
   }
   const size_t voters = voters_of(cluster), spare = (voters - 1) / 2;
-  if (limits.pods && pods.size() > *limits.pods)
-    return exceeds(fmt::format("the step affects {} of the pods, but limits.pods is {}",
-                               pods.size(), *limits.pods));
-  if (limits.nodes && disabled.size() > *limits.nodes)
+  const size_t nodes_down =
+      std::ranges::count_if(cluster.nodes, [](const auto& node) { return !node.problem.empty(); });
+  if (limits.pods && !pods.empty() && pods.size() + cluster.missing_pods > *limits.pods)
+    return exceeds(fmt::format("the step affects {} of the pods{}, but limits.pods is {}",
+                               pods.size(), already_down(cluster.missing_pods), *limits.pods));
+  if (limits.nodes && !disabled.empty() && disabled.size() + nodes_down > *limits.nodes)
     return exceeds(
-        fmt::format("the step takes {} of the nodes out of service, but limits.nodes is {}",
-                    disabled.size(), *limits.nodes));
+        fmt::format("the step takes {} of the nodes out of service{}, but limits.nodes is {}",
+                    disabled.size(), already_down(nodes_down), *limits.nodes));
   if (force) return {};
+  SHOAL_TRY(check_budgets(targets, cluster));
   if (endangered.size() > spare)
     return exceeds(fmt::format(
         "the step could destroy the quorum for good: {} of {} voters may not come back, and the "

@@ -19,8 +19,8 @@ using TryFault = std::function<Status(const live::FaultSpec&)>;
 Status fit_to_cluster(ChaosPlan& plan, const ClusterInventory& cluster, bool force,
                       const TryFault& try_fault);
 
-// Checks that the faults of one step stay within the DamageLimits. The runner waits for the cluster
-// to recover after each step, so the damage of different steps does not add up.
+// Checks that the faults of one step stay within the DamageLimits. Nodes and pods that are still down
+// count too. So do they for the PodDisruptionBudgets.
 // Returns forbidden if the faults exceed a limit, or could destroy the quorum permanently. `force`
 // lifts only the limits that the game day has not set itself.
 Status check_damage(const std::vector<FaultTarget>& targets, const ClusterInventory& cluster,

@@ -36,6 +36,7 @@ struct TargetSelector {
   std::string pods;                 // a label selector
   std::string pod_namespace;        // empty: the kubeconfig's namespace
   bool own_pods = false;            // the pods are those of the run's workload
+  bool node_of_pods = false;        // the target is a node that runs such a pod
   std::vector<std::string> peers;   // names, leader or follower; empty: all other nodes
   size_t count = 1;                 // of targets
 };

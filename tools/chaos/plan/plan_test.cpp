@@ -133,6 +133,35 @@ TEST(ChaosPlan, selectors_and_the_preset_reach_the_actors_of_external_controller
   EXPECT_EQ(target_of(day.value().steps.front()), "n2/raft");
 }
 
+TEST(ChaosPlan, limits_and_budgets_count_what_is_already_down) {
+  ClusterInventory cluster = cluster_of("Leader Voter Voter");
+  const auto allows = [&](const std::string& type, DamageLimits limits, bool force = false) {
+    const auto day = parse_game_day("steps: [{fault: " + type +
+                                    ", node: n1, pods: app=web, namespace: shop, duration: 5s}]");
+    const auto targets = choose_targets(day.value().steps[0], cluster, 1);
+    return check_damage(targets.value(), cluster, limits, force).ok();
+  };
+  cluster.budgets = {{"shop/web", 2, cluster.pods}};
+  EXPECT_TRUE(allows("KillPod", {.pods = 1}));
+  cluster.missing_pods = 1;
+  EXPECT_FALSE(allows("KillPod", {.pods = 1}, true));
+  cluster.budgets[0].ready.pop_back();
+  EXPECT_FALSE(allows("KillPod", {}));
+  EXPECT_FALSE(allows("PauseNode", {}));
+  EXPECT_TRUE(allows("StressCPU", {}));
+  EXPECT_TRUE(allows("PauseNode", {.nodes = 1}, true));
+  cluster.nodes[2].problem = "is dead";
+  EXPECT_FALSE(allows("PauseNode", {.nodes = 1}, true));
+}
+
+TEST(ChaosPlan, presets_take_the_node_of_the_singleton_away_in_their_first_minute) {
+  for (const char* name : {"leader", "network", "all"}) {
+    ChaosPlan plan{*preset_game_day(name), 1};
+    plan.day.length = 1min;
+    EXPECT_NE(plan_text(plan).find("a node running app=singleton"), std::string::npos) << name;
+  }
+}
+
 TEST(ChaosPlan, a_seed_repeats_its_plan_and_its_choices) {
   GameDay day = *preset_game_day("all");
   day.shuffled = true;

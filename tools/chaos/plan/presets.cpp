@@ -53,7 +53,8 @@ Result<GameDay> combined_presets() {
   std::set<std::string> types;
   for (auto& [turn, step] : turns) {
     const size_t known = types.size();
-    for (const auto& fault : step.faults) types.insert(fault.spec.type);
+    for (const auto& fault : step.faults)
+      types.insert(fault.select.node_of_pods ? "the loss of a pod's node" : fault.spec.type);
     (turn == 0 || types.size() > known ? all.steps : later).push_back(std::move(step));
   }
   move_families_to_front(all.steps);

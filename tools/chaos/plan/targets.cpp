@@ -92,6 +92,7 @@ void add_candidates(const FaultTemplate& fault, const InventoryNode& node,
     if (select.pods.empty() || pod.node != node.name ||
         pod.namespace_ != namespace_of(select, cluster) || !has_labels(pod.labels, select.pods))
       continue;
+    if (select.node_of_pods) return candidates.push_back(target);
     target.spec.pod = live::FaultPod{pod.namespace_, pod.name, pod.uid};
     candidates.push_back(target);
   }

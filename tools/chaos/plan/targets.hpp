@@ -27,6 +27,14 @@ struct InventoryActor {
 struct InventoryPod {
   std::string namespace_, name, uid, node;
   schema::Labels labels;
+  bool ready = true;
+};
+
+// A PodDisruptionBudget.
+struct InventoryBudget {
+  std::string name;    // NAMESPACE/NAME
+  int64_t needed = 0;  // ready pods
+  std::vector<InventoryPod> ready;
 };
 
 // The cluster at one moment. Each list is sorted by name, so that a seed repeats its choices.
@@ -37,6 +45,8 @@ struct ClusterInventory {
   bool local = false;              // a cluster of `shoal up`, whose nodes can be powered off
   std::string current_namespace = "default";
   std::string workload_namespace;
+  std::vector<InventoryBudget> budgets;
+  size_t missing_pods = 0;  // that were ready before the first fault, and are not now
 };
 
 struct FaultTarget {

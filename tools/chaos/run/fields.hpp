@@ -20,6 +20,9 @@ constexpr std::array<std::string_view, 7> enum_names(ApiVerb) {
 constexpr std::array<std::string_view, 4> enum_names(WatchStepKind) {
   return {"listed", "withState", "event", "expired"};
 }
+constexpr std::array<std::string_view, 3> enum_names(DeathKind) {
+  return {"process", "actor", "container"};
+}
 constexpr std::array<std::string_view, 4> enum_names(RunEnd) {
   return {"running", "completed", "interrupted", "aborted"};
 }
@@ -193,6 +196,47 @@ void fields(MaybeConst<Convergence> auto& record, auto&& visit) {
   visit("checks", record.checks);
   visit("remaining", record.remaining);
   visit("restarts", record.restarts);
+  visit("application", record.application);
+  visit("crashing", record.crashing);
+  visit("overload", record.overload);
+}
+
+void fields(MaybeConst<Period> auto& record, auto&& visit) {
+  visit("from", record.from);
+  visit("to", record.to);
+}
+
+void fields(MaybeConst<DeathRecord> auto& record, auto&& visit) {
+  visit("kind", record.kind);
+  visit("name", record.name);
+  visit("node", record.node);
+  visit("reason", record.reason);
+  visit("within", record.within);
+  visit("pod", record.pod);
+  visit("leaseBound", record.lease_bound);
+}
+
+void fields(MaybeConst<Deaths> auto& record, auto&& visit) {
+  visit("all", record.all);
+  visit("missed", record.missed);
+  visit("nodes", record.nodes);
+}
+
+void fields(MaybeConst<ReadyCount> auto& record, auto&& visit) {
+  visit("at", record.at);
+  visit("ready", record.ready);
+  visit("wanted", record.wanted);
+}
+
+void fields(MaybeConst<WorkloadRecord> auto& record, auto&& visit) {
+  visit("name", record.name);
+  visit("counts", record.counts);
+}
+
+void fields(MaybeConst<Alert> auto& record, auto&& visit) {
+  visit("at", record.at);
+  visit("property", record.property);
+  visit("summary", record.summary);
 }
 
 void fields(MaybeConst<Run> auto& record, auto&& visit) {
@@ -210,6 +254,11 @@ void fields(MaybeConst<Run> auto& record, auto&& visit) {
   visit("unavailable", record.unavailable);
   visit("faults", record.faults);
   visit("convergences", record.convergences);
+  visit("baseline", record.baseline);
+  visit("workloads", record.workloads);
+  visit("deaths", record.deaths);
+  visit("overloads", record.overloads);
+  visit("alerts", record.alerts);
   visit("verdicts", record.verdicts);
   visit("lifetimes", record.lifetimes);
   visit("samples", record.samples);
@@ -223,8 +272,6 @@ struct IgnoreField {
   void operator()(std::string_view, const auto&) const {}
 };
 template <class T>
-concept HasFields = requires(T& record) {
-  fields(record, IgnoreField{});
-};
+concept HasFields = requires(T& record) { fields(record, IgnoreField{}); };
 
 }  // namespace shoal::chaos

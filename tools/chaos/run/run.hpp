@@ -190,6 +190,52 @@ struct Convergence {
   std::vector<std::string> remaining;  // a sentence for each condition that was not met
   // By the name of a pod of the workload: when a restarted container of it was first seen to run.
   std::map<std::string, Duration> restarts = {};
+  std::vector<std::string> application = {};  // like `remaining`, for the user's probes and pods
+  bool crashing = false;      // one of these pods is down because its container has ended
+  std::string overload = {};  // the sign of overload because of which the runner waited longer
+};
+
+struct Period {
+  Duration from{0};
+  Duration to{0};
+};
+
+enum class DeathKind : uint8_t { process, actor, container };
+// Something has crashed or was killed, by a fault or not.
+struct DeathRecord {
+  DeathKind kind = DeathKind::process;
+  std::string name;  // of the program or the container, or the path of the actor
+  std::string node;
+  std::string reason;  // for example SIGSEGV
+  Period within;       // from the last look that did not show it to the first that did
+  std::string pod;     // of a container, as NAMESPACE/NAME
+  bool lease_bound = false;
+};
+// The reason if a node has a new shoald, and does not know how the previous one ended.
+inline constexpr const char* vanished_reason = "it vanished without a report";
+
+struct Deaths {
+  std::vector<DeathRecord> all;
+  uint64_t missed = 0;  // there were too many to record
+  uint64_t nodes = 0;   // that report their crashes
+};
+
+struct ReadyCount {
+  Duration at{0};
+  uint64_t ready = 0;
+  uint64_t wanted = 0;  // as many as were ready before the faults, unless it was scaled
+};
+// The user's pods that have one owner, or one pod without an owner.
+struct WorkloadRecord {
+  std::string name;                // for example "Deployment shop/web"
+  std::vector<ReadyCount> counts;  // the baseline, and each change
+};
+
+// A violation that was shown while the run went on.
+struct Alert {
+  Duration at{0};
+  std::string property;
+  std::string summary;
 };
 
 enum class RunEnd : uint8_t {
@@ -221,6 +267,11 @@ struct Run {
   std::vector<PodLifetime> lifetimes;
   std::vector<ProbeRecord> probes;
   std::vector<Convergence> convergences;
+  Period baseline;  // in which the application was measured before the first fault
+  std::vector<WorkloadRecord> workloads;
+  Deaths deaths;
+  std::vector<Period> overloads;  // in which the runner's machine was short of CPU time
+  std::vector<Alert> alerts;
 
   Duration elapsed{0};  // keep it up to date while the run grows
   RunEnd end = RunEnd::running;
@@ -229,5 +280,6 @@ struct Run {
 
 // Later attempts of a probe are not recorded, which leaves the run inconclusive.
 inline constexpr size_t probe_results_max = 500'000;
+inline constexpr size_t death_records_max = 20'000;
 
 }  // namespace shoal::chaos

@@ -42,7 +42,8 @@ class Runner final : public BackgroundRun {
  private:
   void work();
   Status prepare_and_run();
-  Result<std::unique_ptr<Workload>> start_workload(const ClusterInventory& cluster);
+  Result<std::unique_ptr<Workload>> start_workload(const ClusterInventory& cluster,
+                                                   const Injector& injector);
   void describe_run(const ClusterInventory& cluster);
   void finish(const Injector& injector, Workload& workload);
   void record(Run& run, const Injector& injector, const Workload& workload) const;
@@ -55,7 +56,8 @@ class Runner final : public BackgroundRun {
   const OnJudged on_judged_;
   RunControl control_;
   std::unique_ptr<Connections> connections_;
-  Run description_;  // the parts that do not change while faults are injected
+  Run description_;            // the parts that do not change while faults are injected
+  std::vector<Alert> alerts_;  // belongs to the thread that judges
   std::jthread thread_;
 };
 
@@ -81,7 +83,7 @@ Status Runner::prepare_and_run() {
   Injector injector(*connections_, control_, request_.local_cluster);
   std::optional<HaltMonitor> halt_monitor;
   halt_monitor.emplace(*connections_, control_, injector, cluster.nodes, request_.local_cluster);
-  SHOAL_ASSIGN(const auto workload, start_workload(cluster));
+  SHOAL_ASSIGN(const auto workload, start_workload(cluster, injector));
   cluster.workload_namespace = workload->namespace_name();
   {
     const std::jthread judge_thread(
@@ -120,16 +122,20 @@ void Runner::describe_run(const ClusterInventory& cluster) {
   for (const auto& line : plan_.left_out) control_.say("left out: " + line);
 }
 
-Result<std::unique_ptr<Workload>> Runner::start_workload(const ClusterInventory& cluster) {
+Result<std::unique_ptr<Workload>> Runner::start_workload(const ClusterInventory& cluster,
+                                                         const Injector& injector) {
   WorkloadOptions options;
   options.origin = control_.origin();
   options.seed = plan_.seed;
   options.length = description_.planned;
   options.image = request_.image;
   options.probe_namespace = cluster.current_namespace;
+  options.application_namespace = request_.target.namespace_;
+  options.faults = [&injector] { return injector.records(); };
   options.say = [this](const std::string& line) { control_.say(line); };
   for (const auto& text : plan_.day.probes) {
     SHOAL_ASSIGN(options.probes.emplace_back(), parse_probe(text));
+    options.probes.back().derived = std::ranges::count(request_.target.probes, text) > 0;
   }
   auto workload = Workload::start(*connections_, std::move(options), control_.halted());
   if (workload.ok()) return workload;
@@ -139,6 +145,7 @@ Result<std::unique_ptr<Workload>> Runner::start_workload(const ClusterInventory&
 
 void Runner::record(Run& run, const Injector& injector, const Workload& workload) const {
   run = description_;
+  run.alerts = alerts_;
   workload.fill(run);
   run.faults = injector.records();  // last, so that every recorded effect has its fault
   run.elapsed = control_.now();
@@ -170,9 +177,14 @@ void Runner::judge_meanwhile(const Injector& injector, const Workload& workload,
     const Report report = judge(run);
     publish(run, report);
     for (const auto& verdict : report.verdicts) {
+      if (verdict.outcome != Outcome::violated && announced.erase(verdict.id))
+        control_.say("INCONCLUSIVE: " + verdict.title + ": " + verdict.detail);
       if (verdict.outcome != Outcome::violated || !announced.insert(verdict.id).second) continue;
-      control_.say("VIOLATED: " + verdict.title +
-                   (verdict.findings.empty() ? "" : ": " + verdict.findings.front().summary));
+      const std::string summary =
+          verdict.findings.empty() ? verdict.detail : verdict.findings.front().summary;
+      control_.say("VIOLATED: " + verdict.title + ": " + summary);
+      if (!std::ranges::count(alerts_, verdict.id, &Alert::property))
+        alerts_.push_back({run.elapsed, verdict.id, summary});
       if (plan_.day.limits.stop_on_violation)
         control_.halt(RunEnd::aborted, "it stops at the first violation");
     }

@@ -7,6 +7,7 @@
 
 #include "actors/net/http/uri.hpp"
 #include "schema/base/json/lookup.hpp"
+#include "tools/chaos/workload/observations.hpp"
 
 namespace shoal::chaos {
 namespace {
@@ -19,10 +20,6 @@ Result<json::Array> items_of(const Reply& reply) {
   SHOAL_ASSIGN(json::Value list, json::parse(reply.body));
   json::Value* items = list.find("items");
   return items && items->is_array() ? std::move(items->elements()) : json::Array();
-}
-
-Result<json::Array> list_items(Connections& connections, const std::string& target) {
-  return items_of(connections.send_any({"GET", target, "", "", inventory_timeout}));
 }
 
 schema::Labels labels_in(const json::Value& object) {
@@ -83,14 +80,48 @@ Status fetch_pods(Connections& connections, const std::string& namespace_,
         !metadata.find("deletionTimestamp") &&
         !std::ranges::count(cluster.pods, uid, &InventoryPod::uid))
       cluster.pods.push_back({namespace_, name_in(item), uid,
-                              json::text_at(json::at(item, "spec"), "nodeName"), labels_in(item)});
+                              json::text_at(json::at(item, "spec"), "nodeName"), labels_in(item),
+                              has_condition(item, "Ready")});
   }
   std::ranges::sort(cluster.pods, {},
                     [](const InventoryPod& pod) { return pod.node + "/" + pod.name; });
   return {};
 }
 
+// The status of a budget may lag behind the last fault, so this counts the ready pods itself.
+Status fetch_budgets(Connections& connections, ClusterInventory& cluster) {
+  cluster.budgets.clear();
+  SHOAL_ASSIGN(const auto items, list_items(connections, "/apis/policy/v1/poddisruptionbudgets"));
+  for (const auto& item : items) {
+    const json::Value& selector = json::at(item, {"spec", "selector"});
+    if (!selector.is_object()) continue;
+    const std::string home = json::text_at(item, {"metadata", "namespace"});
+    ClusterInventory selected;
+    SHOAL_TRY(fetch_pods(connections, home, selector_query(selector), selected));
+    std::erase_if(selected.pods, std::not_fn(&InventoryPod::ready));
+    cluster.budgets.push_back({home + "/" + name_in(item),
+                               json::integer_at(item, {"status", "desiredHealthy"}),
+                               std::move(selected.pods)});
+  }
+  return {};
+}
+
 }  // namespace
+
+Result<json::Array> list_items(Connections& connections, const std::string& target) {
+  return items_of(connections.send_any({"GET", target, "", "", inventory_timeout}));
+}
+
+std::string selector_query(const json::Value& selector) {
+  schema::LabelSelector all;
+  if (const auto& labels = json::at(selector, "matchLabels"); labels.is_object())
+    for (const auto& label : labels.members())
+      (void)all.add(label.key, "In", {std::string(label.value.text_or_empty())});
+  for (const auto& rule : json::list_at(selector, "matchExpressions"))
+    (void)all.add(json::text_at(rule, "key"), json::text_at(rule, "operator"),
+                  json::texts_at(rule, {"values"}));
+  return all.to_string();
+}
 
 Result<std::vector<InventoryNode>> fetch_members(Connections& connections, std::stop_token stop) {
   const Request request{"GET", "/apis/shoal.dev/v1alpha1/peers", "", "", members_timeout, stop};
@@ -118,6 +149,7 @@ Status update_inventory(std::span<const GameStep> steps, Connections& connection
   if (actors) SHOAL_TRY(fetch_actors(connections, cluster));
   for (const auto& [namespace_, selector] : pods)
     SHOAL_TRY(fetch_pods(connections, namespace_, selector, cluster));
+  SHOAL_TRY(fetch_budgets(connections, cluster));
   SHOAL_ASSIGN(cluster.nodes, fetch_members(connections));
   return labels ? fetch_labels(connections, cluster) : Status();
 }

@@ -14,9 +14,13 @@ Result<std::vector<InventoryNode>> fetch_members(Connections& connections,
                                                  std::stop_token stop = {});
 
 // Updates `cluster` with the current nodes, and with the labels, actors and pods that these steps
-// select.
+// select, and with the PodDisruptionBudgets.
 Status update_inventory(std::span<const GameStep> steps, Connections& connections,
                         ClusterInventory& cluster);
+
+// Converts a LabelSelector to the syntax of a query.
+std::string selector_query(const json::Value& selector);
+Result<json::Array> list_items(Connections& connections, const std::string& target);
 
 // Returns what is wrong, such as "n2 is stalled", or an empty text.
 std::string health_problems(const std::vector<InventoryNode>& nodes);

@@ -37,10 +37,18 @@ Result<ChaosPlan> requested_plan(const RunRequest& request) {
   if (day->length && (*day->length < 1s || *day->length > run_length_max))
     return Status(Code::bad_request,
                   "a run must last between 1s and " + duration_text(run_length_max));
+  day->adapts |= request.target.has_steps;
+  day->probes.insert(day->probes.end(), request.target.probes.begin(), request.target.probes.end());
   for (const auto& text : request.probes) {
     SHOAL_TRY(parse_probe(text));
     day->probes.push_back(text);
   }
+  for (const auto& text : day->probes)
+    if (parse_probe(text)->every > day->limits.recovery)
+      return Status(Code::bad_request,
+                    fmt::format("the probe '{}' is too rare to show a recovery within {}; lower "
+                                "its every=, or raise limits.recovery",
+                                text, duration_text(day->limits.recovery)));
   day->limits.stop_on_violation |= request.stop_on_violation;
   const uint64_t seed = request.seed.value_or(day->seed.value_or(entropy() % random_seed_bound));
   return ChaosPlan{std::move(*day), seed};

@@ -9,6 +9,13 @@
 
 namespace shoal::chaos {
 
+// What resolve_target() has derived from --target.
+struct RunTarget {
+  std::string namespace_;
+  std::vector<std::string> probes;
+  bool has_steps = false;  // the game day is derived too
+};
+
 struct RunRequest {
   std::string kubeconfig;     // its text
   std::string context;        // empty: the current one
@@ -21,6 +28,7 @@ struct RunRequest {
   std::optional<uint64_t> seed;     // likewise; random if neither sets one
   std::vector<std::string> probes;  // in addition to those of the game day
   std::string image;                // of the workload; empty: the default
+  RunTarget target;
   bool force = false;
   bool stop_on_violation = false;
 };

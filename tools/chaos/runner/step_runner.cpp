@@ -24,6 +24,7 @@ Result<std::vector<FaultTarget>> StepRunner::find_targets(const PlannedStep& pla
   for (;;) {
     const Status updated = update_inventory({planned.step, 1}, connections, cluster);
     halt_monitor.check_stops(cluster.nodes);
+    cluster.missing_pods = workload.missing_pods();
     auto targets = updated.ok() ? choose_targets(*planned.step, cluster, planned.choice) : updated;
     // The damage limits assume that all nodes are healthy.
     const std::string problems = force ? "" : health_problems(cluster.nodes);
@@ -51,7 +52,7 @@ void StepRunner::await_recovery() {
   if (control.halted().stop_requested()) return;
   if (!remaining.empty())
     control.halt(RunEnd::aborted,
-                 fmt::format("the cluster has not recovered within {}: {}",
+                 fmt::format("there was no recovery within {}: {}",
                              duration_text(plan.day.limits.recovery), fmt::join(remaining, "; ")));
   else if (const Duration took = control.now() - began; took >= remarkable_recovery)
     control.say("     recovered after " + tenths_text(took));
@@ -69,6 +70,7 @@ std::vector<std::string> StepRunner::run() {
         control.now() >= ends)
       break;
     if (planned->step->faults.empty()) continue;
+    if (workload.missing_pods() > 0) await_recovery();
     const Status status = inject_step(*planned);
     if (control.halted().stop_requested()) break;
     skipped = status.ok() ? 0 : skipped + 1;
@@ -89,6 +91,7 @@ std::vector<std::string> StepRunner::run() {
     if (skipped >= plan.day.steps.size())
       control.halt(RunEnd::aborted, "the cluster cannot carry out any step of the preset");
   }
+  await_recovery();  // damage may show late
   for (const GameStep* step : injected) reported.erase(step);
   if (2 * reported.size() > plan.day.steps.size() && !control.halted().stop_requested())
     control.halt(RunEnd::aborted, "the cluster could not carry out most steps of the preset");

@@ -26,6 +26,8 @@ json::Value run_json(const Run& run, const Report& report) {
                        {"nodes", std::move(nodes)},
                        {"calls", json_count(run.calls.size())},
                        {"failedCalls", json_count(report.failed_calls)},
+                       {"probeAttempts", json_count(report.application.attempts)},
+                       {"failedProbeAttempts", json_count(report.application.failed_attempts)},
                        {"faults", json_count(run.faults.size())},
                        {"plan", run.plan}};
 }
@@ -43,6 +45,7 @@ json::Value verdict_json(const Verdict& verdict) {
   for (const Finding& finding : verdict.findings) findings.push_back(finding_json(finding));
   return json::Members{{"id", verdict.id},
                        {"title", verdict.title},
+                       {"concerns", verdict.of_application ? "application" : "shoal"},
                        {"outcome", outcome_name(verdict.outcome)},
                        {"expected", verdict.expected},
                        {"checks", json_count(verdict.checks)},
@@ -81,7 +84,12 @@ json::Value json_count(uint64_t count) {
 }
 
 std::string report_json(const Run& run, const Report& report) {
-  json::Array verdicts, recovery;
+  json::Array application, verdicts, recovery;
+  for (const AvailabilityRow& row : report.application.rows)
+    application.emplace_back(json::Members{{"name", row.name},
+                                           {"baseline", row.baseline},
+                                           {"availability", row.share},
+                                           {"longestGapMs", json_ms(row.longest_gap)}});
   for (const Verdict& verdict : report.verdicts) verdicts.push_back(verdict_json(verdict));
   for (const RecoveryRow& row : report.recovery) recovery.push_back(row_json(row));
   const json::Value document =
@@ -90,6 +98,7 @@ std::string report_json(const Run& run, const Report& report) {
                     {"headline", report.headline},
                     {"reasons", json::Array(report.reasons.begin(), report.reasons.end())},
                     {"run", run_json(run, report)},
+                    {"application", std::move(application)},
                     {"verdicts", std::move(verdicts)},
                     {"recovery", std::move(recovery)},
                     {"timeline", timeline_json(run, report)}};

@@ -15,6 +15,11 @@ constexpr Duration slow_sample = 1s;
 // The runner begins samples at a fixed rate, whether the cluster answers or not.
 constexpr Duration runner_silence_max = 10s;
 
+// A violation is dated at the beginning or the end of its time limit.
+constexpr Duration overload_margin = 5s;
+constexpr int64_t overloaded_percent_max = 25;
+constexpr int64_t slow_samples_min = 12;
+
 struct FaultFamilyRow {
   std::string_view type_part;
   std::string_view family;
@@ -144,6 +149,7 @@ bool node_had_fault(const Run& run, const std::string& node, Duration from, Dura
 // The first half of the wait does not count, because the state changes often early in any recovery.
 std::string sign_of_overload(const Run& run, const Convergence& wait) {
   Duration seen = wait.began + (wait.ended - wait.began) / 2;
+  if (was_overloaded(run, {seen, wait.ended})) return "the runner was short of CPU time";
   const Sample* before = nullptr;
   for (auto sample = std::ranges::lower_bound(run.samples, seen, {}, &Sample::asked);
        sample != run.samples.end() && sample->asked <= wait.ended &&
@@ -154,6 +160,50 @@ std::string sign_of_overload(const Run& run, const Convergence& wait) {
     seen = sample->asked;
   }
   return wait.ended - seen > runner_silence_max ? "the runner itself stood still" : "";
+}
+
+bool was_overloaded(const Run& run, Period period) {
+  return std::ranges::any_of(run.overloads, [&](Period overload) {
+    return overload.from - overload_margin <= period.to &&
+           period.from <= overload.to + overload_margin;
+  });
+}
+
+std::string lasting_overload(const Run& run) {
+  const Duration begin = run.baseline.from;
+  Duration starved{0};
+  for (const auto [from, to] : run.overloads)
+    starved = std::min(run.elapsed, starved + std::max(to - std::max(from, begin), Duration(0)));
+  if (starved > 0s && starved > (run.elapsed - begin) / 100 * overloaded_percent_max)
+    return "the runner was short of CPU time for " + seconds_text(starved);
+  for (const Convergence& wait : run.convergences)
+    if (!wait.overload.empty() && wait.remaining.empty() && wait.application.empty())
+      return "a recovery took longer than its limit, and " + wait.overload;
+  std::vector<Period> disturbed;
+  for (const FaultRecord& fault : run.faults) disturbed.push_back(until_recovery(fault, run));
+  int64_t calm = 0, slow = 0;
+  for (const Sample& sample : run.samples) {
+    const auto covers = [&](Period p) { return p.from <= sample.answered && sample.asked <= p.to; };
+    if (sample.asked < begin || std::ranges::any_of(disturbed, covers)) continue;
+    ++calm;
+    slow += !sample.current || !unrest_between(sample, sample).empty();
+  }
+  if (slow < slow_samples_min || 100 * slow <= calm * overloaded_percent_max) return "";
+  return std::to_string(100 * slow / calm) +
+         "% of the reads between the faults were slow or failed";
+}
+
+const Convergence* wait_after(const FaultRecord& fault, const Run& run) {
+  if (!fault.ended) return nullptr;
+  const auto wait =
+      std::ranges::lower_bound(run.convergences, *fault.ended, {}, &Convergence::ended);
+  return wait == run.convergences.end() ? nullptr : &*wait;
+}
+
+Period until_recovery(const FaultRecord& fault, const Run& run) {
+  if (!fault.refusal.empty()) return {fault.requested, fault.requested};
+  const Convergence* wait = wait_after(fault, run);
+  return {fault.requested, wait ? wait->ended : run.elapsed};
 }
 
 std::vector<AnnotatedSample> annotate_samples(const Run& run) {

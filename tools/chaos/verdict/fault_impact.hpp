@@ -38,6 +38,16 @@ bool node_had_fault(const Run& run, const std::string& node, Duration from, Dura
 // keeps losing and regaining its nodes, its reads or its leader.
 std::string sign_of_overload(const Run& run, const Convergence& wait);
 
+// Returns whether the runner's machine was overloaded in this period, or a few seconds from it.
+bool was_overloaded(const Run& run, Period period);
+// Returns why the time limits of the whole run prove nothing, or an empty string.
+std::string lasting_overload(const Run& run);
+
+// Returns the wait for recovery that followed the fault, or null if none has ended yet.
+const Convergence* wait_after(const FaultRecord& fault, const Run& run);
+// From the request of the fault to the end of that wait.
+Period until_recovery(const FaultRecord& fault, const Run& run);
+
 // A current sample, with the true health of each node beside the health that the cluster reported.
 struct AnnotatedSample {
   const Sample* sample = nullptr;

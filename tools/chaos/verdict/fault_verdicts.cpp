@@ -17,7 +17,7 @@ constexpr Duration failures_remembered_for = 60s;
 // Nodes end faults within a second. The rest allows for a busy machine.
 constexpr Duration overrun_max = 2s;
 // A lease-bound pod is replaced about 8 s after its node has died.
-constexpr Duration replacement_expected_after = 20s;
+constexpr Duration replacement_expected_after = 14s;
 
 bool is_kill(const FaultRecord& fault) {
   return fault.type == "KillActor" || fault.type == "CrashProcess" || fault.type == "KillProcess";
@@ -130,7 +130,7 @@ Verdict judge_convergence(const Run& run) {
       continue;
     }
     ++verdict.checks;
-    longest = std::max(longest, wait.ended - wait.began);
+    if (wait.application.empty()) longest = std::max(longest, wait.ended - wait.began);
     if (wait.remaining.empty()) continue;
     Finding finding{wait.ended,
                     fmt::format("{} after the last fault: {}",

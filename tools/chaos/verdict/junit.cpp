@@ -25,11 +25,12 @@ std::string xml_text(std::string_view text) {
   return out;
 }
 
-std::string junit_case(std::string_view name, const std::string& content) {
+std::string junit_case(std::string_view name, const std::string& content,
+                       bool of_application = false) {
   return fmt::format(
-      "    <testcase classname=\"shoal.chaos\" name=\"{}\">\n      {}\n"
+      "    <testcase classname=\"{}.chaos\" name=\"{}\">\n      {}\n"
       "    </testcase>\n",
-      xml_text(name), content);
+      of_application ? "application" : "shoal", xml_text(name), content);
 }
 
 std::string junit_result(const Verdict& verdict) {
@@ -37,6 +38,8 @@ std::string junit_result(const Verdict& verdict) {
   if (verdict.outcome == Outcome::held) return "<system-out>" + detail + "</system-out>";
   if (verdict.outcome == Outcome::never_exercised)
     return "<skipped message=\"never exercised: " + detail + "\"/>";
+  if (verdict.outcome == Outcome::inconclusive)
+    return "<skipped message=\"inconclusive: " + detail + "\"/>";
   std::string text;
   for (const Finding& finding : verdict.findings) {
     text += finding.summary + "\n";
@@ -51,7 +54,7 @@ std::string junit_result(const Verdict& verdict) {
 std::string report_junit(const Run& run, const Report& report) {
   std::string cases, reasons = run.end == RunEnd::running ? "The run has not ended.\n" : "";
   for (const Verdict& verdict : report.verdicts)
-    cases += junit_case(verdict.title, junit_result(verdict));
+    cases += junit_case(verdict.title, junit_result(verdict), verdict.of_application);
   for (const std::string& reason : report.reasons) reasons += reason + "\n";
   cases += junit_case("The run is conclusive",
                       reasons.empty() ? "<system-out>" + count_of(run.faults.size(), "fault") +
@@ -70,7 +73,7 @@ std::string report_junit(const Run& run, const Report& report) {
       "    <properties><property name=\"seed\" value=\"{}\"/></properties>\n"
       "{}  </testsuite>\n</testsuites>\n",
       xml_text(run.name), report.verdicts.size() + 1, count(Outcome::violated),
-      reasons.empty() ? 0 : 1, count(Outcome::never_exercised),
+      reasons.empty() ? 0 : 1, count(Outcome::never_exercised) + count(Outcome::inconclusive),
       std::chrono::duration<double>(run.elapsed).count(), started, run.seed, cases);
 }
 

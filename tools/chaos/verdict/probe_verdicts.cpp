@@ -71,14 +71,6 @@ Finding finding_of(const ProbeOutage& outage, const Run& run, const std::string&
   return finding;
 }
 
-// A probe on a node that is cut off or paused says nothing about the application.
-bool origin_is_sound(const Run& run, const ProbeResult& attempt) {
-  return attempt.node.empty() || std::ranges::none_of(run.faults, [&](const FaultRecord& fault) {
-           return may_be_active(fault, attempt.asked - origin_recovers_in, attempt.answered) &&
-                  fault.node == attempt.node && impact_of(fault, run) == Impact::dead;
-         });
-}
-
 // Returns the times of the samples, and whether the Service had to answer at each.
 std::vector<std::pair<Duration, bool>> service_expectations(
     const std::vector<AnnotatedSample>& samples) {
@@ -111,7 +103,32 @@ void check_latency(const ProbeRecord& probe, Attempts good, Verdict& verdict) {
                {attempt_line(*slowest)}});
 }
 
+// A slow machine explains long gaps and timeouts, but no error of a probe that allows none.
+bool depends_on_speed(const ProbeRecord& probe) {
+  constexpr Duration like_timeout = 900ms;
+  return probe.gap_max || probe.success_min || probe.latency_max ||
+         std::ranges::all_of(probe.results, [&](const ProbeResult& attempt) {
+           return attempt.ok || attempt.answered - attempt.asked >= like_timeout;
+         });
+}
+
 }  // namespace
+
+// A probe on a node that is cut off or paused says nothing about the application.
+bool origin_is_sound(const Run& run, const ProbeResult& attempt) {
+  return attempt.node.empty() || std::ranges::none_of(run.faults, [&](const FaultRecord& fault) {
+           return may_be_active(fault, attempt.asked - origin_recovers_in, attempt.answered) &&
+                  fault.node == attempt.node && impact_of(fault, run) == Impact::dead;
+         });
+}
+
+std::vector<Period> probe_gaps(const Run& run, const ProbeRecord& probe) {
+  std::vector<Period> gaps;
+  const auto counts = [&](const ProbeResult& attempt) { return origin_is_sound(run, attempt); };
+  for (const ProbeOutage& outage : outages_of(probe, counts))
+    gaps.push_back({outage.first->asked, outage.ended});
+  return gaps;
+}
 
 Verdict judge_services(const Run& run, const std::vector<AnnotatedSample>& samples) {
   Verdict verdict{property::services_answer, "Services answer"};
@@ -137,6 +154,7 @@ Verdict judge_services(const Run& run, const std::vector<AnnotatedSample>& sampl
 
 Verdict judge_probe(const Run& run, const ProbeRecord& probe, size_t number) {
   Verdict verdict{fmt::format("probe-{}", number), "Probe " + probe.name};
+  verdict.of_application = true;
   const auto counts = [&](const ProbeResult& attempt) { return origin_is_sound(run, attempt); };
   Attempts good;
   for (const ProbeResult& attempt : probe.results) {
@@ -167,11 +185,12 @@ Verdict judge_probe(const Run& run, const ProbeRecord& probe, size_t number) {
   }
   if (probe.latency_max && (run.end != RunEnd::running || probe.latency_share >= 1))
     check_latency(probe, good, verdict);
-  return concluded(
+  verdict = concluded(
       verdict,
       fmt::format("{}, {:.2f}% succeeded, {}", count_of(verdict.checks, "attempt"), 100 * share,
                   outages.empty() ? "no gap" : "longest gap " + short_duration(longest)),
       "it made no attempt");
+  return depends_on_speed(probe) ? unless_overloaded(verdict, run) : verdict;
 }
 
 }  // namespace shoal::chaos

@@ -6,6 +6,7 @@ namespace shoal::chaos {
 
 void add_finding(Verdict& verdict, Finding finding) {
   ++verdict.violations;
+  if (finding.at) verdict.times.push_back(*finding.at);
   if (verdict.findings.size() < findings_max) verdict.findings.push_back(std::move(finding));
 }
 
@@ -17,6 +18,16 @@ void add_results(Verdict& verdict, const Violations& violations, std::string_vie
       add_finding(verdict, {violation.at, violation.what, violation.witness});
   verdict.checks += checks;
   verdict.violations = before + found;
+}
+
+Verdict unless_overloaded(Verdict verdict, const Run& run) {
+  const auto excused = [&](Duration at) { return was_overloaded(run, {at, at}); };
+  if (verdict.outcome != Outcome::violated || verdict.times.empty() ||
+      !std::ranges::all_of(verdict.times, excused))
+    return verdict;
+  verdict.outcome = Outcome::inconclusive;
+  verdict.detail = "the machine was overloaded when " + verdict.findings.front().summary;
+  return verdict;
 }
 
 Verdict concluded(Verdict verdict, std::string checked, std::string otherwise) {

@@ -19,6 +19,8 @@ void add_finding(Verdict& verdict, Finding finding);
 void add_results(Verdict& verdict, const Violations& violations, std::string_view prefix);
 // Sets the outcome. `checked` describes the checks; `otherwise` says why there were none.
 Verdict concluded(Verdict verdict, std::string checked, std::string otherwise);
+// For a property that is a time limit: it is inconclusive if it was violated only under overload.
+Verdict unless_overloaded(Verdict verdict, const Run& run);
 
 struct ApiVerdicts {
   Verdict writes_kept, linearizable, watches;
@@ -39,6 +41,20 @@ Verdict judge_fault_ends(const Run& run);
 
 Verdict judge_services(const Run& run, const std::vector<AnnotatedSample>& samples);
 Verdict judge_probe(const Run& run, const ProbeRecord& probe, size_t number);
+
+// The outages of a probe from each origin. Attempts from a dead node do not count.
+std::vector<Period> probe_gaps(const Run& run, const ProbeRecord& probe);
+bool origin_is_sound(const Run& run, const ProbeResult& attempt);
+
+// Returns the fault that explains a death, or null.
+const FaultRecord* cause_of_death(const DeathRecord& death, const Run& run);
+std::string death_text(const DeathRecord& death);
+Verdict judge_crashes(const Run& run);
+Verdict judge_containers(const Run& run);
+
+bool has_application(const Run& run);
+Verdict judge_application_recovery(const Run& run);
+ApplicationReport measure_application(const Run& run);
 
 // Fills in the recovery table, the recovery of each fault, and the buckets of calls.
 void measure_recovery(const Run& run, const CallIndex& calls, Report& report);

@@ -143,7 +143,9 @@ FaultRecovery recovery_of(const FaultRecord& fault, const Run& run, const CallIn
     if (!time) return std::nullopt;
     return std::max(*time - *fault.began, Duration(0));
   };
-  const Duration over = std::max(fault.ended.value_or(run.elapsed), useful.value_or(Duration(0)));
+  const Duration over = std::max(
+      {fault.ended.value_or(run.elapsed), useful.value_or(Duration(0)),
+       std::min(until_recovery(fault, run).to, next_fault_after(run, fault)) - errors_linger});
   return {since_beginning(detected), since_beginning(restarted), since_beginning(useful),
           errors.during(*fault.began, over + errors_linger)};
 }

@@ -21,13 +21,16 @@ std::vector<Verdict> verdicts_of(const Run& run, const CallIndex& calls, RunBoth
                                    api.linearizable,
                                    api.watches,
                                    judge_lease_bound_pods(run),
-                                   judge_actors_return(run),
-                                   failover.dead_nodes_leave,
-                                   failover.living_nodes_stay,
-                                   failover.controllers_progress,
-                                   judge_services(run, samples),
+                                   unless_overloaded(judge_actors_return(run), run),
+                                   unless_overloaded(failover.dead_nodes_leave, run),
+                                   unless_overloaded(failover.living_nodes_stay, run),
+                                   unless_overloaded(failover.controllers_progress, run),
+                                   unless_overloaded(judge_services(run, samples), run),
                                    judge_convergence(run),
-                                   judge_fault_ends(run)};
+                                   unless_overloaded(judge_fault_ends(run), run),
+                                   judge_crashes(run)};
+  if (has_application(run))
+    verdicts.insert(verdicts.end(), {judge_application_recovery(run), judge_containers(run)});
   size_t probes = 0;
   for (const ProbeRecord& probe : run.probes)
     if (!probe.built_in) verdicts.push_back(judge_probe(run, probe, ++probes));
@@ -40,7 +43,22 @@ std::vector<Verdict> verdicts_of(const Run& run, const CallIndex& calls, RunBoth
       verdict.detail = reason->second;
     }
   }
+  std::ranges::stable_partition(verdicts, &Verdict::of_application);
   return verdicts;
+}
+
+// Later records can excuse a violation, but then the property is not known to hold either.
+void mark_withdrawn(const Run& run, std::vector<Verdict>& verdicts) {
+  for (const Alert& alert : run.alerts) {
+    const auto verdict = std::ranges::find(verdicts, alert.property, &Verdict::id);
+    if (verdict == verdicts.end() || verdict->outcome == Outcome::violated) continue;
+    verdict->detail = fmt::format("the violation that was shown at {} is withdrawn, because {}",
+                                  short_duration(alert.at),
+                                  verdict->outcome == Outcome::inconclusive
+                                      ? verdict->detail
+                                      : "later records do not confirm that " + alert.summary);
+    verdict->outcome = Outcome::inconclusive;
+  }
 }
 
 // Returns why a fault leaves the run inconclusive, or an empty string.
@@ -76,6 +94,12 @@ std::vector<std::string> doubts_about(const Run& run, const std::vector<Verdict>
           "The cluster did not recover in {}, but its machines may have been overloaded: {}. "
           "Repeat the run on idle machines, or raise limits.recovery.",
           short_duration(wait.ended - wait.began), sign));
+  if (const std::string sign = lasting_overload(run); !sign.empty())
+    reasons.push_back("The machines were overloaded: " + sign +
+                      ". Repeat the run on idle machines.");
+  for (const Verdict& verdict : verdicts)
+    if (verdict.outcome == Outcome::inconclusive)
+      reasons.push_back(fmt::format("\"{}\" is inconclusive: {}.", verdict.title, verdict.detail));
   // A run that did not complete is expected to have missed properties.
   if (run.end != RunEnd::completed) return reasons;
   if (run.faults.empty()) reasons.push_back("No fault was injected.");
@@ -122,9 +146,11 @@ Report judge(const Run& run, RunBoth run_both) {
   const CallIndex calls(run.calls);
   Report report;
   report.verdicts = verdicts_of(run, calls, run_both);
+  mark_withdrawn(run, report.verdicts);
   report.reasons = doubts_about(run, report.verdicts);
   set_result(run, report);
   measure_recovery(run, calls, report);
+  report.application = measure_application(run);
   return report;
 }
 

@@ -26,9 +26,12 @@ inline constexpr const char* controllers_progress = "controllers-progress";
 inline constexpr const char* services_answer = "services-answer";
 inline constexpr const char* converges = "converges";
 inline constexpr const char* faults_end = "faults-end";
+inline constexpr const char* no_crashes = "no-crashes";
+inline constexpr const char* containers_stay = "containers-stay";
+inline constexpr const char* application_recovers = "application-recovers";
 }  // namespace property
 
-enum class Outcome : uint8_t { held, violated, never_exercised };
+enum class Outcome : uint8_t { held, violated, never_exercised, inconclusive };
 enum class RunResult : uint8_t { running, held, violated, inconclusive };
 
 struct Finding {
@@ -47,6 +50,8 @@ struct Verdict {
   uint64_t violations = 0;
   std::string detail;             // what was checked, or why nothing was
   std::vector<Finding> findings;  // the first few violations
+  std::vector<Duration> times;    // of all violations, as far as they are known
+  bool of_application = false;    // otherwise it concerns shoal
 };
 
 struct DurationStats {
@@ -69,6 +74,27 @@ struct FaultRecovery {
   uint64_t client_errors = 0;
 };
 
+// One of the user's probes, or a workload, which is available while it has a ready pod.
+struct AvailabilityRow {
+  std::string name;
+  std::string baseline;  // for example "3 ready pods"
+  double share = 1;      // of the attempts or of the time
+  Duration longest_gap{0};
+};
+
+// What one fault did to the application, until it had recovered.
+struct ApplicationImpact {
+  std::optional<Duration> recovery;  // from the fault's beginning; 0: unaffected; empty: not seen
+  Duration longest_gap{0};
+  uint64_t errors = 0;  // failed attempts of the user's probes
+};
+
+struct ApplicationReport {
+  std::vector<AvailabilityRow> rows;      // empty if the run has no application
+  std::vector<ApplicationImpact> faults;  // in the order of Run::faults
+  uint64_t attempts = 0, failed_attempts = 0;
+};
+
 // The calls that were sent in one interval of the timeline.
 struct CallBucket {
   uint64_t ok = 0;
@@ -80,6 +106,7 @@ struct Report {
   RunResult result = RunResult::running;
   std::string headline;              // one sentence
   std::vector<std::string> reasons;  // why the run is, or would be, inconclusive
+  ApplicationReport application;
   std::vector<Verdict> verdicts;
   std::vector<RecoveryRow> recovery;
   std::vector<FaultRecovery> faults;  // in the order of Run::faults

@@ -297,6 +297,108 @@ TEST_F(Judging, each_limit_of_a_probe_is_checked) {
   EXPECT_EQ(with({.latency_max = 100ms}), "probe-1");
 }
 
+TEST_F(Judging, an_application_that_stays_dead_is_a_violation_also_under_overload) {
+  add_fault(run, "KillPod", "n2", 10s, 11s).target = "shop/db-0";
+  run.workloads = {{"StatefulSet shop/db", {{0s, 1, 1}, {11s, 0, 1}}}};
+  run.convergences[0].application = {"StatefulSet shop/db has 0 of 1 pods ready"};
+  run.overloads = {{0s, 60s}};
+  EXPECT_EQ(result(), "application-recovers");
+  EXPECT_FALSE(report.application.faults.at(0).recovery);
+  run.convergences[0].remaining = {"n2 does not answer"};
+  EXPECT_EQ(result(), "inconclusive");
+  run.convergences[0].crashing = true;
+  EXPECT_EQ(result(), "application-recovers");
+}
+
+TEST_F(Judging, a_fault_of_a_workload_that_was_never_ready_proves_nothing) {
+  add_fault(run, "KillPod", "n2", 10s, 11s).target = "shop/web-0";
+  run.workloads = {{"StatefulSet shop/db", {{0s, 0, 0}}}};
+  EXPECT_EQ(result(), "held");
+  run.faults[0].target = "shop/db-0";
+  EXPECT_EQ(result(), "inconclusive");
+}
+
+TEST_F(Judging, the_impact_of_a_fault_lasts_until_the_application_has_recovered) {
+  add_fault(run, "KillPod", "n2", 10s, 10100ms).target = "shop/db-0";
+  kill_raft(30s);
+  run.convergences.insert(run.convergences.begin(), {10100ms, 20s, 5});
+  run.workloads = {{"StatefulSet shop/db", {{0s, 2, 2}, {11s, 0, 2}, {14s, 1, 2}, {18s, 2, 2}}}};
+  fail_attempts(add_probe({.gap_max = 10s}), 10s, 16s);
+  EXPECT_EQ(result(), "held");
+  const ApplicationReport& application = report.application;
+  EXPECT_DOUBLE_EQ(application.rows.at(0).share, 0.9);
+  EXPECT_DOUBLE_EQ(application.rows.at(1).share, 0.95);
+  EXPECT_EQ(application.faults.at(0).recovery, Moment(8s));
+  EXPECT_EQ(application.faults.at(0).longest_gap, 5752ms);
+  EXPECT_EQ(application.faults.at(0).errors, 24u);
+  EXPECT_GE(report.faults.at(0).client_errors, 24u);
+  EXPECT_EQ(application.faults.at(1).recovery, Moment(0s));
+}
+
+TEST_F(Judging, a_fault_explains_only_the_deaths_that_it_can_cause) {
+  using enum DeathKind;
+  kill_raft(10s);
+  add_fault(run, "KillProcess", "n2", 10s, 11s).restarted = 11s;
+  add_fault(run, "KillPod", "n3", 10s, 11s).target = "shop/db-0";
+  run.convergences.insert(run.convergences.begin(), {11s, 15s, 5});
+  run.workloads = {{"StatefulSet shop/db", {{0s, 2, 2}}}};
+  const auto with = [&](DeathRecord death) {
+    run.deaths.all = {death};
+    return result();
+  };
+  const Period during{10s, 11s}, later{30s, 31s};
+  EXPECT_EQ(with({process, "shoald", "n2", "SIGKILL", during}), "held");
+  EXPECT_EQ(with({process, "shoald", "n2", "SIGKILL", later}), "no-crashes");
+  EXPECT_EQ(with({process, "shoald", "n2", "SIGSEGV", during}), "no-crashes");
+  EXPECT_EQ(with({process, "shoald", "n1", "SIGKILL", during}), "no-crashes");
+  EXPECT_EQ(with({process, "dns", "n2", "signal 9", during}), "no-crashes");
+  EXPECT_EQ(with({actor, "n1/raft", "n1", "killed", during}), "held");
+  EXPECT_EQ(with({actor, "n1/raft", "n1", "exception: bad", during}), "no-crashes");
+  EXPECT_EQ(with({actor, "n1/cache", "n1", "killed", during}), "no-crashes");
+  EXPECT_EQ(with({container, "c", "n3", "", during, "shop/db-0"}), "held");
+  EXPECT_NE(report_json(run, report).find("the container c of shop/db-0"), std::string::npos);
+  EXPECT_EQ(with({container, "c", "n3", "", later, "shop/db-0"}), "containers-stay");
+  EXPECT_EQ(with({container, "c", "n2", "", during, "shop/db-1"}), "containers-stay");
+  EXPECT_EQ(with({container, "c", "n2", "", during, "shop/db-1", true}), "held");
+  EXPECT_EQ(with({container, "c", "n2", "", during, "chaos/web-a"}), "no-crashes");
+  run.deaths = {.missed = 1, .nodes = 3};
+  EXPECT_EQ(result(), "inconclusive");
+  run.deaths = {.nodes = 2};
+  EXPECT_EQ(result(), "inconclusive");
+}
+
+TEST_F(Judging, overload_excuses_time_limits_but_no_violation_of_safety) {
+  kill_raft(2s);
+  run.overloads = {{10s, 20s}};
+  EXPECT_EQ(result(), "held");
+  run.overloads = {{10s, 30s}};
+  EXPECT_EQ(result(), "inconclusive");
+  EXPECT_NE(report.reasons.at(0).find("overloaded"), std::string::npos);
+  fail_attempts(add_probe({.gap_max = 2s}), 12s, 16s);
+  EXPECT_EQ(result(), "inconclusive");
+  fail_attempts(run.probes[1], 50s, 54s);
+  EXPECT_EQ(result(), "probe-1");
+  run.overloads = {{0s, 60s}};
+  run.deaths.all = {{DeathKind::process, "shoald", "n2", "SIGABRT", {20s, 21s}}};
+  run.calls.push_back(
+      {999, 0, "n3", 21s, 22s, {ApiVerb::create, "", "k9"}, {409, "AlreadyExists"}});
+  EXPECT_EQ(result(), "linearizable no-crashes");
+}
+
+TEST_F(Judging, a_cluster_that_is_slow_between_the_faults_proves_nothing) {
+  kill_raft(50s);
+  for (Sample& sample : run.samples)
+    if (sample.asked < 20s) sample.answered += 2s;
+  EXPECT_EQ(result(), "inconclusive");
+}
+
+TEST_F(Judging, a_violation_that_was_shown_is_not_withdrawn_silently) {
+  kill_raft(2s);
+  run.alerts = {{20s, property::living_nodes_stay, "n2 was declared dead"}};
+  EXPECT_EQ(result(), "inconclusive");
+  EXPECT_NE(report.reasons.at(0).find("n2 was declared dead"), std::string::npos);
+}
+
 TEST_F(Judging, the_document_of_a_long_and_restless_run_is_bounded) {
   run = synthetic_run(1h, 10s);
   for (size_t i = 0; i < run.samples.size(); i += 2) run.samples[i].current = false;
@@ -316,7 +418,7 @@ TEST_F(Judging, the_presentations_show_the_whole_report) {
   std::string saved;
   write_run(run, [&](std::string_view piece) { saved += piece; });
   run = read_run(saved).value();
-  EXPECT_EQ(result(), "linearizable controllers-progress probe-1");
+  EXPECT_EQ(result(), "probe-1 linearizable controllers-progress");
   EXPECT_EQ(golden::check_text("testdata/summary.txt", report_text(run, report)), "");
   EXPECT_EQ(golden::check_text("testdata/junit.xml", report_junit(run, report)), "");
   EXPECT_EQ(golden::check_text("testdata/sample_report.json", report_json(run, report)), "");

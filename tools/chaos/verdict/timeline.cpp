@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "tools/chaos/verdict/fault_impact.hpp"
+#include "tools/chaos/verdict/properties.hpp"
 #include "tools/chaos/verdict/wording.hpp"
 
 namespace shoal::chaos {
@@ -14,6 +14,7 @@ constexpr size_t node_lanes_max = 16;
 constexpr size_t probe_lanes_max = 32;
 constexpr size_t lane_spans_max = 1000;
 constexpr size_t lane_faults_max = 1500;
+constexpr size_t fault_deaths_max = 8;
 
 // A period in which a lane shows one state.
 struct LaneSpan {
@@ -150,8 +151,18 @@ json::Value request_lane(const Report& report) {
 json::Value timeline_json(const Run& run, const Report& report) {
   json::Array faults, probes, violations;
   const size_t omitted = run.faults.size() - std::min(run.faults.size(), lane_faults_max);
-  for (size_t i = omitted; i < run.faults.size(); ++i)
-    faults.push_back(fault_json(run.faults[i], report.faults[i], run));
+  std::map<const FaultRecord*, json::Array> deaths;
+  for (const DeathRecord& death : run.deaths.all)
+    if (auto& texts = deaths[cause_of_death(death, run)]; texts.size() < fault_deaths_max)
+      texts.emplace_back(death_text(death));
+  for (size_t i = omitted; i < run.faults.size(); ++i) {
+    json::Value& fault = faults.emplace_back(fault_json(run.faults[i], report.faults[i], run));
+    const ApplicationImpact& impact = report.application.faults[i];
+    fault.set("deaths", std::move(deaths[&run.faults[i]]));
+    fault.set("application", Members{{"recoveryMs", json_ms(impact.recovery)},
+                                     {"longestGapMs", json_ms(impact.longest_gap)},
+                                     {"errors", json_count(impact.errors)}});
+  }
   for (const ProbeRecord& probe : run.probes)
     if (probes.size() < probe_lanes_max) probes.push_back(probe_lane(probe, report));
   for (const Verdict& verdict : report.verdicts)

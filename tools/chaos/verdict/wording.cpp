@@ -7,7 +7,8 @@
 namespace shoal::chaos {
 
 std::string_view outcome_name(Outcome outcome) {
-  static constexpr std::string_view names[] = {"held", "violated", "never-exercised"};
+  static constexpr std::string_view names[] = {"held", "violated", "never-exercised",
+                                               "inconclusive"};
   return names[static_cast<size_t>(outcome)];
 }
 

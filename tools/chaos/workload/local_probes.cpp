@@ -10,14 +10,21 @@
 #include <algorithm>
 #include <future>
 
+#include "actors/runtime/services/io_loop.hpp"
 #include "node/base/spawn/spawn.hpp"
+#include "schema/base/base64.hpp"
+#include "schema/base/files.hpp"
+#include "schema/base/ipv4.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
+#include "tools/machines/local/network.hpp"
 
 namespace shoal::chaos {
 namespace {
 
 constexpr size_t output_bytes_kept = 120;
 constexpr int exit_poll_ms = 5;
+constexpr size_t ingress_addresses_max = 3;
 
 // Returns the PID, which is also that of the process group, or -1.
 pid_t spawn_shell(const std::string& command, int output) {
@@ -78,36 +85,107 @@ std::string status_failure(int status) {
   return status < 400 ? "" : fmt::format("HTTP {}", status);
 }
 
-}  // namespace
-
-Attempt command_attempt(const Probe& probe) {
-  return [probe](const std::stop_token& stop) { return run_command(probe, stop); };
+json::Value read_object(Connections& connections, const std::string& path) {
+  return json::parse_or_null(connections.send_any({.target = path, .timeout = 5s}).body);
 }
 
-Attempt url_attempt(const Probe& probe) {
-  http::ClientOptions options;
-  options.host = probe.host;
-  options.port = probe.port ? probe.port : probe.tls ? 443 : 80;
-  options.tls = probe.tls;
-  options.connect_timeout = probe.timeout;
+// Returns an empty string, which means the authorities of this machine, if the user may not read
+// that of the cluster.
+std::string trusted_authorities(Connections& connections) {
+  const auto secret =
+      read_object(connections, "/api/v1/namespaces/kube-system/secrets/shoal-ingress-ca");
+  const auto authority = decode_base64(json::text_at(secret, {"data", "tls.crt"}));
+  if (!authority || authority->empty()) return "";
+  const char* file = std::getenv("SSL_CERT_FILE");
+  return *authority + "\n" + read_file(file ? file : "/etc/ssl/certs/ca-certificates.crt");
+}
+
+// Returns the addresses of the Ingress that has this host or this address.
+std::vector<std::string> ingress_addresses(Connections& connections, const std::string& host) {
+  const std::string wildcard = "*" + host.substr(std::min(host.find('.'), host.size()));
+  const auto list = read_object(connections, "/apis/networking.k8s.io/v1/ingresses");
+  for (const auto& ingress : json::list_at(list, "items")) {
+    std::vector<std::string> addresses;
+    for (const auto& entry : json::list_at(ingress, {"status", "loadBalancer", "ingress"}))
+      if (entry.find("ip") && addresses.size() < ingress_addresses_max)
+        addresses.push_back(json::text_at(entry, "ip"));
+    if (std::ranges::count(addresses, host)) return addresses;
+    for (const auto& rule : json::list_at(ingress, {"spec", "rules"}))
+      if (const auto served = json::text_at(rule, "host"); served == host || served == wildcard)
+        return addresses;
+  }
+  return {};
+}
+
+// Its thread inherits the network in which the address exists.
+Result<std::shared_ptr<IoLoop>> loop_that_reaches(const std::string& address) {
+  const auto loop = std::make_shared<IoLoop>();
+  Status reached;
+  std::jthread([&] {
+    reached = local::reach(address);
+    if (reached.ok()) loop->run_in_thread("chaos-probe");
+  }).join();
+  if (!reached.ok()) return Status(Code::bad_request, reached.message());
+  return loop;
+}
+
+Result<int> fetch_status(http::Client& client, const Probe& probe, const std::stop_token& stop) {
   http::ClientRequest request;
   request.target = probe.path;
   request.timeout = probe.timeout;
   // A connection that stays open would hide that new ones fail.
   request.headers.add("connection", "close");
   request.headers.add("user-agent", "shoal-chaos");
-  if (!probe.port && probe.host.find(':') == std::string::npos)
-    request.headers.add("host", probe.host);
-  return [client = std::make_shared<http::Client>(options), request](const std::stop_token& stop) {
-    const auto failure = std::make_shared<std::promise<std::string>>();
-    auto ended = failure->get_future();
-    const auto call = client->send(request, [failure](Result<http::Response> response) {
-      failure->set_value(response.ok() ? status_failure(response->status)
-                                       : response.status().message());
-    });
-    const std::stop_callback on_stop(stop, [&] { call->cancel(); });
-    return ended.get();
-  };
+  if (probe.host.find(':') == std::string::npos)
+    request.headers.add("host",
+                        probe.port ? fmt::format("{}:{}", probe.host, probe.port) : probe.host);
+  const auto status = std::make_shared<std::promise<Result<int>>>();
+  auto ended = status->get_future();
+  const auto call = client.send(request, [status](Result<http::Response> response) {
+    status->set_value(response.ok() ? Result<int>(response->status) : response.status());
+  });
+  const std::stop_callback on_stop(stop, [&] { call->cancel(); });
+  return ended.get();
+}
+
+}  // namespace
+
+Attempt command_attempt(const Probe& probe) {
+  return [probe](const std::stop_token& stop) { return run_command(probe, stop); };
+}
+
+Result<Attempt> url_attempt(Connections& connections, const Probe& probe) {
+  auto addresses = ingress_addresses(connections, probe.host);
+  if (addresses.empty() && probe.derived)
+    return Attempt([](const auto&) { return "found no address of its Ingress"; });
+  if (addresses.empty() ||
+      (!probe.derived && (std::ranges::count(addresses, probe.host) ||
+                          !local::is_namespace_address(parse_ipv4(addresses.front()).value_or(0)))))
+    addresses = {probe.host};
+  http::ClientOptions options;
+  options.port = probe.port ? probe.port : probe.tls ? 443 : 80;
+  options.tls = probe.tls;
+  options.server_name = probe.host;
+  options.connect_timeout = probe.timeout;
+  if (probe.tls) options.ca_pem = trusted_authorities(connections);
+  std::vector<std::shared_ptr<http::Client>> clients;
+  for (const std::string& address : addresses) {
+    options.host = address;
+    SHOAL_ASSIGN(options.loop, loop_that_reaches(address));
+    clients.push_back(std::make_shared<http::Client>(options));
+  }
+  // Like a load balancer, it moves to the next address after a failure. The path of a derived
+  // probe is a guess, so the application may always refuse it in the same way.
+  return Attempt([clients, probe, next = size_t{0}, usual = 0](const auto& stop) mutable {
+    const Result<int> status = fetch_status(*clients[next % clients.size()], probe, stop);
+    if (probe.derived && status.ok() && *status < 500 && (usual == 0 || *status < 400))
+      usual = *status;
+    const std::string failure = !status.ok()       ? status.status().message()
+                                : *status == usual ? ""
+                                                   : status_failure(*status);
+    next += !failure.empty();
+    return failure;
+  });
 }
 
 Attempt api_attempt(Connections& connections, std::string target, Duration timeout) {

@@ -15,8 +15,10 @@ using Attempt = std::function<std::string(const std::stop_token&)>;
 // Runs the command with /bin/sh. It succeeds with exit code 0. Processes that it leaves in its
 // process group are killed.
 Attempt command_attempt(const Probe& probe);
-// A GET succeeds with a status below 400.
-Attempt url_attempt(const Probe& probe);
+// A GET succeeds with a status below 400. It trusts the authority of the cluster's Ingresses. The
+// host of an Ingress is called at the addresses of that Ingress if the probe is derived or the
+// cluster is local. bad_request: the address cannot be reached from here.
+Result<Attempt> url_attempt(Connections& connections, const Probe& probe);
 // The same for a path of the API, such as the proxy of a Service, on any node.
 Attempt api_attempt(Connections& connections, std::string target, Duration timeout);
 

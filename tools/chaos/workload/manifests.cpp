@@ -22,10 +22,17 @@ exec busybox httpd -f -p "$POD_IP:8080" -h /srv/chaos
 
 constexpr const char* caller_script = R"(set -f
 now() { read -r now _ < /proc/uptime; }
+attempt() {
+  case $2 in
+    tcp://*) to=${2#tcp://}; to=${to%/}
+      busybox timeout "$1" busybox nc "${to%:*}" "${to#*:}" -e busybox true ;;
+    *) busybox timeout "$1" busybox wget -q -Y off -O /dev/null --header "Host: $3" "$2" ;;
+  esac
+}
 call() {
   while :; do
     now; asked=$now
-    error=$(busybox timeout "$3" busybox wget -q -Y off -O /dev/null --header "Host: $5" "$4" 2>&1)
+    error=$(attempt "$3" "$4" "$5" 2>&1)
     code=$?; now
     echo call "$1" "$asked" "$now" "$code" $error
     busybox sleep "$2"

@@ -18,6 +18,7 @@
 namespace shoal::chaos {
 
 inline constexpr const char* workload_label = "shoal.dev/chaos-workload";
+inline constexpr const char* workload_namespace_prefix = "shoal-chaos-";
 // Docker Hub and the registry of a local cluster both have this name.
 inline constexpr const char* default_image = "busybox:1";
 inline constexpr size_t pod_nodes_max = 5;

@@ -82,7 +82,9 @@ std::string reason_and_message(const json::Value& state) {
   return text_at(state, "reason") + (message.empty() ? "" : ": " + message);
 }
 
-std::string trouble_of(const json::Value& pod) {
+}  // namespace
+
+std::string pod_trouble(const json::Value& pod) {
   if (const auto& scheduled = condition_of(pod, "PodScheduled");
       text_at(scheduled, "status") == "False")
     return reason_and_message(scheduled);
@@ -98,8 +100,6 @@ std::string trouble_of(const json::Value& pod) {
   return text_at(at(pod, "status"), "phase") == "Failed" ? reason_and_message(at(pod, "status"))
                                                          : "";
 }
-
-}  // namespace
 
 bool has_condition(const json::Value& object, std::string_view type) {
   return text_at(condition_of(object, type), "status") == "True";
@@ -147,7 +147,7 @@ PodGroup pod_group(const json::Value& pods, const json::Value& events, const std
     if (has_condition(pod, "Ready"))
       ++group.ready;
     else if (group.trouble.empty())
-      group.trouble = trouble_of(pod);
+      group.trouble = pod_trouble(pod);
   }
   for (const auto& event : list_at(events, "items")) {
     const auto reason = text_at(event, "reason");

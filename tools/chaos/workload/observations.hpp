@@ -11,6 +11,8 @@ namespace shoal::chaos {
 // Returns whether the object has this condition with the status True.
 bool has_condition(const json::Value& object, std::string_view type);
 bool has_unreachable_taint(const json::Value& node);
+// Returns why a pod does not run; empty if it only needs time.
+std::string pod_trouble(const json::Value& pod);
 
 struct SampledLists {
   json::Value nodes, peers;

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ctime>
 
 #include "actors/chaos/checkers/api_wire.hpp"
 #include "actors/net/http/uri.hpp"
@@ -22,6 +23,21 @@ constexpr Duration ping_timeout = 1s, tick_interval = 1s;
 constexpr Duration scaled_timeout_max = 10s;
 constexpr int pings_per_request = 4;  // a read may need a connection, and the leader
 constexpr size_t selected_members_max = 200;
+
+// The load meter computes for longer than a time slice, because the kernel prefers a thread that
+// has just woken. The machine is overloaded while that keeps taking several times as long.
+constexpr Duration metered_work = 20ms, meter_interval = 1s, overload_min = 3s;
+constexpr int overload_factor = 4;
+
+void compute_for(Duration length) {
+  const auto used = [] {
+    timespec time{};
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+    return 1s * time.tv_sec + 1ns * time.tv_nsec;
+  };
+  for (const Duration end = used() + length; used() < end;) {
+  }
+}
 
 }  // namespace
 
@@ -66,6 +82,7 @@ Status Observer::start(const std::stop_token& interrupt) {
   for (int i = 0; i < samplers; ++i)
     threads_.emplace_back([this](std::stop_token stop) { run_sampler(stop); });
   threads_.emplace_back([this](std::stop_token stop) { run_ticker(stop); });
+  threads_.emplace_back([this](std::stop_token stop) { run_load_meter(stop); });
   return {};
 }
 
@@ -137,6 +154,8 @@ Sample Observer::take_sample(const std::stop_token& stop) {
   }
   lists.peers = read("/apis/shoal.dev/v1alpha1/peers", peers_timeout);
   sample.answered = recorder_.now();
+  recorder_.with(
+      [&](Run& run) { crashes_.update(lists.peers, {sample.asked, sample.answered}, run.deaths); });
   describe_cluster(sample.current ? lists : SampledLists(), connections_.members(), sample);
   lock.lock();
   if (sample.current) reader_ = first.node;
@@ -157,6 +176,29 @@ void Observer::run_sampler(const std::stop_token& stop) {
     recorder_.with([&](Run& run) { insert_by_asked(run.samples, sample); });
     const std::lock_guard lock(mutex_);
     if (sample.asked > latest_.asked) latest_ = sample;
+  }
+}
+
+void Observer::run_load_meter(const std::stop_token& stop) {
+  Period slow{-1h, -1h};
+  int slow_measurements = 0;
+  for (Duration due = recorder_.now(); recorder_.sleep_until(due, stop);
+       due = recorder_.now() + meter_interval) {
+    compute_for(metered_work);
+    const Duration now = recorder_.now();
+    if (now - due < overload_factor * metered_work) continue;
+    // A single fast measurement does not end an overload.
+    if (due - slow.to >= 3 * meter_interval) {
+      slow.from = due;
+      slow_measurements = 0;
+    }
+    slow.to = now;
+    if (++slow_measurements * meter_interval <= overload_min && now - due < overload_min) continue;
+    recorder_.with([&](Run& run) {
+      if (!run.overloads.empty() && run.overloads.back().from == slow.from)
+        run.overloads.pop_back();
+      run.overloads.push_back(slow);
+    });
   }
 }
 

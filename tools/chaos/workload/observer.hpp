@@ -1,11 +1,12 @@
 #pragma once
-// Observer records samples of the cluster's state, and each verdict about a node. It also keeps
+// Observer records samples of the cluster's state, each verdict about a node, the crashes that the members report, and the overload of this machine. It also keeps
 // scaling the Deployment tick, so that a controller or a scheduler that is stuck shows in the
 // samples. Thread safe, except for start() and stop().
 
 #include <atomic>
 
 #include "tools/chaos/workload/merged_watch.hpp"
+#include "tools/chaos/workload/trackers.hpp"
 
 namespace shoal::chaos {
 
@@ -41,6 +42,7 @@ class Observer {
   void run_pinger(const std::string& node, const std::stop_token& stop);
   void run_sampler(const std::stop_token& stop);
   void run_ticker(const std::stop_token& stop);
+  void run_load_meter(const std::stop_token& stop);
   Sample take_sample(const std::stop_token& stop);
   void note_verdict(const json::Value& node);
 
@@ -58,6 +60,7 @@ class Observer {
   std::map<std::string, Pings> pings_;
   Sample latest_;
 
+  CrashTracker crashes_;              // under the lock of the recorder
   std::map<std::string, bool> dead_;  // used only by the events of nodes_
   MergedWatch nodes_;
   std::vector<std::jthread> threads_;

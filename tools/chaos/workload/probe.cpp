@@ -101,14 +101,17 @@ Status read_condition(std::string_view word, Probe& probe, std::set<std::string_
 
 Status read_url(std::string_view url, Probe& probe) {
   const auto scheme = to_lower(url.substr(0, url.find("://")));
-  if (scheme != "http" && scheme != "https")
-    return refuse("a URL must begin with http:// or https://; use a command for other protocols");
+  if (scheme != "http" && scheme != "https" && scheme != "tcp")
+    return refuse(
+        "a URL must begin with http://, https:// or tcp://; use a command for other protocols");
   probe.tls = scheme == "https";
+  probe.tcp = scheme == "tcp";
   url.remove_prefix(scheme.size() + 3);
   url = url.substr(0, url.find('#'));
   auto host = url.substr(0, url.find_first_of("/?"));
   probe.path = url.substr(host.size());
   if (!probe.path.starts_with('/')) probe.path.insert(0, "/");
+  if (probe.tcp && probe.path != "/") return refuse("a URL with tcp:// has no path");
   if (!std::ranges::all_of(url, [](char c) { return c > ' ' && c < 0x7f; }))
     return refuse("the URL contains a character that must be percent-encoded");
   if (host.find('@') != host.npos)

@@ -2,6 +2,7 @@
 // A probe is a user's own check of their application, which runs while faults are injected. Pure.
 //
 //   http://web/ gap<2s                      a Service of the cluster: NAME[.NAMESPACE][:PORT]
+//   tcp://db:5432 gap<10s                   a connection to a Service
 //   https://shop.example.com/ errors<1%     a URL outside of the cluster
 //   ./check.sh --quick p99<200ms every=1s   anything else is a shell command on this machine
 
@@ -18,6 +19,8 @@ struct Probe {
   std::string text;     // as the user wrote it
   std::string command;  // empty for a URL
   bool tls = false;
+  bool tcp = false;      // it only opens a connection
+  bool derived = false;  // from --target: it is left out if it fails before any fault
   std::string host;
   uint16_t port = 0;  // 0 if the URL has none
   std::string path;   // with the query

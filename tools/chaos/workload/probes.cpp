@@ -9,7 +9,7 @@
 #include "schema/base/text.hpp"
 #include "tools/chaos/run/run.hpp"
 #include "tools/chaos/workload/observer.hpp"
-#include "tools/machines/local/network.hpp"
+#include "tools/chaos/workload/trackers.hpp"
 
 namespace shoal::chaos {
 namespace {
@@ -91,10 +91,12 @@ Status Probes::resolve_one(Target& target, const std::string& default_namespace,
     return connections_.send_any({.target = std::move(path), .stop = interrupt});
   };
   const auto name = service_name_of(probe.host, default_namespace);
-  if (!name || (!name->certain && get("/api/v1/namespaces/" + name->namespace_).status == 404)) {
-    if (const Status route = local::check_route(probe.host); !route.ok())
-      return {Code::bad_request, route.message()};
-    target.attempt = url_attempt(probe);
+  const bool of_ingress = probe.derived && !probe.port;
+  if (!name || of_ingress ||
+      (!name->certain && get("/api/v1/namespaces/" + name->namespace_).status == 404)) {
+    if (probe.tcp)
+      return {Code::bad_request, "tcp:// needs a Service; use a command for other hosts"};
+    SHOAL_ASSIGN(target.attempt, url_attempt(connections_, probe));
     return {};
   }
   const Reply reply = get(core_path(name->namespace_, "services/" + name->name));
@@ -108,12 +110,13 @@ Status Probes::resolve_one(Target& target, const std::string& default_namespace,
   const auto proxy = fmt::format("services/{}:{}:{}/proxy{}", probe.tls ? "https" : "http",
                                  name->name, port, probe.path);
   target.attempt = api_attempt(connections_, core_path(name->namespace_, proxy), probe.timeout);
+  if (probe.tcp) target.attempt = [](const auto&) { return "tcp:// needs the caller pods"; };
   if (probe.tls) return {};  // not every busybox has TLS
   auto address = json::text_at(json::at(service, "spec"), "clusterIP");
   if (!parse_ipv4(address)) address = fmt::format("{}.{}.svc", name->name, name->namespace_);
-  target.inside = {fmt::format("http://{}:{}{}", address, port, probe.path),
-                   probe.port ? fmt::format("{}:{}", probe.host, port) : probe.host, probe.every,
-                   probe.timeout};
+  target.inside = {
+      fmt::format("{}://{}:{}{}", probe.tcp ? "tcp" : "http", address, port, probe.path),
+      probe.port ? fmt::format("{}:{}", probe.host, port) : probe.host, probe.every, probe.timeout};
   return {};
 }
 
@@ -202,9 +205,18 @@ void Probes::note(const std::string& node, CallerEvent event) {
 
 // Call this with mutex_ held.
 void Probes::note_result(Target& target, ProbeResult result) {
+  if (target.left_out) return;
   target.has_succeeded = target.has_succeeded || result.ok;
   if (!result.ok) target.error = result.error;
   if (!recording_since_ || result.asked < *recording_since_) return;
+  if (!result.ok) {
+    target.failing[result.node].reset();
+  } else if (const auto origin = target.failing.find(result.node); origin != target.failing.end()) {
+    origin->second = origin->second.value_or(result.asked);
+    if (result.answered + target.probe.every - *origin->second >= steady_after)
+      target.failing.erase(origin);
+  }
+  if (result.ok) target.succeeded = std::max<Moment>(target.succeeded, result.asked);
   ++calls_;
   failures_ += !result.ok;
   recorder_.with([&](Run& run) {
@@ -230,14 +242,17 @@ Status Probes::try_all(const std::stop_token& interrupt) {
     if (target.attempt && !target.inside && !std::exchange(target.runs_here, true))
       locals_.emplace_back([this, &target](std::stop_token stop) { run_local(target, stop); });
   for (size_t i = 1; i < targets_.size(); ++i) {
-    const Target& target = targets_[i];
-    if (target.inside && callers_.empty()) continue;
+    Target& target = targets_[i];
+    if (target.left_out || (target.inside && callers_.empty())) continue;
     if (recorder_.wait_for(first_success_max + target.probe.timeout, 20ms, interrupt, [&] {
           const std::lock_guard lock(mutex_);
           return target.has_succeeded;
         }))
       continue;
     const std::lock_guard lock(mutex_);
+    target.left_out = target.probe.derived;
+    if (target.left_out && !std::ranges::all_of(std::span(targets_).subspan(1), &Target::left_out))
+      continue;
     return {Code::bad_request,
             fmt::format("the probe '{}' fails before any fault was injected: {}{}",
                         target.probe.text, target.error,
@@ -254,8 +269,35 @@ void Probes::record() {
       targets_[i].record = run.probes.size();
       run.probes.push_back(probe_record(targets_[i].probe));
       run.probes.back().built_in = i == 0;
+      if (targets_[i].left_out)
+        run.unavailable[fmt::format("probe-{}", i)] =
+            "it failed before any fault: " + targets_[i].error;
     }
   });
+}
+
+Status Probes::end_baseline() {
+  const std::lock_guard lock(mutex_);
+  for (Target& target : std::span(targets_).subspan(1)) {
+    target.flaky = !target.failing.empty();
+    if (target.flaky && !target.succeeded)
+      return {Code::bad_request,
+              fmt::format("the probe '{}' fails before any fault was injected: {}",
+                          target.probe.text, target.error)};
+  }
+  return {};
+}
+
+std::vector<std::string> Probes::unrecovered(Duration since, bool lenient) const {
+  const std::lock_guard lock(mutex_);
+  std::vector<std::string> sentences;
+  for (const Target& target : std::span(targets_).subspan(1)) {
+    if (target.left_out) continue;
+    const bool steady = target.failing.empty() || lenient || target.flaky;
+    if (!steady || target.succeeded < since + steady_after / 2)
+      sentences.push_back(fmt::format("the probe '{}' fails: {}", target.probe.text, target.error));
+  }
+  return sentences;
 }
 
 void Probes::require_service_answers(Duration since, Conditions& conditions) const {

@@ -32,6 +32,12 @@ class Probes {
   Status try_all(const std::stop_token& interrupt);
   // Results are recorded from now on.
   void record();
+  // bad_request: all attempts of a probe have failed since record().
+  Status end_baseline();
+  // Returns a sentence for each of the user's probes that has not succeeded since `since`, or not
+  // steadily from every origin. With `lenient`, or if it had errors in the baseline, one success is
+  // enough.
+  std::vector<std::string> unrecovered(Duration since, bool lenient) const;
 
   // Each caller must have reached the Service web since `since`.
   void require_service_answers(Duration since, Conditions& conditions) const;
@@ -48,6 +54,10 @@ class Probes {
     bool runs_here = false;              // its thread has been started
     bool has_succeeded = false;
     std::string error = "its callers have reported nothing";  // the last one
+    Moment succeeded;                                         // when its last good attempt began
+    std::map<std::string, Moment> failing;  // origins with errors, and since when they work again
+    bool left_out = false;                  // it is derived, and has never worked
+    bool flaky = false;                     // it had errors in the baseline
   };
   struct Caller {
     Moment reached_web;

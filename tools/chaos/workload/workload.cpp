@@ -7,13 +7,13 @@
 #include "tools/chaos/verdict/fault_impact.hpp"
 #include "tools/chaos/verdict/report.hpp"
 #include "tools/chaos/workload/api_clients.hpp"
+#include "tools/chaos/workload/application.hpp"
 #include "tools/chaos/workload/observer.hpp"
 #include "tools/chaos/workload/pods.hpp"
 
 namespace shoal::chaos {
 namespace {
 
-constexpr const char* namespace_prefix = "shoal-chaos-";
 // A longer run records as much as one of this length, at a lower rate.
 constexpr Duration full_rate_lasts = 4h;
 constexpr Duration first_tick_max = 20s, baseline_max = 10s;
@@ -36,12 +36,13 @@ class RunningWorkload final : public Workload {
   RunningWorkload(Connections& connections, WorkloadOptions options)
       : connections_(connections),
         options_(std::move(options)),
-        namespace_(namespace_prefix + Random(Seed::from_kernel()).suffix(5)),
+        namespace_(workload_namespace_prefix + Random(Seed::from_kernel()).suffix(5)),
         slowdown_(1 + static_cast<int>(options_.length / (full_rate_lasts + 1s))),
         recorder_(options_.origin),
         probes_(connections, recorder_, namespace_, slowdown_),
         pods_(connections, recorder_, probes_, options_, namespace_),
         observer_(connections, recorder_, namespace_, slowdown_),
+        application_(connections, recorder_, probes_, options_, namespace_),
         clients_(connections, recorder_, namespace_, options_.seed, slowdown_) {}
 
   Status resolve_probes(const std::stop_token& interrupt) {
@@ -52,6 +53,7 @@ class RunningWorkload final : public Workload {
   const std::string& namespace_name() const override { return namespace_; }
   WorkloadProgress cluster() const override;
   std::vector<std::string> converge(Duration limit, std::stop_token interrupt) override;
+  size_t missing_pods() const override { return application_.missing_pods(); }
   void stop() override;
   void fill(Run& run) const override;
   Status remove(Duration limit) override;
@@ -59,7 +61,9 @@ class RunningWorkload final : public Workload {
  private:
   void await_ticks(const std::stop_token& interrupt);
   Conditions check(Duration since, uint64_t work_done, const std::stop_token& stop);
-  Conditions await_conditions(Duration limit, const std::stop_token& stop);
+  // `more` returns a further reason to wait, or an empty string.
+  Conditions await_conditions(Duration limit, const std::stop_token& stop,
+                              const std::function<std::string()>& more = {});
   std::vector<std::string> record_convergence(Duration limit, const std::stop_token& interrupt);
 
   Connections& connections_;
@@ -70,6 +74,7 @@ class RunningWorkload final : public Workload {
   Probes probes_;
   WorkloadPods pods_;
   Observer observer_;
+  Application application_;
   ApiClients clients_;
   std::map<std::string, std::string> baseline_;  // the conditions that were unmet before the run
 };
@@ -91,8 +96,7 @@ Status RunningWorkload::set_up(const std::stop_token& interrupt) {
     return {Code::unavailable, "before any fault, " + baseline_[reads_subject]};
   for (const auto& [subject, sentence] : baseline_)
     options_.say(fmt::format("before any fault, {}; the run does not wait for that", sentence));
-  probes_.record();
-  return {};
+  return application_.measure_baseline(interrupt);
 }
 
 void RunningWorkload::await_ticks(const std::stop_token& interrupt) {
@@ -150,7 +154,8 @@ Conditions RunningWorkload::check(Duration since, uint64_t work_done, const std:
   return conditions;
 }
 
-Conditions RunningWorkload::await_conditions(Duration limit, const std::stop_token& stop) {
+Conditions RunningWorkload::await_conditions(Duration limit, const std::stop_token& stop,
+                                             const std::function<std::string()>& more) {
   const Duration since = recorder_.now();
   const uint64_t work_done = observer_.latest().work_done;
   Duration told = since;
@@ -158,11 +163,13 @@ Conditions RunningWorkload::await_conditions(Duration limit, const std::stop_tok
   recorder_.wait_for(limit, check_interval, stop, [&] {
     conditions = check(since, work_done, stop);
     excuse_earlier_problems(baseline_, conditions);
-    if (!conditions.unmet.empty() && recorder_.now() - told >= tell_after) {
-      options_.say("still waiting: " + conditions.unmet.begin()->second);
+    std::string reason = more ? more() : "";
+    if (!conditions.unmet.empty()) reason = conditions.unmet.begin()->second;
+    if (!reason.empty() && recorder_.now() - told >= tell_after) {
+      options_.say("still waiting: " + reason);
       told = recorder_.now();
     }
-    return conditions.unmet.empty();
+    return reason.empty();
   });
   return conditions;
 }
@@ -177,31 +184,50 @@ std::vector<std::string> RunningWorkload::record_convergence(Duration limit,
                                                              const std::stop_token& interrupt) {
   Convergence convergence{.began = recorder_.now()};
   Conditions conditions;
+  ApplicationState application;
   for (int extra_waits = 0;; ++extra_waits) {
     Convergence last{.began = recorder_.now()};
-    conditions = await_conditions(limit, interrupt);
+    conditions =
+        await_conditions(limit + application_.least_wait(), interrupt, [&]() -> std::string {
+          application = application_.check(last.began, !convergence.overload.empty(), interrupt);
+          if (!application.unmet.empty()) return application.unmet.front();
+          return recorder_.now() < last.began + application_.least_wait()
+                     ? "the application must stay healthy"
+                     : "";
+        });
     convergence.ended = last.ended = recorder_.now();
-    if (conditions.unmet.empty() || interrupt.stop_requested()) break;
+    if ((conditions.unmet.empty() && application.unmet.empty()) || interrupt.stop_requested())
+      break;
     std::string sign;
     recorder_.with([&](const Run& run) { sign = sign_of_overload(run, last); });
-    if (sign.empty() || extra_waits == extra_waits_max) {
+    const bool backs_off = application.backs_off && conditions.unmet.empty();
+    if ((sign.empty() && !backs_off) || application.crashing || extra_waits == extra_waits_max) {
       convergence.began = last.began;  // the verdict is about the last wait
       break;
     }
-    options_.say("waiting longer, because the machines seem to be overloaded: " + sign);
+    if (!backs_off) convergence.overload = sign;
+    options_.say("waiting longer, because " +
+                 (backs_off ? "repeated kills have put a pod into backoff"
+                            : "the machines seem to be overloaded: " + sign));
   }
   convergence.checks = conditions.checks;
   convergence.restarts = pods_.take_restarts();
   for (const auto& [subject, sentence] : conditions.unmet)
     convergence.remaining.push_back(sentence);
-  if (interrupt.stop_requested()) return convergence.remaining;
+  convergence.application = application.unmet;
+  convergence.crashing = application.crashing;
+  auto remaining = application.unmet;
+  remaining.insert(remaining.end(), convergence.remaining.begin(), convergence.remaining.end());
+  if (interrupt.stop_requested()) return remaining;
+  if (remaining.empty()) application_.note_recovery();
   recorder_.with([&](Run& run) { run.convergences.push_back(convergence); });
-  return convergence.remaining;
+  return remaining;
 }
 
 void RunningWorkload::stop() {
   clients_.finish();
   observer_.stop();
+  application_.stop();
   probes_.stop();
 }
 
@@ -216,6 +242,10 @@ void RunningWorkload::fill(Run& run) const {
     run.probes = own.probes;
     run.convergences = own.convergences;
     run.unavailable = own.unavailable;
+    run.baseline = own.baseline;
+    run.workloads = own.workloads;
+    run.deaths = own.deaths;
+    run.overloads = own.overloads;
   });
 }
 
@@ -263,7 +293,8 @@ Result<std::vector<std::string>> remove_workloads(Connections& connections) {
   for (const auto& item : json::list_at(list, "items")) {
     const auto& metadata = json::at(item, "metadata");
     const auto name = json::text_at(metadata, "name");
-    if (!name.starts_with(namespace_prefix) || metadata.find("deletionTimestamp")) continue;
+    if (!name.starts_with(workload_namespace_prefix) || metadata.find("deletionTimestamp"))
+      continue;
     if (const Reply deleted = delete_namespace(connections, name); !is_deleting(deleted))
       return Status(deleted.error().code(),
                     fmt::format("cannot delete the namespace {}: {}", name, deleted.failure()));

@@ -18,6 +18,7 @@
 
 namespace shoal::chaos {
 
+struct FaultRecord;
 struct Run;
 
 struct WorkloadOptions {
@@ -28,6 +29,8 @@ struct WorkloadOptions {
   std::vector<Probe> probes;
   std::string probe_namespace = "default";      // of a probe's Service, if its URL names none
   std::function<void(const std::string&)> say;  // a line of progress; called on any thread
+  std::string application_namespace;            // empty: the pods of all namespaces must recover
+  std::function<std::vector<FaultRecord>()> faults;  // those that were injected so far
 };
 
 // The newest observations, for the progress line and for choosing targets.
@@ -57,15 +60,16 @@ class Workload {
   virtual const std::string& namespace_name() const = 0;
   virtual WorkloadProgress cluster() const = 0;
 
-  // Call this while no fault is active. Waits until nodes, actors and the workload's objects have
+  // Call this while no fault is active. Waits until the cluster and the user's application have
   // recovered, for at most `limit`. Problems that the cluster had before the run do not count.
   // Returns a sentence for each remaining one, and records a Convergence unless it is interrupted.
   virtual std::vector<std::string> converge(Duration limit, std::stop_token interrupt) = 0;
+  // How many of the user's pods that were ready before the faults are not ready now.
+  virtual size_t missing_pods() const = 0;
   // Stops the clients, reads the final state from every node and ends all threads. Takes at most
   // about 4 s.
   virtual void stop() = 0;
-  // Replaces calls, history, watches, samples, verdicts, lifetimes, probes, convergences and
-  // `unavailable` with everything that has been recorded so far.
+  // Replaces the observations in `run` with everything that has been recorded so far.
   virtual void fill(Run& run) const = 0;
   // Deletes the namespace, and waits for at most `limit` until it is gone. Returns an error only if
   // the cluster has not accepted the deletion.

@@ -21,12 +21,14 @@ struct ChaosVerb {
 
 std::vector<Option> chaos_options() {
   return {{"preset", "NAME", "run: the faults to inject, instead of a file"},
+          {"target", "KIND/NAME", "run: your Deployment, StatefulSet, DaemonSet or namespace"},
+          {"namespace,n", "NAME", "run: the namespace of --target"},
           {"for", "DURATION", "run: repeat the steps for this long (presets: 2m)"},
           {"seed", "N", "run: repeat the plan of an earlier run"},
           {"dry-run", "", "run: check and print the plan, and inject nothing"},
           {"probe", "PROBE", "run: check your application; may be repeated", "", true},
           {"stop-on-violation", "", "run: inject no more faults after a violation"},
-          {"force", "", "run: allow faults that could destroy the quorum"},
+          {"force", "", "run: allow faults that endanger the quorum or a disruption budget"},
           {"image", "IMAGE", "run: an image with busybox for the workload"},
           {"out", "DIR", "run, check: the folder for the files (run: the current one)"},
           {"junit", "FILE", "run, check: also write the verdicts as JUnit XML"},
@@ -39,9 +41,10 @@ Status check_verb_options(const ChaosVerb& verb, const Arguments& arguments) {
     const bool applies = std::ranges::count(own, option.name, &Option::name)
                              ? std::ranges::count(verb.options, std::string_view(option.name)) > 0
                              : verb.finds_cluster;
-    if (!applies && arguments.has(option.name))
+    const std::string name = option.name.substr(0, option.name.find(','));
+    if (!applies && arguments.has(name))
       return {Code::bad_request,
-              fmt::format("`shoal chaos {}` has no option --{}", verb.name, option.name)};
+              fmt::format("`shoal chaos {}` has no option --{}", verb.name, name)};
   }
   if (arguments.has("output") && !arguments.json())
     return {Code::bad_request, "the only format of --output is json"};
@@ -55,7 +58,7 @@ Result<int> run_chaos(const Arguments& arguments) {
                               run_chaos_run,
                               true,
                               {"preset", "for", "seed", "dry-run", "probe", "stop-on-violation",
-                               "force", "image", "out", "junit"}},
+                               "target", "namespace,n", "force", "image", "out", "junit"}},
                              {"stop", run_chaos_stop, true, {}},
                              {"check", run_chaos_check, false, {"out", "junit", "export-history"}}};
   for (const auto& verb : verbs) {
@@ -72,7 +75,9 @@ std::string chaos_help() {
       "       cluster keeps its guarantees. It prints a summary, and writes report.html and\n"
       "       run.json. FILE is a game day of your own (docs/reference/chaos.md). Ctrl-C ends\n"
       "       the faults and writes a partial report. Nodes need --allow-faults, which those\n"
-      "       of `shoal up` have.\n"
+      "       of `shoal up` have. --target derives probes from the Services and Ingresses of\n"
+      "       your application and, without a preset or a file, faults from its pods, nodes\n"
+      "       and volumes.\n"
       "stop   ends all faults, and the run that injects them. It needs no quorum.\n"
       "check  judges a saved run again, without a cluster.\n\n"
       "Presets:\n";
@@ -81,6 +86,7 @@ std::string chaos_help() {
   return text +
          "\nExit codes: 0 all properties held, 1 one was violated, 2 wrong use, 3 inconclusive.\n"
          "stop exits with 3 if it could not reach every node.\n\n"
+         "  shoal chaos run --target deployment/shop\n"
          "  shoal chaos run --preset all --for 2m\n"
          "  shoal chaos run --preset network --probe 'http://web/ gap<2s' --junit chaos.xml\n"
          "  shoal chaos run game-day.yaml --dry-run\n"
@@ -90,13 +96,15 @@ std::string chaos_help() {
 }  // namespace
 
 Command chaos_command() {
-  return {.name = "chaos",
-          .usage = "(run (--preset NAME | FILE) [--for 2m] | stop | check run.json)",
-          .summary = chaos_program.summary,
-          .help = chaos_help(),
-          .options = with_cluster_options(chaos_options()),
-          .run = nullptr,
-          .run_with_code = run_chaos};
+  return {
+      .name = "chaos",
+      .usage =
+          "(run (--target KIND/NAME | --preset NAME | FILE) [--for 2m] | stop | check run.json)",
+      .summary = chaos_program.summary,
+      .help = chaos_help(),
+      .options = with_cluster_options(chaos_options()),
+      .run = nullptr,
+      .run_with_code = run_chaos};
 }
 
 }  // namespace shoal::cli

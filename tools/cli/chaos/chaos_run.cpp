@@ -10,6 +10,7 @@
 #include "schema/base/text.hpp"
 #include "schema/model/api/time.hpp"
 #include "tools/chaos/runner/preflight.hpp"
+#include "tools/chaos/runner/target.hpp"
 #include "tools/cli/chaos/chaos_commands.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
@@ -21,8 +22,12 @@ namespace {
 Status read_game_day(const Arguments& arguments, chaos::RunRequest& request) {
   const auto& words = arguments.words();
   request.preset = arguments.get("preset");
+  if (arguments.has("namespace") && !arguments.has("target"))
+    return {Code::bad_request, "--namespace needs --target"};
+  if (arguments.has("target") && words.size() == 1 && !arguments.has("preset")) return {};
   if (words.size() + arguments.has("preset") != 2 || (words.size() == 1 && request.preset.empty()))
-    return {Code::bad_request, "name either a preset, such as --preset all, or one game day file"};
+    return {Code::bad_request,
+            "name a --target, a preset, such as --preset all, or one game day file"};
   if (words.size() == 1) return {};
   request.game_day_file = words[1];
   const std::string path = words[1] == "-" ? "/dev/stdin" : words[1];
@@ -139,6 +144,12 @@ Status save_run_folder(const chaos::Run& run, const chaos::Report& report,
 
 Result<int> run_chaos_run(const Arguments& arguments) {
   SHOAL_ASSIGN(chaos::RunRequest request, read_run_request(arguments));
+  if (arguments.has("target")) {
+    Status found = find_run_cluster(arguments, request);
+    if (found.ok())
+      found = chaos::resolve_target(arguments.get("target"), arguments.get("namespace"), request);
+    if (!found.ok()) return failed_before_run(found);
+  }
   SHOAL_ASSIGN(chaos::ChaosPlan plan, chaos::requested_plan(request));
   if (arguments.has("dry-run")) {
     const Status printed = print_plan(arguments, std::move(request), std::move(plan));

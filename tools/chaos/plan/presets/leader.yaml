@@ -8,6 +8,8 @@ steps:
 # The others must declare the node dead. The cluster is calm beforehand, so that they count as healthy.
 - {fault: PauseNode, node: leader, after: 3s, duration: 8s}
 - {fault: KillProcess, node: leader, process: shoald, duration: 35s}
+# The lease-bound pod is replaced, and must not continue when its node does.
+- {fault: PauseNode, workload: singleton, duration: 15s}
 - {fault: PowerOff, node: leader, duration: 8s}
 - {fault: JumpClock, node: leader, offset: 5m, duration: 2s}
 - {fault: StopProcess, node: leader, process: shoald, after: 3s, duration: 3s}

@@ -78,6 +78,7 @@ Run synthetic_run(Duration length, Duration pace, uint64_t seed) {
   run.planned = run.elapsed = length;
   run.end = RunEnd::completed;
   run.nodes = {{"n1"}, {"n2"}, {"n3"}};
+  run.deaths.nodes = run.nodes.size();
   run.watches = {{"watch 1"}, {"watch 2"}};
   SyntheticStore store(run, seed);
   const Revision first = store.revision();

@@ -1,9 +1,9 @@
-// The report of a chaos run: result, verdicts, recovery and timeline. It renders the document of
-// docs/reference/chaos-verdicts.md, once in report.html and repeatedly on the Chaos page.
+// The report of a chaos run: result, application, verdicts, recovery and timeline. It renders the
+// document of docs/reference/chaos-verdicts.md, in report.html and repeatedly on the Chaos page.
 
 import { h, render } from "./dom.js";
 import { capitalized, count, dateAndTime, duration, offset, plural, sentence } from "./format.js";
-import { faultList, recoveryTable } from "./report_tables.js";
+import { applicationTables, faultList, recoveryTable } from "./report_tables.js";
 import { Timeline } from "./timeline.js";
 import { badge, disclosure, facts, hero, notice, sectionHead } from "./widgets.js";
 
@@ -16,8 +16,10 @@ const results = {
 
 function runSummary({ result, headline, reasons, run }) {
   const [tone, title, iconName] = results[result];
-  const failed =
-    run.failedCalls > 0 && h("span.quiet", null, ` · ${count(run.failedCalls)} failed`);
+  const total = (all, failed) => [
+    count(all),
+    failed > 0 && h("span.quiet", null, ` · ${count(failed)} failed`),
+  ];
   const endedEarly = run.end === "interrupted" || run.end === "aborted";
   return [
     hero(tone, title, headline, iconName),
@@ -43,7 +45,8 @@ function runSummary({ result, headline, reasons, run }) {
         ["Started", dateAndTime(run.started)],
         ["Duration", duration(run.elapsedMs)],
         ["Faults", count(run.faults)],
-        ["Requests", [count(run.calls), failed]],
+        run.probeAttempts > 0 && ["Probes", total(run.probeAttempts, run.failedProbeAttempts)],
+        ["API requests", total(run.calls, run.failedCalls)],
         ["Seed", h("code", null, run.seed)],
       ]),
     ),
@@ -53,6 +56,7 @@ function runSummary({ result, headline, reasons, run }) {
 function outcomeBadge(verdict, running) {
   if (verdict.outcome === "violated") return badge("bad", "Violated");
   if (verdict.outcome === "held") return badge("good", running ? "Holds" : "Held");
+  if (verdict.outcome === "inconclusive") return badge("warn", "Inconclusive");
   if (running) return badge("muted", "Not yet");
   return badge(verdict.expected ? "warn" : "muted", "Never exercised");
 }
@@ -87,6 +91,7 @@ function findingView(finding, timeline) {
 
 function verdictRow(verdict, running) {
   const notes = [
+    verdict.concerns === "application" ? "Application" : "shoal",
     verdict.violations > 0 && plural(verdict.violations, "violation"),
     capitalized(verdict.detail),
   ];
@@ -128,6 +133,7 @@ function verdictList({ verdicts, result }, timeline) {
 
 export class Report {
   #summary = h("section");
+  #application = h("section", { id: "application" });
   #verdicts = h("section", { id: "verdicts" });
   #recovery = h("section", { id: "recovery" });
   #faults = h("div");
@@ -137,6 +143,7 @@ export class Report {
     "div.report",
     null,
     this.#summary,
+    this.#application,
     this.#verdicts,
     this.#recovery,
     h("section", { id: "timeline" }, this.#timeline.element, this.#faults),
@@ -144,12 +151,12 @@ export class Report {
 
   update(report) {
     render(this.#summary, runSummary(report));
+    const showFault = (fault) => this.#timeline.showFault(fault);
+    this.#application.hidden = report.application.length === 0;
+    render(this.#application, applicationTables(report, showFault));
     render(this.#verdicts, verdictList(report, this.#timeline));
     render(this.#recovery, recoveryTable(report.recovery));
-    render(
-      this.#faults,
-      faultList(report.timeline, (fault) => this.#timeline.showFault(fault)),
-    );
+    render(this.#faults, faultList(report.timeline, showFault));
     this.#timeline.update(report);
   }
 }

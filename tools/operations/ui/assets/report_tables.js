@@ -1,4 +1,4 @@
-// The tables of a report: recovery by type of fault, and the list of all faults.
+// The tables of a report: the application, recovery by type of fault, and the list of all faults.
 
 import { h } from "./dom.js";
 import { capitalized, clamp, count, duration, offset, plural, sentence } from "./format.js";
@@ -88,6 +88,61 @@ export function recoveryTable(rows) {
   ];
 }
 
+// The first cell of a row is its title, and the others are numbers.
+function numberTable([first, ...labels], rows) {
+  const row = ([title, ...cells]) =>
+    h(
+      "tr",
+      null,
+      h("th", { scope: "row" }, title),
+      cells.map((cell, i) => h("td.number", { "data-label": labels[i] }, cell)),
+    );
+  const head = [h("th", null, first), labels.map((label) => h("th.number", null, label))];
+  return h(
+    "table.stacking",
+    null,
+    h("thead", null, h("tr", null, head)),
+    h("tbody", null, rows.map(row)),
+  );
+}
+
+const openFaultsMax = 12;
+
+export function applicationTables({ application, timeline, result }, show) {
+  if (application.length === 0) return [];
+  const gap = (ms) => duration(ms || null);
+  const recovery = (ms) => {
+    if (ms === null) return result === "running" ? "Not yet" : badge("warn", "Not seen");
+    return ms === 0 ? h("span.quiet", null, "Unaffected") : duration(ms);
+  };
+  const availability = numberTable(
+    ["Probe or workload", "Baseline", "Availability", "Longest gap"],
+    application.map((row) => [
+      row.name,
+      row.baseline,
+      `${(100 * row.availability).toFixed(2)}%`,
+      gap(row.longestGapMs),
+    ]),
+  );
+  const faults = timeline.faults.filter((fault) => !fault.refusal);
+  const impacts = numberTable(
+    ["Fault", "Recovered after", "Longest gap", "Errors"],
+    faults.map((fault) => [
+      h("button.link", { onclick: () => show(fault) }, capitalized(fault.description)),
+      recovery(fault.application.recoveryMs),
+      gap(fault.application.longestGapMs),
+      count(fault.application.errors),
+    ]),
+  );
+  const title = `Recovery from ${plural(faults.length, "fault")}`;
+  return [
+    sectionHead("Application", "A workload is available while at least one of its pods is ready."),
+    h("div.card", null, availability),
+    faults.length > 0 &&
+      h("div.card", null, faults.length > openFaultsMax ? disclosure(title, impacts) : impacts),
+  ];
+}
+
 function effectBadge(fault) {
   if (fault.refusal) return badge("warn", "Refused");
   if (fault.active) return badge("info", "Active", "bolt");
@@ -105,10 +160,12 @@ export function faultDetails(fault) {
         null,
         h("h3", null, capitalized(fault.description)),
         evidence && h("p", null, sentence(capitalized(evidence))),
+        fault.deaths.map((death) => h("p", null, sentence(capitalized(death)))),
       ),
       effectBadge(fault),
     ),
     facts([
+      ["Fault", fault.name],
       ["Began", offset(fault.fromMs, 3)],
       ["Lasted", duration(fault.toMs - fault.fromMs)],
       ...recoverySteps.map(([key, label]) => [label, duration(fault[`${key}Ms`])]),

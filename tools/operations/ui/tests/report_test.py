@@ -84,6 +84,12 @@ class ReportTest(unittest.TestCase):
         self.browser.click("button", "in the timeline")
         self.assertEqual(self.visible(), (55, 10))
 
+    def test_the_application_comes_first(self):
+        self.show(self.sample)
+        self.assertEqual(self.browser.texts("h2")[0], "Application")
+        self.assertRegex(self.browser.texts("#application tbody tr")[0], r"http://web/.*95\.00%.*2\.8 s")
+        self.assertTrue(self.browser.texts("#verdicts .verdict p")[0].startswith("Application"))
+
     def test_keys_zoom_pan_and_select_faults(self):
         self.show_two_minutes()
         self.browser.evaluate("document.querySelector('.plot').focus()")

@@ -1,0 +1,103 @@
+"""`shoal chaos run` judges the user's application, and notices deaths that no fault explains. Needs root.
+
+    chaos_application_test.py SHOAL-BINARY
+"""
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+
+from harness.local_cluster import LocalCluster
+from harness.waiting import PATIENCE_S, killed_if_late, until
+
+SHOAL = ""
+SERVE = 'echo ok > /srv/d/index.html && exec busybox httpd -f -p "$IP:8080" -h /srv/d'
+
+
+class CrashingCluster(LocalCluster):
+    def crashes(self):
+        return [line for line in super().crashes() if not (line.startswith(("n2/", "n4/")) and "SIGSEGV" in line)]
+
+
+class ChaosApplication(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = CrashingCluster(SHOAL, "chaosapp", 4, options=["--workers", 1], runtime="process").up()
+        cls.addClassCleanup(cls.cluster.down)
+        cls.api = cls.cluster.api
+
+    def deploy(self, name, replicas, script):
+        container = {"name": "main", "image": "busybox:1", "command": ["busybox", "sh", "-c", script],
+                     "env": [{"name": "IP", "valueFrom": {"fieldRef": {"fieldPath": "status.podIP"}}}],
+                     "volumeMounts": [{"name": "d", "mountPath": "/srv/d"}]}
+        path = "/apis/apps/v1/namespaces/default/deployments"
+        self.api.call("POST", path, {"metadata": {"name": name}, "spec": {
+            "replicas": replicas, "selector": {"matchLabels": {"app": name}},
+            "template": {"metadata": {"labels": {"app": name}}, "spec": {
+                "terminationGracePeriodSeconds": 1, "containers": [container], "volumes": [{"name": "d", "emptyDir": {}}]}}}})
+        self.addCleanup(self.api.call, "DELETE", f"{path}/{name}")
+        until("the pods are ready", lambda: self.api.get(f"{path}/{name}")["status"].get("readyReplicas") == replicas)
+
+    def run_chaos(self, day, *options, at_first_fault=lambda: None):
+        """Returns the report, and its verdicts by their IDs."""
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-test-")))
+        (folder / "day.yaml").write_text(day)
+        command = self.cluster.command("chaos", "run", folder / "day.yaml", "--force", "--out", folder, "-o", "json", *options)
+        with (open(folder / "report.json", "w") as output,
+              subprocess.Popen(command, env=self.cluster.environment, text=True, stdout=output, stderr=subprocess.PIPE) as run,
+              killed_if_late(run, 10 * PATIENCE_S)):
+            for line in run.stderr:
+                print(line, end="", file=sys.stderr)
+                if "#1   killed" in line:
+                    at_first_fault()
+        report = json.loads((folder / "report.json").read_text())
+        return report, {verdict["id"]: verdict for verdict in report["verdicts"]}
+
+    def test_an_application_that_stays_dead_ends_the_run(self):
+        self.deploy("fragile", 3, "busybox mkdir /srv/d/lock && " + SERVE)
+        report, verdicts = self.run_chaos("{limits: {pods: 1, recovery: 10s}, steps: "
+                                          "[{repeat: 2, steps: [{fault: KillPod, pods: app=fragile, duration: 1m}]}]}")
+        self.assertEqual(report["result"], "violated")
+        self.assertIn("has 2 of 3 pods ready", verdicts["application-recovers"]["findings"][0]["summary"])
+        [fault] = report["timeline"]["faults"]
+        self.assertIn("exit code 137", fault["deaths"][0])
+        self.assertIn(f"killed by the Fault {fault['name']}", self.cluster.attempt("timeline", "deployment/fragile").stdout)
+
+    def test_crashes_without_a_fault_are_violations_and_events(self):
+        def crash():
+            nodes = self.cluster.status()
+            for name in ("n2", "n4"):
+                os.kill(nodes[name]["pid"], signal.SIGSEGV)
+
+        _, verdicts = self.run_chaos("steps: [{fault: KillActor, node: n1, actor: controllers, duration: 1m}, {wait: 15s}]",
+                                     at_first_fault=crash)
+        self.assertEqual(sorted(finding["summary"].split(",")[0] for finding in verdicts["no-crashes"]["findings"]),
+                         ["shoald on n2 ended (SIGSEGV)", "shoald on n4 ended (SIGSEGV)"])
+        events = "/api/v1/namespaces/default/events?fieldSelector=reason=ProcessCrashed"
+        until("both nodes report their crash",
+              lambda: {event["involvedObject"]["name"] for event in self.api.get(events)["items"]} == {"n2", "n4"})
+
+    def test_a_target_is_probed_through_its_service_and_its_ingress(self):
+        self.deploy("shop", 2, SERVE)
+        self.api.call("POST", "/api/v1/namespaces/default/services", {"metadata": {"name": "shop"}, "spec": {
+            "selector": {"app": "shop"},
+            "ports": [{"name": "http", "port": 80, "targetPort": 8080}, {"name": "raw", "port": 99, "targetPort": 8080}]}})
+        ingresses = "/apis/networking.k8s.io/v1/namespaces/default/ingresses"
+        backend = {"service": {"name": "shop", "port": {"number": 80}}}
+        self.api.call("POST", ingresses, {"metadata": {"name": "shop"}, "spec": {"tls": [{"hosts": ["shop.test"]}], "rules": [
+            {"host": "shop.test", "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}}]}})
+        until("the Ingress has addresses", lambda: self.api.get(f"{ingresses}/shop")["status"]["loadBalancer"])
+        report, verdicts = self.run_chaos("steps: [{fault: CutPodNetwork, pods: app=shop, count: all, duration: 5s}]",
+                                          "--target", "deployment/shop")
+        self.assertEqual({row["name"].split()[0] for row in report["application"] if 0 < row["availability"] < 1},
+                         {"http://shop.default:80/", "tcp://shop.default:99", "https://shop.test/"})
+        self.assertEqual(verdicts["application-recovers"]["outcome"], "held")
+
+
+if __name__ == "__main__":
+    SHOAL = str(pathlib.Path(sys.argv.pop(1)).resolve())
+    unittest.main()

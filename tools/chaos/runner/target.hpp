@@ -1,0 +1,31 @@
+#pragma once
+// Derives the probes and the faults of `shoal chaos run --target` from the objects of an
+// application.
+
+#include <functional>
+
+#include "tools/chaos/runner/request.hpp"
+
+namespace shoal::chaos {
+
+// The objects of one namespace.
+struct TargetObjects {
+  std::string namespace_;
+  json::Array workloads;  // only those of the target
+  json::Array services, ingresses;
+};
+
+// Returns whether GET / succeeds at this port of a Service.
+using AnswersHttp = std::function<bool(const std::string& service, int64_t port)>;
+
+// These two are pure.
+std::vector<std::string> target_probes(const TargetObjects& objects, const AnswersHttp& answers);
+std::string target_game_day(const TargetObjects& objects, const std::string& name);
+
+// Reads the target, which is KIND/NAME, and sets `request.target`. Also sets the game day, if the
+// request has none and no preset. An empty namespace means that of the context. bad_request or
+// not_found: there is no such target; conflict: it is not ready.
+Status resolve_target(const std::string& target, const std::string& namespace_,
+                      RunRequest& request);
+
+}  // namespace shoal::chaos

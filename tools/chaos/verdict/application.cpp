@@ -1,0 +1,152 @@
+// Judges and measures the user's application: its probes and its workloads.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "tools/chaos/verdict/properties.hpp"
+#include "tools/chaos/verdict/wording.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr size_t workload_rows_max = 12;
+
+struct Disruptions {
+  std::vector<Period> gaps;       // a probe kept failing, or a workload had no ready pod
+  std::vector<Period> shortages;  // a workload had too few ready pods
+  std::vector<Duration> errors;   // when attempts failed
+};
+
+void add_gaps(const std::vector<Period>& gaps, AvailabilityRow& row, Disruptions& all) {
+  for (const Period gap : gaps) row.longest_gap = std::max(row.longest_gap, gap.to - gap.from);
+  all.gaps.insert(all.gaps.end(), gaps.begin(), gaps.end());
+}
+
+void measure_probe(const Run& run, const ProbeRecord& probe, ApplicationReport& report,
+                   Disruptions& all) {
+  uint64_t attempts = 0, failed = 0, early = 0;
+  std::vector<Duration> latencies;
+  for (const ProbeResult& attempt : probe.results) {
+    if (attempt.asked < run.baseline.to) {
+      ++early;
+      if (attempt.ok) latencies.push_back(attempt.answered - attempt.asked);
+    } else if (origin_is_sound(run, attempt)) {
+      ++attempts;
+      failed += !attempt.ok;
+      if (!attempt.ok) all.errors.push_back(attempt.answered);
+    }
+  }
+  if (attempts == 0) return;
+  AvailabilityRow row{probe.name, fmt::format("{} of {} ok", latencies.size(), early),
+                      1 - static_cast<double>(failed) / attempts};
+  std::ranges::sort(latencies);
+  if (!latencies.empty()) row.baseline += ", " + short_duration(latencies[latencies.size() / 2]);
+  add_gaps(probe_gaps(run, probe), row, all);
+  report.rows.push_back(std::move(row));
+  report.attempts += attempts;
+  report.failed_attempts += failed;
+}
+
+AvailabilityRow measure_workload(const Run& run, const WorkloadRecord& workload, Disruptions& all) {
+  const auto& counts = workload.counts;
+  AvailabilityRow row{workload.name, count_of(counts.front().ready, "ready pod")};
+  const Duration observed = std::max<Duration>(run.elapsed - counts.front().at, 1ms);
+  std::vector<Period> gaps;
+  for (size_t i = 0; i < counts.size(); ++i) {
+    const Period period{counts[i].at, i + 1 < counts.size() ? counts[i + 1].at : run.elapsed};
+    if (counts[i].ready == 0) row.share -= 1.0 * (period.to - period.from) / observed;
+    if (counts[i].ready < counts[i].wanted)
+      (counts[i].ready ? all.shortages : gaps).push_back(period);
+  }
+  add_gaps(gaps, row, all);
+  return row;
+}
+
+ApplicationImpact impact_on_application(const FaultRecord& fault, const Run& run,
+                                        const Disruptions& all) {
+  if (!fault.began) return {};
+  const Duration from = *fault.began, to = std::max(from, until_recovery(fault, run).to);
+  ApplicationImpact impact;
+  impact.errors =
+      std::ranges::upper_bound(all.errors, to) - std::ranges::lower_bound(all.errors, from);
+  Duration last = from;
+  for (const auto* periods : {&all.gaps, &all.shortages})
+    for (const Period period : *periods) {
+      if (period.to < from || period.from > to) continue;
+      last = std::max(last, period.to);
+      if (periods == &all.gaps)
+        impact.longest_gap = std::max(impact.longest_gap, period.to - period.from);
+    }
+  if (const Convergence* wait = wait_after(fault, run); wait && wait->application.empty())
+    impact.recovery = last - from;
+  return impact;
+}
+
+Finding failed_recovery(const Convergence& wait, const Run& run) {
+  Finding finding{wait.ended,
+                  fmt::format("after a wait of {}, {}", short_duration(wait.ended - wait.began),
+                              wait.application.front())};
+  for (const FaultRecord& fault : run.faults)
+    if (wait_after(fault, run) == &wait)
+      finding.witness.push_back({fault.requested, "fault: " + fault_label(fault)});
+  for (const std::string& sentence : wait.application)
+    finding.witness.push_back({wait.ended, sentence});
+  return finding;
+}
+
+}  // namespace
+
+bool has_application(const Run& run) {
+  return !run.workloads.empty() || !std::ranges::all_of(run.probes, &ProbeRecord::built_in);
+}
+
+Verdict judge_application_recovery(const Run& run) {
+  Verdict verdict{property::application_recovers, "The application recovers"};
+  verdict.of_application = true;
+  for (const Convergence& wait : run.convergences) {
+    // Overload is an excuse only while the cluster is down too, and no container keeps ending.
+    const bool excused = !wait.application.empty() && !wait.remaining.empty() && !wait.crashing &&
+                         !sign_of_overload(run, wait).empty();
+    ++(excused ? verdict.unchecked : verdict.checks);
+    if (!excused && !wait.application.empty()) add_finding(verdict, failed_recovery(wait, run));
+  }
+  verdict = concluded(verdict, count_of(verdict.checks, "wait"), "the run did not wait for it");
+  if (verdict.outcome != Outcome::held) return verdict;
+  std::string doubt = verdict.unchecked ? "it was down while the machines were overloaded" : "";
+  for (const WorkloadRecord& workload : run.workloads) {
+    if (std::ranges::any_of(workload.counts, &ReadyCount::wanted)) continue;
+    verdict.detail += "; " + workload.name + " was never ready";
+    // The names of pods begin with that of their workload.
+    const std::string prefix = workload.name.substr(workload.name.find(' ') + 1);
+    for (const FaultRecord& fault : run.faults)
+      if (fault.target == prefix || fault.target.starts_with(prefix + "-"))
+        doubt = workload.name + " had a fault, but was never ready";
+  }
+  if (!run.faults.empty() && run.end != RunEnd::running && run.faults.back().began &&
+      !wait_after(run.faults.back(), run))
+    doubt = "the run did not wait for it after the last fault";
+  if (doubt.empty()) return verdict;
+  verdict.outcome = Outcome::inconclusive;
+  verdict.detail = doubt;
+  return verdict;
+}
+
+ApplicationReport measure_application(const Run& run) {
+  ApplicationReport report;
+  Disruptions all;
+  for (const ProbeRecord& probe : run.probes)
+    if (!probe.built_in) measure_probe(run, probe, report, all);
+  std::vector<AvailabilityRow> rows;
+  for (const WorkloadRecord& workload : run.workloads)
+    if (!workload.counts.empty()) rows.push_back(measure_workload(run, workload, all));
+  std::ranges::stable_sort(rows, {}, &AvailabilityRow::share);
+  rows.resize(std::min(rows.size(), workload_rows_max));
+  report.rows.insert(report.rows.end(), rows.begin(), rows.end());
+  std::ranges::sort(all.errors);
+  for (const FaultRecord& fault : run.faults)
+    report.faults.push_back(impact_on_application(fault, run, all));
+  return report;
+}
+
+}  // namespace shoal::chaos

@@ -1,0 +1,89 @@
+#include "tools/chaos/workload/application.hpp"
+
+#include "schema/base/json/lookup.hpp"
+#include "schema/base/text.hpp"
+#include "tools/chaos/workload/observer.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr Duration pods_start_max = 30s, baseline_length = 3s;
+constexpr size_t shortages_shown_max = 16;
+
+}  // namespace
+
+Application::Application(Connections& connections, Recorder& recorder, Probes& probes,
+                         const WorkloadOptions& options, const std::string& own_namespace)
+    : connections_(connections),
+      recorder_(recorder),
+      probes_(probes),
+      options_(options),
+      pods_(own_namespace, options.application_namespace),
+      watch_(connections, recorder, "/api/v1/pods?",
+             {[this](const json::Value& list) {
+                recorder_.with([&](Run& run) { pods_.replace(list, recorder_.now(), run); });
+              },
+              [this](const json::Value& event) {
+                const bool gone = json::text_at(event, "type") == "DELETED";
+                recorder_.with([&](Run& run) {
+                  pods_.update(json::at(event, "object"), gone, recorder_.now(), run);
+                });
+              }}) {}
+
+Status Application::measure_baseline(const std::stop_token& interrupt) {
+  SHOAL_TRY(watch_.start(interrupt));
+  const auto have_started = [&] {
+    return recorder_.with([&](Run&) { return !pods_.has_starting_pods(); });
+  };
+  exists_ = !options_.probes.empty() || recorder_.with([&](Run&) { return !pods_.empty(); });
+  if (!have_started()) options_.say("waiting for pods of the application that are starting");
+  recorder_.wait_for(pods_start_max, 100ms, interrupt, have_started);
+  const Duration began = recorder_.now();
+  probes_.record();
+  if (exists_) {
+    options_.say("measuring the baseline of the application");
+    recorder_.sleep(baseline_length, interrupt);
+  }
+  SHOAL_TRY(probes_.end_baseline());
+  note_recovery();
+  recorder_.with([&](Run& run) { run.baseline = {began, recorder_.now()}; });
+  return {};
+}
+
+ApplicationState Application::check(Duration since, bool lenient, const std::stop_token& stop) {
+  ApplicationState state;
+  const auto faults = options_.faults();
+  for (const Shortage& shortage :
+       recorder_.with([&](Run&) { return pods_.shortages(recorder_.now(), faults); })) {
+    if (state.unmet.size() == shortages_shown_max) break;
+    if (shortage.lacks_pods) follow_scale(shortage.workload, stop);
+    state.unmet.push_back(shortage.sentence);
+    state.crashing |= shortage.crashing;
+    state.backs_off |= shortage.backs_off;
+  }
+  for (auto& sentence : probes_.unrecovered(since, lenient))
+    state.unmet.push_back(std::move(sentence));
+  return state;
+}
+
+void Application::follow_scale(const std::string& workload, const std::stop_token& stop) {
+  const size_t space = workload.find(' '), slash = workload.find('/');
+  const std::string kind = workload.substr(0, space);
+  if (kind != "Deployment" && kind != "StatefulSet") return;
+  const std::string path = apps_path(workload.substr(space + 1, slash - space - 1),
+                                     to_lower(kind) + "s" + workload.substr(slash));
+  const Reply reply = connections_.send_any({.target = path, .stop = stop});
+  if (!reply.ok()) return;
+  const int64_t replicas = json::integer_at(json::parse_or_null(reply.body), {"spec", "replicas"});
+  recorder_.with([&](Run& run) { pods_.scaled_to(workload, replicas, recorder_.now(), run); });
+}
+
+void Application::note_recovery() {
+  recorder_.with([&](Run& run) { pods_.expect_steady_pods(recorder_.now(), run); });
+}
+
+size_t Application::missing_pods() const {
+  return recorder_.with([&](Run&) { return pods_.missing_pods(); });
+}
+
+}  // namespace shoal::chaos

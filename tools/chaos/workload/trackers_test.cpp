@@ -1,0 +1,87 @@
+#include "tools/chaos/workload/trackers.hpp"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "schema/base/json/lookup.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+TEST(CrashTracker, records_each_new_crash_once) {
+  CrashTracker tracker;
+  Deaths deaths;
+  const auto see = [&](const char* started, int number, const char* name) {
+    const auto peers = fmt::format(R"({{"items": [{{"metadata": {{"name": "n1"}}, "status":
+      {{"startedAt": "{}", "crashes": [{{"number": {}, "name": "{}"}}]}}}}]}})",
+                                   started, number, name);
+    tracker.update(json::parse_or_null(peers), {}, deaths);
+    std::string names;
+    for (const DeathRecord& death : std::exchange(deaths.all, {})) names += death.name + ";";
+    return names;
+  };
+  EXPECT_EQ(see("a", 7, "n1/raft"), "") << "it happened before the run";
+  EXPECT_EQ(see("a", 8, "n1/cache"), "n1/cache;");
+  EXPECT_EQ(see("b", 1, "shoald"), "shoald;");
+  EXPECT_EQ(see("a", 8, "n1/cache"), "") << "this answer is late";
+  EXPECT_EQ(see("c", 3, "dns"), "dns;shoald;");
+  EXPECT_EQ(deaths.missed, 2u);
+}
+
+class TrackedPods : public testing::Test {
+ protected:
+  void SetUp() override {
+    see("a", 0s, 0, true);
+    see("broken", 0s, 0, false);
+    tracker.expect_steady_pods(3s, run);
+  }
+  void see(const char* name, Duration now, int restarts, bool runs, bool gone = false) {
+    const auto pod =
+        fmt::format(R"({{"metadata": {{"namespace": "shop", "name": "{0}",
+      "uid": "{0}", "labels": {{"pod-template-hash": "x"}},
+      "ownerReferences": [{{"controller": true, "kind": "ReplicaSet", "name": "web-x"}}]}},
+      "status": {{"conditions": [{{"type": "Ready", "status": "{1}"}}], "containerStatuses": [
+        {{"restartCount": {2}, "state": {{"{3}": {{}}}},
+          "lastState": {{"terminated": {{"exitCode": 1}}}}}}]}}}})",
+                    name, runs ? "True" : "False", restarts, runs ? "running" : "waiting");
+    tracker.update(json::parse_or_null(pod), gone, now, run);
+  }
+  bool recovered(Duration now) const { return tracker.shortages(now, run.faults).empty(); }
+
+  PodTracker tracker{"own", ""};
+  chaos::Run run;
+};
+
+TEST_F(TrackedPods, a_killed_pod_must_restart_and_stay_ready) {
+  EXPECT_TRUE(recovered(5s));
+  run.faults = {{.type = "KillPod", .target = "shop/a", .requested = 5s, .had_effect = true}};
+  EXPECT_FALSE(recovered(9s)) << "its status is stale";
+  see("a", 10s, 1, true);
+  EXPECT_FALSE(recovered(11s));
+  see("a", 11s, 1, false);
+  EXPECT_TRUE(tracker.shortages(20s, {}).at(0).crashing);
+  EXPECT_EQ(tracker.missing_pods(), 1u);
+  see("a", 21s, 2, true);
+  EXPECT_TRUE(recovered(23s));
+  EXPECT_EQ(run.deaths.all.size(), 2u);
+}
+
+TEST_F(TrackedPods, a_pod_that_was_broken_before_does_not_count) {
+  see("broken", 5s, 1, false);
+  EXPECT_TRUE(recovered(5s));
+  EXPECT_TRUE(run.deaths.all.empty());
+}
+
+TEST_F(TrackedPods, a_lost_pod_needs_a_replacement_unless_its_owner_was_scaled_down) {
+  see("a", 5s, 0, true, true);
+  EXPECT_FALSE(recovered(9s));
+  see("b", 10s, 0, true);
+  EXPECT_TRUE(recovered(12s));
+  tracker.replace({}, 13s, run);
+  EXPECT_FALSE(recovered(20s));
+  tracker.scaled_to("Deployment shop/web", 0, 20s, run);
+  EXPECT_TRUE(recovered(20s));
+}
+
+}  // namespace
+}  // namespace shoal::chaos
