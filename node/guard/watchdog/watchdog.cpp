@@ -134,7 +134,8 @@ Status exec_under_guard(const std::string& data_dir, int argc, char** argv) {
 void log_restarts(const std::string& data_dir) {
   const std::string path = data_dir + "/guard/" + crashes_file;
   for (const auto& death : parse_crashes(read_file(path))) log_restart(death);
-  unlink(path.c_str());
+  // After a power cut, the same crashes must not be reported again.
+  if (unlink(path.c_str()) == 0) (void)sync_directory(data_dir + "/guard");
 }
 
 void announce_shutdown_time(Duration time) {

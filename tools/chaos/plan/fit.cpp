@@ -136,6 +136,7 @@ Status check_damage(const std::vector<FaultTarget>& targets, const ClusterInvent
                     disabled.size(), already_down(nodes_down), *limits.nodes));
   if (force) return {};
   SHOAL_TRY(check_budgets(targets, cluster));
+  if (cluster.local && !limits.keep_quorum) return {};
   if (endangered.size() > spare)
     return exceeds(fmt::format(
         "the step could destroy the quorum for good: {} of {} voters may not come back, and the "

@@ -29,6 +29,7 @@ struct RunRequest {
   std::vector<std::string> probes;  // in addition to those of the game day
   std::string image;                // of the workload; empty: the default
   RunTarget target;
+  bool explores = false;  // draws its steps; the preset or game day only contributes to them
   bool force = false;
   bool stop_on_violation = false;
 };

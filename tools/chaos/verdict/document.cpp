@@ -12,6 +12,8 @@ namespace {
 constexpr int64_t document_version = 1;
 
 json::Value run_json(const Run& run, const Report& report) {
+  json::Value plan = run.plan;
+  plan.erase("replay");
   json::Array nodes;
   for (const RunNode& node : run.nodes) nodes.emplace_back(node.name);
   return json::Members{{"name", run.name},
@@ -29,7 +31,7 @@ json::Value run_json(const Run& run, const Report& report) {
                        {"probeAttempts", json_count(report.application.attempts)},
                        {"failedProbeAttempts", json_count(report.application.failed_attempts)},
                        {"faults", json_count(run.faults.size())},
-                       {"plan", run.plan}};
+                       {"plan", std::move(plan)}};
 }
 
 json::Value finding_json(const Finding& finding) {
