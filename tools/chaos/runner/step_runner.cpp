@@ -27,6 +27,7 @@ Result<std::vector<FaultTarget>> StepRunner::find_targets(const PlannedStep& pla
   for (;;) {
     const Status updated = update_inventory({planned.step, 1}, connections, cluster);
     halt_monitor.check_stops(cluster.nodes);
+    cluster.missing_pods = workload.missing_pods();
     auto targets = updated.ok() ? choose_targets(*planned.step, cluster, planned.choice) : updated;
     // The damage limits assume that all nodes are healthy.
     const std::string problems = force ? "" : health_problems(cluster.nodes);
@@ -55,10 +56,10 @@ void StepRunner::await_recovery() {
   if (control.halted().stop_requested()) return;
   if (!remaining.empty())
     control.halt(RunEnd::aborted,
-                 fmt::format("the cluster has not recovered within {}: {}",
+                 fmt::format("there was no recovery within {}: {}",
                              duration_text(plan.day.limits.recovery), fmt::join(remaining, "; ")));
   else if (const Duration took = control.now() - began; took >= remarkable_recovery)
-    control.say("     recovered after " + tenths_text(took));
+    control.say("     steady after " + tenths_text(took));
 }
 
 std::vector<std::string> StepRunner::run() {
@@ -76,6 +77,7 @@ std::vector<std::string> StepRunner::run() {
       record_step(*planned->step, {}, control.now() - pause, carried_out);
       continue;
     }
+    if (workload.missing_pods() > 0) await_recovery();
     const Status status = inject_step(*planned);
     if (control.halted().stop_requested()) break;
     skipped = status.ok() ? 0 : skipped + 1;
@@ -96,6 +98,7 @@ std::vector<std::string> StepRunner::run() {
     if (skipped >= plan.day.steps.size())
       control.halt(RunEnd::aborted, "the cluster cannot carry out any step of the preset");
   }
+  await_recovery();  // damage may show late
   for (const GameStep* step : injected) reported.erase(step);
   if (2 * reported.size() > plan.day.steps.size() && !control.halted().stop_requested())
     control.halt(RunEnd::aborted, "the cluster could not carry out most steps of the preset");
@@ -124,7 +127,7 @@ json::Value StepRunner::explore() {
     const PlannedStep planned = *planned_step(plan, index);
     if (!sleep_unless_stopped(std::min(planned.pause, ends - control.now()), control.halted()) ||
         control.now() >= ends)
-      return explorer.coverage(injector.records());
+      break;
     const auto step = draw_step(explorer, planned.choice);
     // One fault may have removed the target of another.
     const Status status = step.ok() ? inject_step({&*step, planned.choice}) : step.status();
@@ -134,6 +137,8 @@ json::Value StepRunner::explore() {
     if (failures == undrawn_steps_max)
       control.halt(RunEnd::aborted, "the cluster cannot carry out its steps: " + status.message());
   }
+  await_recovery();
+  return explorer.coverage(injector.records());
 }
 
 }  // namespace shoal::chaos
