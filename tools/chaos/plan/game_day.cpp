@@ -10,6 +10,7 @@ namespace shoal::chaos {
 namespace {
 
 constexpr size_t game_day_probes_max = 16;
+constexpr size_t database_clients_max = 16;
 constexpr yaml::Limits game_day_limits{game_day_bytes_max, 20, 20'000};
 
 Status read_steps(const YamlFields& parent, std::vector<GameStep>& steps);
@@ -82,6 +83,21 @@ Status read_limits(const YamlFields& fields, DamageLimits& limits) {
   return fields.read("stopOnViolation", limits.stop_on_violation);
 }
 
+Status read_database(const YamlFields& fields, DatabaseCommands& database) {
+  SHOAL_TRY(
+      fields.allow_only("database", {"write", "read", "shell", "clients", "every", "timeout"}));
+  if (!fields.has("write") || !fields.has("read"))
+    return fields.error("", "database needs the commands write and read");
+  SHOAL_TRY(fields.read("write", database.write));
+  SHOAL_TRY(fields.read("read", database.read));
+  SHOAL_TRY(fields.read("shell", database.shell));
+  std::optional<uint64_t> clients = database.clients;
+  SHOAL_TRY(fields.read("clients", clients, 1, database_clients_max));
+  database.clients = *clients;
+  SHOAL_TRY(fields.read("every", database.every, 1ms, 1min));
+  return fields.read("timeout", database.timeout, 100ms, 5min);
+}
+
 Status read_settings(const YamlFields& fields, GameDay& day) {
   SHOAL_TRY(fields.read("name", day.name));
   if (fields.has("for")) SHOAL_TRY(fields.read("for", day.length.emplace(), 1s, run_length_max));
@@ -92,6 +108,8 @@ Status read_settings(const YamlFields& fields, GameDay& day) {
   day.shuffled = order == "shuffled";
   if (!day.shuffled && order != "listed")
     return fields.error("order", "order must be listed or shuffled");
+  if (fields.has("database"))
+    SHOAL_TRY(read_database(fields.child("database"), day.database.emplace()));
   SHOAL_TRY(fields.read("probes", day.probes));
   if (day.probes.size() > game_day_probes_max)
     return fields.error("probes", fmt::format("a run has at most {} probes", game_day_probes_max));
@@ -104,8 +122,8 @@ Result<GameDay> parse_game_day(std::string_view text) {
   const auto tree = yaml::parse(text, game_day_limits);
   if (!tree.ok()) return Status(Code::bad_request, tree.status().message());
   const YamlFields fields(text, *tree);
-  SHOAL_TRY(fields.allow_only(
-      "a game day", {"name", "for", "seed", "order", "pause", "limits", "probes", "steps"}));
+  SHOAL_TRY(fields.allow_only("a game day", {"name", "for", "seed", "order", "pause", "limits",
+                                             "probes", "database", "steps"}));
   GameDay day;
   SHOAL_TRY(read_settings(fields, day));
   SHOAL_TRY(read_steps(fields, day.steps));

@@ -67,6 +67,15 @@ struct DamageLimits {
   bool keep_quorum = true;  // if not, a step may take all nodes of a local cluster out of service
 };
 
+// Shell commands that use the variables KEY, VALUE and CLIENT.
+struct DatabaseCommands {
+  std::string write, read;
+  std::string shell = "sh";  // reads the commands from its stdin
+  uint64_t clients = 2;
+  Duration every = 100ms;
+  Duration timeout = 10s;
+};
+
 struct GameDay {
   std::string name = "game day";
   std::optional<Duration> length;  // if set, the steps are repeated for this long
@@ -75,6 +84,7 @@ struct GameDay {
   Duration pause = 1s;  // the average time between a recovery and the next step
   DamageLimits limits;
   std::vector<std::string> probes;
+  std::optional<DatabaseCommands> database;
   std::vector<GameStep> steps;
   // Set for presets: a step that the cluster cannot carry out is left out, and is not an error.
   bool adapts = false;

@@ -89,6 +89,9 @@ std::string plan_text(const ChaosPlan& plan) {
                         describe_step(*planned.step));
   if (number == listed_steps_max) text += "Later steps are not listed.\n";
   for (const auto& probe : day.probes) text += "Probe: " + probe + "\n";
+  if (day.database)
+    text += fmt::format("Database write: {}\nDatabase read: {}\n", day.database->write,
+                        day.database->read);
   for (const auto& line : plan.left_out) text += "Left out: " + line + "\n";
   return text;
 }

@@ -26,6 +26,12 @@ constexpr std::array<std::string_view, 3> enum_names(DeathKind) {
 constexpr std::array<std::string_view, 4> enum_names(RunEnd) {
   return {"running", "completed", "interrupted", "aborted"};
 }
+constexpr std::array<std::string_view, 3> enum_names(DatabaseVerb) {
+  return {"write", "read", "finalRead"};
+}
+constexpr std::array<std::string_view, 4> enum_names(CommandEnd) {
+  return {"ok", "failed", "unanswered", "broken"};
+}
 
 void fields(MaybeConst<ApiObject> auto& record, auto&& visit) {
   visit("name", record.name);
@@ -239,6 +245,23 @@ void fields(MaybeConst<Alert> auto& record, auto&& visit) {
   visit("summary", record.summary);
 }
 
+void fields(MaybeConst<DatabaseCall> auto& record, auto&& visit) {
+  visit("verb", record.verb);
+  visit("client", record.client);
+  visit("key", record.key);
+  visit("value", record.value);
+  visit("asked", record.asked);
+  visit("answered", record.answered);
+  visit("end", record.end);
+  visit("output", record.output);
+}
+
+void fields(MaybeConst<DatabaseHistory> auto& record, auto&& visit) {
+  visit("keyPrefix", record.key_prefix);
+  visit("problem", record.problem);
+  visit("calls", record.calls);
+}
+
 void fields(MaybeConst<Run> auto& record, auto&& visit) {
   visit("name", record.name);
   visit("cluster", record.cluster);
@@ -263,6 +286,7 @@ void fields(MaybeConst<Run> auto& record, auto&& visit) {
   visit("lifetimes", record.lifetimes);
   visit("samples", record.samples);
   visit("probes", record.probes);
+  visit("database", record.database);
   visit("calls", record.calls);
   visit("history", record.history);
   visit("watches", record.watches);

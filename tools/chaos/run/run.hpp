@@ -238,6 +238,32 @@ struct Alert {
   std::string summary;
 };
 
+// One write or read of the user's database. Each key has one writer. It writes the values
+// 10 * key + 1, 10 * key + 2 and so on, and leaves the key for good after a write that has failed.
+inline constexpr uint64_t values_per_key = 10;
+enum class DatabaseVerb : uint8_t { write, read, final_read };
+enum class CommandEnd : uint8_t {
+  ok,
+  failed,      // a write may still take effect, at any time
+  unanswered,  // likewise: the command hung or was killed
+  broken,      // it crashed, could not be started, or printed nonsense
+};
+struct DatabaseCall {
+  DatabaseVerb verb = DatabaseVerb::write;
+  uint64_t client = 0;
+  uint64_t key = 0;
+  uint64_t value = 0;  // 0: the read found none
+  Duration asked{0};
+  Duration answered{0};
+  CommandEnd end = CommandEnd::ok;
+  std::string output;  // short; empty for a successful read
+};
+struct DatabaseHistory {
+  std::string key_prefix;  // empty if the run has no database
+  std::string problem;     // why the history is incomplete
+  std::vector<DatabaseCall> calls;
+};
+
 enum class RunEnd : uint8_t {
   running,
   completed,
@@ -266,6 +292,7 @@ struct Run {
   std::vector<NodeVerdict> verdicts;
   std::vector<PodLifetime> lifetimes;
   std::vector<ProbeRecord> probes;
+  DatabaseHistory database;
   std::vector<Convergence> convergences;
   Period baseline;  // in which the application was measured before the first fault
   std::vector<WorkloadRecord> workloads;

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "schema/base/json/lookup.hpp"
+#include "tools/chaos/database/database_clients.hpp"
 #include "tools/chaos/runner/preflight.hpp"
 #include "tools/chaos/runner/run_control.hpp"
 #include "tools/chaos/runner/run_lock.hpp"
@@ -45,6 +46,7 @@ class Runner final : public BackgroundRun {
   Status prepare_and_run();
   Result<std::unique_ptr<Workload>> start_workload(const ClusterInventory& cluster,
                                                    const Injector& injector);
+  void start_database();
   void run_steps(StepRunner steps);
   void describe_run(const ClusterInventory& cluster);
   void finish(const Injector& injector, Workload& workload);
@@ -58,6 +60,7 @@ class Runner final : public BackgroundRun {
   const OnJudged on_judged_;
   RunControl control_;
   std::unique_ptr<Connections> connections_;
+  std::optional<DatabaseClients> database_;
   Run description_;            // the parts that do not change while faults are injected
   std::vector<Alert> alerts_;  // belongs to the thread that judges
   json::Value final_plan_;
@@ -88,15 +91,27 @@ Status Runner::prepare_and_run() {
   halt_monitor.emplace(*connections_, control_, injector, cluster.nodes, request_.local_cluster);
   SHOAL_ASSIGN(const auto workload, start_workload(cluster, injector));
   cluster.workload_namespace = workload->namespace_name();
+  if (plan_.day.database) start_database();
   {
     const std::jthread judge_thread(
         [&](std::stop_token stop) { judge_meanwhile(injector, *workload, stop); });
     run_steps({plan_, request_.force, std::move(cluster), *connections_, control_, injector,
                *halt_monitor, *workload});
   }
+  if (database_) database_->finish(!control_.halted().stop_requested());
   halt_monitor.reset();
   finish(injector, *workload);
   return {};
+}
+
+void Runner::start_database() {
+  database_.emplace(DatabaseSetup{*plan_.day.database, "chaos-" + control_.id() + "-",
+                                  control_.origin(), description_.planned,
+                                  plan_.day.limits.recovery, control_.halted()});
+  if (database_->start())
+    control_.say("the clients of the database can write and read");
+  else
+    control_.halt(RunEnd::aborted, "the commands of the database do not work");
 }
 
 void Runner::run_steps(StepRunner steps) {
@@ -159,6 +174,7 @@ void Runner::record(Run& run, const Injector& injector, const Workload& workload
   run = description_;
   run.alerts = alerts_;
   workload.fill(run);
+  if (database_) run.database = database_->history();
   run.faults = injector.records();  // last, so that every recorded effect has its fault
   run.elapsed = control_.now();
 }

@@ -39,6 +39,9 @@ Verdict judge_actors_return(const Run& run);
 Verdict judge_convergence(const Run& run);
 Verdict judge_fault_ends(const Run& run);
 
+// Returns no verdicts if the run has no database.
+std::vector<Verdict> judge_database(const Run& run);
+
 Verdict judge_services(const Run& run, const std::vector<AnnotatedSample>& samples);
 Verdict judge_probe(const Run& run, const ProbeRecord& probe, size_t number);
 

@@ -31,6 +31,7 @@ std::vector<Verdict> verdicts_of(const Run& run, const CallIndex& calls, RunBoth
                                    judge_crashes(run)};
   if (has_application(run))
     verdicts.insert(verdicts.end(), {judge_application_recovery(run), judge_containers(run)});
+  std::ranges::move(judge_database(run), std::back_inserter(verdicts));
   size_t probes = 0;
   for (const ProbeRecord& probe : run.probes)
     if (!probe.built_in) verdicts.push_back(judge_probe(run, probe, ++probes));

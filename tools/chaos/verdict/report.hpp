@@ -29,6 +29,8 @@ inline constexpr const char* faults_end = "faults-end";
 inline constexpr const char* no_crashes = "no-crashes";
 inline constexpr const char* containers_stay = "containers-stay";
 inline constexpr const char* application_recovers = "application-recovers";
+inline constexpr const char* database_writes_kept = "database-writes-kept";
+inline constexpr const char* database_linearizable = "database-linearizable";
 }  // namespace property
 
 enum class Outcome : uint8_t { held, violated, never_exercised, inconclusive };

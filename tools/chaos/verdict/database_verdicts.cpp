@@ -1,0 +1,136 @@
+// Judges the history of the user's database. The values of a key are written in ascending order, so
+// they take the place of revisions, and no search is needed.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "tools/chaos/verdict/properties.hpp"
+#include "tools/chaos/verdict/wording.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr Duration hang_excused_after_fault = 10s;
+
+using KeyCalls = std::vector<const DatabaseCall*>;
+
+std::string database_call_text(const Run& run, const DatabaseCall& call) {
+  const std::string key = run.database.key_prefix + std::to_string(call.key);
+  const std::string value = call.value ? std::to_string(call.value) : "nothing";
+  const bool writes = call.verb == DatabaseVerb::write;
+  std::string result = writes ? "acknowledged" : value;
+  if (call.end != CommandEnd::ok) result = "failed";
+  return fmt::format("client {}: {} -> {} after {}{}", call.client,
+                     writes ? "write " + key + "=" + value : "read " + key, result,
+                     short_duration(call.answered - call.asked),
+                     call.output.empty() ? "" : ": " + call.output);
+}
+
+Finding contradiction(const Run& run, std::string_view what, const DatabaseCall& first,
+                      const DatabaseCall& second) {
+  return {second.asked,
+          fmt::format("{} of {}{}", what, run.database.key_prefix, first.key),
+          {{first.asked, database_call_text(run, first)},
+           {second.asked, database_call_text(run, second)}}};
+}
+
+// `calls` are sorted by the time of their answers.
+void check_reads_of_key(const Run& run, const KeyCalls& calls, Verdict& verdict) {
+  KeyCalls proofs;  // each is the first answer that shows a newer value
+  std::map<uint64_t, const DatabaseCall*> writes;
+  for (const DatabaseCall* call : calls)
+    if (call->verb == DatabaseVerb::write) writes[call->value] = call;
+  for (const DatabaseCall* call : calls) {
+    if (call->end != CommandEnd::ok) continue;
+    if (call->value > (proofs.empty() ? 0 : proofs.back()->value)) proofs.push_back(call);
+    if (call->verb == DatabaseVerb::write) continue;
+    ++verdict.checks;
+    const auto newer = std::ranges::upper_bound(proofs, call->value, {}, &DatabaseCall::value);
+    const auto write = writes.find(call->value);
+    // While the run lasts, the write may not be recorded yet.
+    const bool unwritten = write == writes.end() ? call->value != 0 && run.end != RunEnd::running
+                                                 : write->second->asked > call->answered;
+    if (newer != proofs.end() && (*newer)->answered < call->asked)
+      add_finding(verdict, contradiction(run, "a stale read", **newer, *call));
+    else if (unwritten)
+      add_finding(verdict, {call->asked,
+                            "a read returned a value that had not been written",
+                            {{call->asked, database_call_text(run, *call)}}});
+  }
+}
+
+void check_writes_of_key(const Run& run, const KeyCalls& calls, Verdict& verdict) {
+  const auto last = std::ranges::find_if(calls, [](const DatabaseCall* call) {
+    return call->verb == DatabaseVerb::final_read && call->end == CommandEnd::ok;
+  });
+  for (const DatabaseCall* call : calls) {
+    if (call->verb != DatabaseVerb::write || call->end != CommandEnd::ok) continue;
+    ++(last == calls.end() ? verdict.unchecked : verdict.checks);
+    if (last == calls.end() || (*last)->value >= call->value) continue;
+    Finding lost = contradiction(run, "a lost write", *call, **last);
+    lost.at = call->answered;
+    add_finding(verdict, std::move(lost));
+  }
+}
+
+// Returns why the history cannot show that a property holds, or an empty string.
+std::string doubt_about_commands(const Run& run) {
+  for (const DatabaseCall& call : run.database.calls) {
+    const auto explains = [&](const FaultRecord& fault) {
+      return fault.requested <= call.answered &&
+             (!fault.ended || call.asked <= *fault.ended + hang_excused_after_fault);
+    };
+    if (call.end == CommandEnd::broken)
+      return "a command does not work: " + database_call_text(run, call);
+    if (call.end == CommandEnd::unanswered && std::ranges::none_of(run.faults, explains))
+      return "no fault explains why a command gave no answer: " + database_call_text(run, call);
+  }
+  return run.database.problem;
+}
+
+std::string doubt_about_durability(const Run& run, const Verdict& kept) {
+  for (const FaultRecord& fault : run.faults)
+    if (fault.type == "PowerOff" && fault.began && !fault.counters.contains("discardedBytes"))
+      return fault.node + " has no disk of its own, so its unsynced writes survived PowerOff";
+  if (kept.unchecked == 0 || run.end == RunEnd::running) return "";
+  return count_of(kept.unchecked, "write") + " could not be read back at the end";
+}
+
+void cast_doubt(Verdict& verdict, const std::string& doubt) {
+  if (doubt.empty() || verdict.outcome == Outcome::violated) return;
+  verdict.outcome = Outcome::inconclusive;
+  verdict.detail = doubt;
+}
+
+}  // namespace
+
+std::vector<Verdict> judge_database(const Run& run) {
+  if (run.database.key_prefix.empty()) return {};
+  Verdict kept{property::database_writes_kept, "The database loses no acknowledged write"};
+  Verdict fresh{property::database_linearizable, "The database is linearizable"};
+  std::map<uint64_t, KeyCalls> keys;
+  uint64_t failed = 0;
+  for (const DatabaseCall& call : run.database.calls) {
+    keys[call.key].push_back(&call);
+    failed += call.end != CommandEnd::ok;
+  }
+  for (auto& [key, calls] : keys) {
+    std::ranges::sort(calls, {}, &DatabaseCall::answered);
+    check_writes_of_key(run, calls, kept);
+    check_reads_of_key(run, calls, fresh);
+  }
+  std::vector<Verdict> verdicts{
+      concluded(kept, count_of(kept.checks, "write"), "writes are read back at the end"),
+      concluded(fresh,
+                count_of(fresh.checks, "read") + "; " + count_of(failed, "command") + " failed",
+                "no read succeeded")};
+  cast_doubt(verdicts.front(), doubt_about_durability(run, kept));
+  for (Verdict& verdict : verdicts) {
+    verdict.of_application = true;
+    cast_doubt(verdict, doubt_about_commands(run));
+  }
+  return verdicts;
+}
+
+}  // namespace shoal::chaos
