@@ -7,7 +7,7 @@ from harness.local_cluster import LocalCluster
 def measured_cluster(name, nodes, programs, runtime="simulated", simulated_nodes=0, flags=()):
     """Returns a cluster that users can inspect by its name while the benchmark runs."""
     return LocalCluster(os.path.join(programs, "shoal"), name, nodes, runtime, flags,
-                        ["--simulated-nodes", simulated_nodes], private=False)
+                        ["--simulated-nodes", simulated_nodes, "--shared-disk"], private=False)
 
 
 def median(values):

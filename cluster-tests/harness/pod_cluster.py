@@ -14,10 +14,12 @@ NETWORKING = "/apis/networking.k8s.io/v1/namespaces/default"
 
 
 class PodCluster(LocalCluster):
+    up_options = ()
+
     def __init__(self, program, name, nodes, flags=(), workers=0):
         if os.geteuid() != 0:
             raise AssertionError("network namespaces need root")
-        super().__init__(program, name, nodes, "process", flags, ["--workers", workers])
+        super().__init__(program, name, nodes, "process", flags, ["--workers", workers, *self.up_options])
         self.up()
         # By name: the namespaces of the nodes, of the switch between them, and of started pods.
         self.networks = {each: self.network(each) for each in [*self.nodes, "switch"]}

@@ -13,6 +13,8 @@ CLAIMS = f"{CORE}/persistentvolumeclaims"
 
 
 class StorageCluster(PodCluster):
+    up_options = ("--shared-disk",)
+
     def storage(self, *words):
         """Runs `shoal storage`, which may fail, and returns the CompletedProcess."""
         return subprocess.run([self.program, "storage", *words, "--name", self.name], env=self.environment, capture_output=True,

@@ -205,6 +205,33 @@ class ProcessRuntime(AnyRuntime, NodeTest):
     settings = ["runtime = process"]
 
 
+class Netem(NodeTest):
+    settings = ["allow-faults = true"]
+
+    def test_packets_of_one_pod_are_delayed_until_the_deadline_also_without_shoald(self):
+        names = ("own", "remote", "other")
+        for name in names:
+            self.start(pod(name))
+        ips = {name: self.node.api.get(f"{DEFAULT}/pods/{name}")["status"]["podIP"] for name in names}
+        network = guest.run(f"for n in /run/netns/*; do nsenter --net=$n ip address | grep -qF {ips['own']}/ && echo $n; done; true").strip()
+
+        def is_slow(name):
+            """Whether the refusal of a connection takes 2 s."""
+            return float(guest.run(f"nsenter --net={network} bash -c 'TIMEFORMAT=%R; time (: </dev/tcp/{ips[name]}/1)' 2>&1 | tail -1 || true")) >= 2
+
+        faults = "/apis/shoal.dev/v1alpha1/faults"
+        self.node.api.call("POST", faults, {"metadata": {"name": "slow"}, "spec": {
+            "type": "DelayPodNetwork", "pod": {"name": "own"}, "remote": {"pod": "remote"}, "delay": "2s", "duration": "60s"}})
+        self.assertEqual((is_slow("remote"), is_slow("other")), (True, False))
+        until("the evidence", lambda: self.node.api.get(faults + "/slow")["status"]["effective"])
+        guest.run("kill -STOP $(pidof shoal-guard shoald)")
+        try:
+            until("the delay ends", lambda: not is_slow("remote"))
+        finally:
+            guest.run("kill -CONT $(pidof shoal-guard shoald)")
+        until("the qdisc is gone", lambda: "netem" not in guest.run("tc qdisc"))
+
+
 class Nfs(NodeTest):
     EXPORT = {"server": ADDRESS, "path": "/srv/nfs"}
 

@@ -7,7 +7,7 @@ add_test(NAME kill_every_actor
          COMMAND ${Python3_EXECUTABLE} -B kill_every_actor.py $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(kill_every_actor PROPERTIES TIMEOUT 1200 RUN_SERIAL TRUE)
-foreach(story api_address chaos_application chaos_run workers fencing host_faults push short_cut)
+foreach(story api_address chaos_application chaos_run databases workers fencing host_faults push short_cut)
   add_test(NAME ${story} COMMAND ${Python3_EXECUTABLE} -B ${story}_test.py $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${story} PROPERTIES TIMEOUT 900)
@@ -113,7 +113,8 @@ add_test(NAME soak COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/
 set_tests_properties(soak PROPERTIES TIMEOUT 1200 COST 180)
 shoal_subfolders()
 
-shoal_long_tests(access adapter_metrics api_address backup bad_input chaos_application chaos_run clocks costly_requests disk_space fencing
+set_tests_properties(databases PROPERTIES TIMEOUT 2400 RUN_SERIAL TRUE)
+shoal_long_tests(access adapter_metrics api_address backup bad_input chaos_application chaos_run clocks costly_requests databases disk_space fencing
                  first_year harsh_places host_faults hostile_clients ingress ingress_acme ingress_annotations
                  kill_every_actor local_cluster metrics_api moved_nodes network node_flags push quarantine raft_status
                  recover removed_node rotation scrub short_cut snapshot soak unclean_machines volume_backup volumes)

@@ -8,11 +8,12 @@ of the machine. faults_end checks that they also end on time.
 import contextlib
 import itertools
 import os
+import subprocess
 import time
 
-from fault_effects import FAULTS, NodeState, PodState, connects, create_pod, inject, sends_dns
+from fault_effects import FAULTS, NodeState, PodState, connects, create_pod, inject, sends_dns, text_of
 from harness import api, group, local_nodes, shoald_node
-from harness.containers import DEFAULT
+from harness.containers import DEFAULT, IDLE, container
 from harness.local_cluster import API_PORT, PEER_PORT
 from harness.processes import Process, process_runs
 
@@ -136,6 +137,56 @@ class HostFaults(local_nodes.LocalNodes):
                 self.cluster.network("n1"), self.cluster.nodes["n2"]["address"], PEER_PORT))
         self.end(name)
 
+    def check_cut_between_pods(self, pods):
+        own, remote, other = pods["cut"], pods["busy"], pods["frozen"]
+        service = self.links["n1"].call("POST", DEFAULT + "/services", {
+            "metadata": {"name": "busy"}, "spec": {"selector": {"app": "busy"}, "ports": [{"port": 80}]}})["spec"]["clusterIP"]
+        self.until("the endpoint", lambda: remote.ip in subprocess.check_output(
+            ["nsenter", "--net=" + self.cluster.network("n2"), "nft", "list", "ruleset"], text=True))
+        with self.assertRaisesRegex(api.Refused, "422.*matches no other pod"):
+            self.begin("CutPodNetwork", pod="cut", remote={"pods": "app=cut"})
+        for chosen, direction in (({"pod": "busy"}, "Both"), ({"pods": "app=busy"}, "Incoming"), ({"service": "busy"}, "Outgoing")):
+            name = self.begin("CutPodNetwork", pod="cut", remote=chosen, direction=direction)
+            self.assertFalse(connects(own.network, remote.ip, 80))
+            self.assertFalse(connects(own.network, service, 80))
+            self.until("other pods are spared", lambda: connects(own.network, other.ip, 80))
+            self.end(name)
+            self.until("the cut has ended", lambda: connects(own.network, service, 80))
+
+    def check_volumes_and_containers(self):
+        """The writer keeps a file open, and reports to another volume what happens to its writes."""
+        script = """exec 3>>/data/log; echo x >/data/fixed
+            while sleep 0.05; do
+              (echo x | busybox dd >&3 && echo appended; echo x | busybox dd of=/data/fixed conv=notrunc,fsync && echo overwritten) >/out/new 2>&1
+              mv /out/new /out/last
+            done"""
+        mounts = [{"name": name, "mountPath": "/" + name} for name in ("data", "out")]
+        create_pod(self.links["n1"], "db", "n2", volumes=[{"name": each["name"], "emptyDir": {}} for each in mounts],
+                   securityContext={"seccompProfile": {"type": "RuntimeDefault"}} if self.runtime == "cri" else {},
+                   containers=[container("idle", IDLE, resources={"requests": {"cpu": "1m"}}), container("writer", script, volumeMounts=mounts)])
+        pod = PodState(self.links["n2"], self.node, "db")
+        pod.filter.close()
+
+        def await_report(*words):
+            self.until(f"the writer reports {words}", lambda: any(
+                all(word in text_of(f"/proc/{pid}/root/out/last") for word in words) for _, pid, *_ in pod.processes()))
+
+        for type, field in (("FailVolume", "volume"), ("KillPod", "container")):
+            with self.assertRaisesRegex(api.Refused, "422.*has no running container.* wrong"):
+                self.begin(type, pod="db", **{field: "wrong"})
+        await_report("appended", "overwritten")
+        for type, words in (("FillVolume", ["No space left", "overwritten"]), ("FailVolume", ["/data/fixed': Input/output error"])):
+            name = self.begin(type, pod="db", volume="data")
+            await_report(*words)
+            if type == "FailVolume":
+                self.check_kill("shoald")
+            self.end(name)
+            await_report("appended", "overwritten")
+        self.assertEqual(self.ended(self.begin("SlowVolume", "3s", pod="db", volume="data", delay="1m"))["delayedWrites"], 1)
+        self.assertTrue(self.ended(self.begin("KillPod", pod="db", container="writer"))["effective"])
+        self.until("only the writer restarts", lambda: [0, 1] == [
+            each["restartCount"] for each in self.links["n1"].get(DEFAULT + "/pods/db")["status"]["containerStatuses"]])
+
     def start(self):
         self.up(2)
         self.node = NodeState(self.cluster, "n2")
@@ -150,6 +201,8 @@ class HostFaults(local_nodes.LocalNodes):
         return pods
 
     def check_runtime(self, pods):
+        self.check_cut_between_pods(pods)
+        self.check_volumes_and_containers()
         self.check_kill_pod(pods.pop("killed"))
         self.check_until_seen("PauseNode", self.is_paused)
         self.check_faults_that_outlive_shoald(pods)

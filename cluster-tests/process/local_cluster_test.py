@@ -132,7 +132,7 @@ class LocalCluster(unittest.TestCase):
         self.assertTrue(connects(port_of(dead) - 1))
 
     def test_the_next_command_cleans_up_after_a_killed_run(self):
-        shutil.rmtree(pathlib.Path(self.folder, self.name))
+        shutil.rmtree(pathlib.Path(self.folder, self.name), ignore_errors=True)  # mount points stay
         os.kill(self.up["nodes"][0]["guard_pid"], signal.SIGKILL)
         words = ["--nodes", "1", "--json", "--timeout", "20", *STANDIN]
         again = json.loads(self.shoal("up", *words).stdout)

@@ -39,8 +39,11 @@ std::string script_of(const golden::Block& block) {
     if (field == "direction") spec.direction = value;
     if (field == "percent") spec.percent = std::stoi(value);
     if (field == "period") spec.period = *api::Duration::parse(value);
+    if (field == "delay") spec.delay = *api::Duration::parse(value);
+    if (field == "remote") spec.remote.emplace().addresses = {value};
     if (field == "left") left = Duration(api::Duration::parse(value)->ns());
   }
+  if (spec.remote || !spec.delay.is_zero()) return pod_link_script(7, spec, "veth1", left);
   if (spec.peers.empty()) return pod_script(7, spec, left);
   const uint32_t local[] = {*parse_ipv4("10.0.0.1"), *parse_ipv4("10.0.1.1")};
   const std::string why = why_packets_are_ambiguous(spec, test_members(), local);
