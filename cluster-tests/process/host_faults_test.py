@@ -180,6 +180,7 @@ class HostFaults(local_nodes.LocalNodes):
             await_report(*words)
             if type == "FailVolume":
                 self.check_kill("shoald")
+                self.until("n2 has caught up", lambda: self.links["n2"].get(DEFAULT + "/pods/db"))
             self.end(name)
             await_report("appended", "overwritten")
         self.assertEqual(self.ended(self.begin("SlowVolume", "3s", pod="db", volume="data", delay="1m"))["delayedWrites"], 1)
