@@ -16,14 +16,17 @@ namespace shoal::cli {
 namespace {
 
 constexpr Duration shrink_length = 15min;
+constexpr Duration same_cause_within = 5s;
 constexpr int unjudged_trials_max = 3;  // in a row
 
 struct FirstViolation {
   std::string id, title;
   Duration at = Duration::max();
+  uint64_t count = 0;
 };
 
-// Later violations may be consequences of the first one.
+// Later violations may be consequences of the first one. If several properties are violated at about
+// the same time, the most frequent one is the easiest to reproduce.
 FirstViolation first_violation(const chaos::Run& run) {
   FirstViolation first;
   for (const auto& verdict : judge(run).verdicts) {
@@ -34,7 +37,9 @@ FirstViolation first_violation(const chaos::Run& run) {
       for (const auto& line : finding.witness) shown = std::max(shown, line.at.value_or(shown));
       at = std::min(at, shown);
     }
-    if (at < first.at) first = {verdict.id, verdict.title, at};
+    const bool together = at + same_cause_within > first.at && at - same_cause_within < first.at;
+    if (together ? verdict.violations > first.count : at < first.at)
+      first = {verdict.id, verdict.title, at, verdict.violations};
   }
   return first;
 }
