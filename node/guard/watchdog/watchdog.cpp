@@ -95,6 +95,12 @@ void log_restart(const Death& death) {
                {"busy_actors", actors}});
 }
 
+void record_lost_guard(const std::string& data_dir) {
+  const std::string path = data_dir + "/guard/" + crashes_file;
+  const Fd file(open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
+  if (file) write_all(file.get(), "death kind=guard\n");
+}
+
 }  // namespace
 
 Status make_private_directory(const std::string& path) {
@@ -128,7 +134,8 @@ Status exec_under_guard(const std::string& data_dir, int argc, char** argv) {
 void log_restarts(const std::string& data_dir) {
   const std::string path = data_dir + "/guard/" + crashes_file;
   for (const auto& death : parse_crashes(read_file(path))) log_restart(death);
-  unlink(path.c_str());
+  // After a power cut, the same crashes must not be reported again.
+  if (unlink(path.c_str()) == 0) (void)sync_directory(data_dir + "/guard");
 }
 
 void announce_shutdown_time(Duration time) {
@@ -156,6 +163,7 @@ void replace_lost_guard(const std::string& data_dir, int argc, char** argv) {
   const bool supervised = main_process && std::atoi(main_process) == getppid();
   const auto replace = [supervised, data_dir, argc, argv] {
     std::lock_guard lock(exec_or_stop);
+    record_lost_guard(data_dir);
     unsetenv(page_variable);
     unsetenv(alive_variable);
     if (!supervised) (void)exec_under_guard(data_dir, argc, argv);
