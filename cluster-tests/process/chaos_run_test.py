@@ -16,6 +16,7 @@ import unittest
 from xml.etree import ElementTree
 
 from harness.local_cluster import LocalCluster
+from harness.programs import ROOT
 from harness.waiting import PATIENCE_S, killed_if_late, until
 
 SHOAL = ""
@@ -81,6 +82,19 @@ class ChaosRun(unittest.TestCase):
         again = subprocess.run([SHOAL, "chaos", "check", self.folder / "run.json", "-o", "json"], capture_output=True,
                                check=False)
         self.assertEqual({verdict["id"]: verdict["outcome"] for verdict in json.loads(again.stdout)["verdicts"]}, outcomes)
+
+    def test_1_an_exploration_is_shrunk_to_the_fault_that_matters(self):
+        # The probe fails while a clock jumps. The limits keep the other faults harmless.
+        probe = f"! {ROOT}/tools/kubectl --kubeconfig {self.cluster.kubeconfig} get faults | grep -q 'JumpClock.*Active' timeout=60s"
+        day = self.folder / "day.yaml"
+        day.write_text(f"limits: {{nodes: 0, recovery: {PATIENCE_S}s}}\nsteps: [{{fault: JumpClock, offset: 1s, duration: 4s}}]")
+        found = self.cluster.attempt("chaos", "explore", day, "--probe", probe, "--force", "--out", self.folder)
+        self.assertEqual(found.returncode, 1, found.stderr)
+        self.assertIn("kinds of actors", found.stdout)
+        shrunk = json.loads(self.cluster.shoal("chaos", "shrink", self.folder, "--force", "-o", "json"))
+        self.assertEqual((shrunk["property"], shrunk["faults"]), ("probe-1", 1))
+        self.assertIn("JumpClock", shrunk["gameDay"].partition("steps:")[2])
+        self.cluster.shoal("chaos", "run", self.folder / "shrunk.yaml", "--dry-run", "--force")
 
     def test_2_wrong_use_changes_nothing(self):
         for step, message in (("{fault: PauseNode, node: n9, duration: 1s}", "line 3: pause n9 for 1s: the selector"),

@@ -121,7 +121,13 @@ void Runner::run_steps(StepRunner steps) {
   else
     std::ranges::copy(steps.run(), std::back_inserter(plan_.left_out));
   final_plan_ = plan_json(plan_);
-  final_plan_.set("replay", replay_json(plan_, std::move(steps.carried_out)));
+  GameDay day = plan_.day;
+  day.probes.resize(day.probes.size() - request_.target.probes.size());  // a replay derives them
+  json::Value replay = replay_json(day, std::move(steps.carried_out));
+  replay.set("target", request_.target.name);
+  replay.set("namespace", request_.target.namespace_);
+  replay.set("image", request_.image);
+  final_plan_.set("replay", std::move(replay));
   if (plan_.explores) final_plan_.set("coverage", std::move(coverage));
 }
 

@@ -42,12 +42,12 @@ Result<ChaosPlan> requested_plan(const RunRequest& request) {
   auto day =
       request.preset.empty() ? own_game_day(request.game_day) : preset_game_day(request.preset);
   if (!day.ok()) return in_game_day(request, day.status());
+  day->adapts |= request.target.has_steps;
   if (request.explores) adapt_to_exploring(*day);
   if (request.length) day->length = request.length;
   if (day->length && (*day->length < 1s || *day->length > run_length_max))
     return Status(Code::bad_request,
                   "a run must last between 1s and " + duration_text(run_length_max));
-  day->adapts |= request.target.has_steps;
   day->probes.insert(day->probes.end(), request.target.probes.begin(), request.target.probes.end());
   for (const auto& text : request.probes) {
     SHOAL_TRY(parse_probe(text));

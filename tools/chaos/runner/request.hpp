@@ -11,6 +11,7 @@ namespace shoal::chaos {
 
 // What resolve_target() has derived from --target.
 struct RunTarget {
+  std::string name;  // KIND/NAME
   std::string namespace_;
   std::vector<std::string> probes;
   bool has_steps = false;  // the game day is derived too

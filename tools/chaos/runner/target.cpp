@@ -214,6 +214,7 @@ Status resolve_target(const std::string& target, const std::string& namespace_,
   SHOAL_ASSIGN(const auto objects,
                fetch_target(*connections, target, namespace_,
                             access.namespace_.empty() ? "default" : access.namespace_));
+  request.target.name = target;
   request.target.namespace_ = objects.namespace_;
   request.target.probes = target_probes(objects, [&](const std::string& service, int64_t port) {
     const auto proxy = fmt::format("services/http:{}:{}/proxy/", service, port);

@@ -169,18 +169,24 @@ void Explorer::draw_actor(json::Value& fault, bool may_wait, const ClusterInvent
   if (waits) fault.set("moment", json::Members{{"handling", message}});
 }
 
-Status Explorer::draw_pod(json::Value& fault, const live::FaultType& type,
-                          const ClusterInventory& cluster) {
+Status Explorer::draw_pod(json::Value& fault, const live::FaultType& type) {
   json::Array choices;
   for (const FaultTemplate& given : scope_.faults) {
-    if (given.select.pods.empty()) continue;
+    if (given.select.pods.empty() || given.select.node_of_pods) continue;
+    if ((type.required & live::fault_volume) && given.spec.volume.empty()) continue;
     json::Value choice = fault;
     for (const char* key : {"workload", "pods", "namespace"})
       if (const auto* value = given.written.find(key)) choice.set(key, *value);
+    if (type.required & live::fault_volume) choice.set("volume", given.spec.volume);
+    if ((type.optional & live::fault_container) && !given.spec.container.empty())
+      choice.set("container", given.spec.container);
+    choices.push_back(choice);
+    if (!(type.optional & live::fault_remote) || given.select.own_pods) continue;
+    // The pod loses only the other members of its application.
+    choice.set("remote", json::Members{{"pods", given.select.pods}});
     choices.push_back(choice);
   }
-  (void)type, (void)cluster;
-  if (choices.empty()) return {Code::not_found, "no pod of the run has a volume; pass --target"};
+  if (choices.empty()) return {Code::not_found, "it needs a --target or a game day with a volume"};
   fault = pick(choices);
   return {};
 }
@@ -209,7 +215,7 @@ Result<FaultTemplate> Explorer::complete(json::Value& fault, const std::string& 
   const auto lacks = [&](auto... keys) { return (!fault.find(keys) && ...); };
   if ((type.required & live::fault_actor) && lacks("actor")) draw_actor(fault, open, cluster);
   if ((type.required & live::fault_pod) && lacks("pods", "workload"))
-    SHOAL_TRY(draw_pod(fault, type, cluster));
+    SHOAL_TRY(draw_pod(fault, type));
   if (json::text_at(fault, "node") == "focus") fault.set("node", focus);
   if (lacks("node", "hosts", "nodeLabels", "count", "pods", "workload")) {
     const std::string controller = controller_of_actor(json::text_at(fault, "actor"));

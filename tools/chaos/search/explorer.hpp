@@ -38,7 +38,7 @@ class Explorer {
   Result<FaultTemplate> complete(json::Value& fault, const std::string& focus,
                                  const ClusterInventory& cluster);
   void draw_actor(json::Value& fault, bool may_wait, const ClusterInventory& cluster);
-  Status draw_pod(json::Value& fault, const live::FaultType& type, const ClusterInventory& cluster);
+  Status draw_pod(json::Value& fault, const live::FaultType& type);
   void draw_values(json::Value& fault, unsigned fields);
 
   Random random_;

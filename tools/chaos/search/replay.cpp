@@ -12,7 +12,8 @@ namespace shoal::chaos {
 namespace {
 
 json::Value with_names(json::Value fault, const live::FaultSpec& spec) {
-  fault.erase("hosts");
+  if (spec.pod) return fault;  // another run has other pods
+  for (const char* key : {"hosts", "pods", "namespace", "workload"}) fault.erase(key);
   fault.set("node", spec.node);
   if (json::at(fault, "actor").is_array()) fault.set("actor", spec.actor);
   if (!spec.peers.empty()) fault.set("peers", json::Array(spec.peers.begin(), spec.peers.end()));
@@ -52,8 +53,7 @@ void record_step(const GameStep& step, const std::vector<FaultTarget>& targets, 
       {"beganMillis", int64_t{began / 1ms}}, {"bySelector", written}, {"byName", named}});
 }
 
-json::Value replay_json(const ChaosPlan& plan, json::Array steps) {
-  const GameDay& day = plan.day;
+json::Value replay_json(const GameDay& day, json::Array steps) {
   json::Value settings = day.written;
   settings.set("name", day.name);
   for (const char* key : {"steps", "for", "order", "seed"}) settings.erase(key);

@@ -1,7 +1,6 @@
 #pragma once
 // Records the steps that a run has carried out, and turns them into a game day again. Pure.
 
-#include "tools/chaos/plan/plan.hpp"
 #include "tools/chaos/plan/targets.hpp"
 #include "tools/chaos/run/run.hpp"
 
@@ -29,7 +28,7 @@ struct Replay {
 void record_step(const GameStep& step, const std::vector<FaultTarget>& targets, Duration began,
                  json::Array& steps);
 // Returns the field "replay" of Run::plan.
-json::Value replay_json(const ChaosPlan& plan, json::Array steps);
+json::Value replay_json(const GameDay& day, json::Array steps);
 
 // Returns the last steps that began before `until`. invalid: there are none, or they are damaged.
 Result<Replay> read_replay(const Run& run, Duration until);

@@ -42,7 +42,9 @@ DrawnSteps draw_steps(Explorer& explorer, const ClusterInventory& cluster) {
 }
 
 TEST(ExplorerTest, ReachesAllTypesAndKindsButNoPodOfTheUser) {
-  Explorer explorer(*preset_game_day("all"), 1);
+  Explorer explorer(
+      *parse_game_day("steps: [{fault: FillVolume, workload: web, volume: data, duration: 1s}]"),
+      1);
   std::vector<FaultRecord> records;
   for (const auto& step : draw_steps(explorer, explored_cluster(true)))
     for (const auto& target : step) {
@@ -87,7 +89,7 @@ steps:
     record_step(step, *choose_targets(step, explored_cluster(true), 1),
                 1s * (std::ssize(steps) + 1), steps);
   chaos::Run run;
-  run.plan.set("replay", replay_json(plan, steps));
+  run.plan.set("replay", replay_json(plan.day, steps));
   return read_replay(run, until);
 }
 

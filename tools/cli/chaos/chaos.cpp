@@ -21,17 +21,17 @@ struct ChaosVerb {
 
 std::vector<Option> chaos_options() {
   return {{"preset", "NAME", "run: the faults to inject, instead of a file"},
-          {"target", "KIND/NAME", "run: your Deployment, StatefulSet, DaemonSet or namespace"},
-          {"namespace,n", "NAME", "run: the namespace of --target"},
-          {"for", "DURATION", "run: repeat the steps for this long (presets: 2m)"},
-          {"seed", "N", "run: repeat the plan of an earlier run"},
+          {"target", "KIND/NAME", "run, explore: your workload or namespace"},
+          {"namespace,n", "NAME", "the namespace of --target"},
+          {"for", "DURATION", "how long to go on (presets: 2m, explore: 10m, shrink: 15m)"},
+          {"seed", "N", "run, explore: repeat the choices of an earlier run"},
           {"dry-run", "", "run: check and print the plan, and inject nothing"},
-          {"probe", "PROBE", "run: check your application; may be repeated", "", true},
+          {"probe", "PROBE", "run, explore: check your application; may be repeated", "", true},
           {"stop-on-violation", "", "run: inject no more faults after a violation"},
-          {"force", "", "run: allow faults that endanger the quorum or a disruption budget"},
-          {"image", "IMAGE", "run: an image with busybox for the workload"},
-          {"out", "DIR", "run, check: the folder for the files (run: the current one)"},
-          {"junit", "FILE", "run, check: also write the verdicts as JUnit XML"},
+          {"force", "", "allow faults that endanger the quorum or a disruption budget"},
+          {"image", "IMAGE", "an image with busybox for the workload"},
+          {"out", "DIR", "the folder for the files (run, explore: the current one)"},
+          {"junit", "FILE", "also write the verdicts as JUnit XML"},
           {"export-history", "FILE", "check: write the history for other checkers"}};
 }
 
@@ -60,7 +60,10 @@ Result<int> run_chaos(const Arguments& arguments) {
        true,
        {"target", "namespace,n", "preset", "for", "seed", "dry-run", "probe", "stop-on-violation",
         "force", "image", "out", "junit"}},
-      {"explore", run_chaos_run, true, {"for", "seed", "probe", "force", "image", "out", "junit"}},
+      {"explore",
+       run_chaos_run,
+       true,
+       {"target", "namespace,n", "for", "seed", "probe", "force", "image", "out", "junit"}},
       {"shrink", run_chaos_shrink, true, {"for", "force", "image", "out"}},
       {"stop", run_chaos_stop, true, {}},
       {"check", run_chaos_check, false, {"out", "junit", "export-history"}}};
@@ -74,40 +77,47 @@ Result<int> run_chaos(const Arguments& arguments) {
 
 std::string chaos_help() {
   std::string text =
-      "run    starts a workload in a namespace of its own, injects faults, and checks that the\n"
-      "       cluster keeps its guarantees. It prints a summary, and writes report.html and\n"
-      "       run.json. FILE is a game day of your own (docs/reference/chaos.md). Ctrl-C ends\n"
-      "       the faults and writes a partial report. Nodes need --allow-faults, which those\n"
-      "       of `shoal up` have. --target derives probes from the Services and Ingresses of\n"
-      "       your application and, without a preset or a file, faults from its pods, nodes\n"
-      "       and volumes.\n"
-      "stop   ends all faults, and the run that injects them. It needs no quorum.\n"
-      "check  judges a saved run again, without a cluster.\n\n"
+      "run      starts a workload in a namespace of its own, injects faults, and checks that the\n"
+      "         cluster keeps its guarantees. It prints a summary, and writes report.html and\n"
+      "         run.json. FILE is a game day of your own (docs/reference/chaos.md). Ctrl-C ends\n"
+      "         the faults and writes a partial report. Nodes need --allow-faults, which those\n"
+      "         of `shoal up` have. --target derives probes from the Services and Ingresses of\n"
+      "         your application and, without a preset or a file, faults from its pods, nodes\n"
+      "         and volumes.\n"
+      "explore  is a run that draws overlapping faults of all types, until a property is\n"
+      "         violated. In a local cluster, it also powers off all nodes at once.\n"
+      "shrink   repeats parts of a run that found a violation, with its probes and commands.\n"
+      "         It writes the smallest game day that shows it as shrunk.yaml, beside run.json.\n"
+      "stop     ends all faults, and the run that injects them. It needs no quorum.\n"
+      "check    judges a saved run again, without a cluster.\n\n"
       "Presets:\n";
   for (const auto& preset : chaos::presets())
     text += fmt::format("  {:<8} {}\n", preset.name, preset.summary);
   return text +
          "\nExit codes: 0 all properties held, 1 one was violated, 2 wrong use, 3 inconclusive.\n"
-         "stop exits with 3 if it could not reach every node.\n\n"
+         "stop exits with 3 if it could not reach every node, and shrink if it could not\n"
+         "repeat the violation.\n\n"
          "  shoal chaos run --target deployment/shop\n"
          "  shoal chaos run --preset all --for 2m\n"
          "  shoal chaos run --preset network --probe 'http://web/ gap<2s' --junit chaos.xml\n"
          "  shoal chaos run game-day.yaml --dry-run\n"
+         "  shoal chaos explore --for 10m\n"
+         "  shoal chaos shrink run.json\n"
          "  shoal chaos check run.json\n";
 }
 
 }  // namespace
 
 Command chaos_command() {
-  return {
-      .name = "chaos",
-      .usage =
-          "(run (--target KIND/NAME | --preset NAME | FILE) [--for 2m] | stop | check run.json)",
-      .summary = chaos_program.summary,
-      .help = chaos_help(),
-      .options = with_cluster_options(chaos_options()),
-      .run = nullptr,
-      .run_with_code = run_chaos};
+  return {.name = "chaos",
+          .usage =
+              "(run (--target KIND/NAME | --preset NAME | FILE) | explore [FILE] | "
+              "shrink run.json | stop | check run.json)",
+          .summary = chaos_program.summary,
+          .help = chaos_help(),
+          .options = with_cluster_options(chaos_options()),
+          .run = nullptr,
+          .run_with_code = run_chaos};
 }
 
 }  // namespace shoal::cli

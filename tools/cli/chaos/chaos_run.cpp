@@ -22,7 +22,8 @@ namespace {
 Status read_game_day(const Arguments& arguments, chaos::RunRequest& request) {
   const auto& words = arguments.words();
   request.explores = words.front() == "explore";
-  if (request.explores && words.size() == 1) {
+  if (request.explores && words.size() == 1 && !arguments.has("target") &&
+      !arguments.has("namespace")) {
     request.preset = "all";
     return {};
   }

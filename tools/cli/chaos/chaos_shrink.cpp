@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/chaos/runner/run_control.hpp"
+#include "tools/chaos/runner/target.hpp"
 #include "tools/chaos/search/shrink.hpp"
 #include "tools/chaos/verdict/wording.hpp"
 #include "tools/cli/chaos/chaos_commands.hpp"
@@ -50,6 +52,7 @@ struct ShrinkTrials {
   json::Value settings;
   std::string property;
   int count = 0;
+  bool reproduced = false;
   Status ended = {};  // why no more trials are possible
 
   chaos::TrialResult run(const chaos::Schedule& schedule) {
@@ -60,8 +63,12 @@ struct ShrinkTrials {
                       !violated.ok() ? violated.status().message()
                       : *violated    ? "violated"
                                      : "not violated"));
+      reproduced |= violated.ok() && *violated;
       if (violated.ok())
         return *violated ? chaos::TrialResult::violated : chaos::TrialResult::not_violated;
+      // A step may depend on one that was removed.
+      if (reproduced && violated.status().code() == Code::invalid)
+        return chaos::TrialResult::not_violated;
       if (attempt == unjudged_trials_max) ended = violated.status();
     }
     return chaos::TrialResult::unavailable;
@@ -75,6 +82,8 @@ struct ShrinkTrials {
       const auto verdict = std::ranges::find(report.verdicts, property, &chaos::Verdict::id);
       if (verdict != report.verdicts.end() && verdict->outcome == chaos::Outcome::violated)
         violated = true;
+      else if (verdict != report.verdicts.end() && verdict->outcome == chaos::Outcome::inconclusive)
+        violated = Status(Code::unavailable, "inconclusive: " + verdict->detail);
       else if (run.end != chaos::RunEnd::completed)
         violated = Status(Code::unavailable, "it ended early: " + run.end_reason);
     };
@@ -92,6 +101,13 @@ std::string shrunk_header(const chaos::Shrunk& shrunk, const FirstViolation& vio
                          : fmt::format("in {} of {} runs", shrunk.violations, shrunk.trials);
   return fmt::format("# Violated {} {}.\n", json::print(violation.title), frequency) +
          (shrunk.complete ? "" : "# The search ended early, so a smaller game day may exist.\n");
+}
+
+std::string options_to_repeat(const chaos::RunRequest& request) {
+  std::string text = request.force ? " --force" : "";
+  if (!request.target.name.empty())
+    text += fmt::format(" --target {} -n {}", request.target.name, request.target.namespace_);
+  return request.image.empty() ? text : text + " --image " + request.image;
 }
 
 Result<int> report_shrunk(const chaos::Shrunk& shrunk, const ShrinkTrials& trials,
@@ -114,8 +130,20 @@ Result<int> report_shrunk(const chaos::Shrunk& shrunk, const ShrinkTrials& trial
   print(as_json ? json::print(document) + "\n" : chaos::printable_text(text));
   SHOAL_TRY(create_folder_of(path));
   SHOAL_TRY(save_text(text, path));
-  say(fmt::format("wrote {0}; run it with `shoal chaos run {0}`", path));
+  say(fmt::format("wrote {0}; run it with `shoal chaos run {0}{1}`", path,
+                  options_to_repeat(trials.request)));
   return shrunk.violations > 0 ? 0 : exit_inconclusive;
+}
+
+Status prepare_trials(const Arguments& arguments, const chaos::Run& run,
+                      chaos::RunRequest& request) {
+  SHOAL_TRY(find_run_cluster(arguments, request));
+  const json::Value& recorded = json::at(run.plan, "replay");
+  if (request.image.empty()) request.image = json::text_at(recorded, "image");
+  request.game_day_file = "the steps of the run";
+  const std::string target = json::text_at(recorded, "target");
+  if (target.empty()) return {};
+  return chaos::resolve_target(target, json::text_at(recorded, "namespace"), request);
 }
 
 }  // namespace
@@ -141,7 +169,7 @@ Result<int> run_chaos_shrink(const Arguments& arguments) {
   if (!replay.ok())
     return Status(Code::invalid,
                   fmt::format("cannot shrink {}: {}", source.string(), replay.status().message()));
-  if (const Status found = find_run_cluster(arguments, request); !found.ok())
+  if (const Status found = prepare_trials(arguments, run, request); !found.ok())
     return failed_before_run(found);
 
   say(fmt::format("searching for up to {} for the faults that violate \"{}\", among {}",
