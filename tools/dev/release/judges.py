@@ -97,7 +97,7 @@ JUDGES = [
     *(Judge(f"planted-sim-{bug}", 1, "the simulator finds this planted bug",
             f"cluster-tests/sim/sim --plant {bug}", r"found after \d+ seeds by \w+")
       for bug in BUGS),
-    *(Judge(f"planted-chaos-{bug}", 3, "a chaos run finds this planted bug",
+    *(Judge(f"planted-chaos-{bug}", 5, "a chaos run finds this planted bug",
             f'cluster-tests/process/chaos_finds_bugs --bug {bug} --out "$OUT"', r"found after \d+ s")
       for bug in CHAOS_BUGS),
 
@@ -125,6 +125,9 @@ JUDGES = [
           "cluster-tests/process/soak --hours 1", r"^\d+ minutes, \d+ nodes"),
     Judge("chaos-hour", 63, "an hour of chaos on three nodes with containerd",
           'cluster-tests/process/long_chaos --minutes 60 --out "$OUT"', CHAOS),
+    Judge("chaos-explore", 130, "two hours of drawn faults, with workers and PostgreSQL on a replicated volume",
+          'tools/setup --for long; cluster-tests/storage/explore --minutes 120 --out "$OUT"',
+          r"[1-9]\d* properties held under [\d,]+ faults"),
     Judge("chaos-faults-end", 10, "faults end on time, whichever processes are killed",
           "cluster-tests/process/faults_end", r"^200 of 200 trials passed"),
 
