@@ -48,11 +48,11 @@ Result<ChaosPlan> requested_plan(const RunRequest& request) {
   if (day->length && (*day->length < 1s || *day->length > run_length_max))
     return Status(Code::bad_request,
                   "a run must last between 1s and " + duration_text(run_length_max));
-  day->probes.insert(day->probes.end(), request.target.probes.begin(), request.target.probes.end());
   for (const auto& text : request.probes) {
     SHOAL_TRY(parse_probe(text));
     day->probes.push_back(text);
   }
+  day->probes.insert(day->probes.end(), request.target.probes.begin(), request.target.probes.end());
   for (const auto& text : day->probes)
     if (parse_probe(text)->every > day->limits.recovery)
       return Status(Code::bad_request,
