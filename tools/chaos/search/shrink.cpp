@@ -40,8 +40,11 @@ class ShrinkSearch {
       patience_ = round * trials_per_candidate;
       for (size_t steps = 1;; steps *= 2) {
         const Schedule candidate = last_steps(replay.by_selector, steps);
-        if (adopt(candidate, trials_per_candidate) || adopt(last_steps(replay.by_name, steps), 1))
+        if (adopt(candidate, 1)) {
+          if (round == 1 && violates(candidate)) violations_needed_ = 2;
           return true;
+        }
+        if (adopt(candidate, 1) || adopt(last_steps(replay.by_name, steps), 1)) return true;
         if (candidate.size() == replay.by_selector.size()) break;
       }
     }
@@ -85,19 +88,20 @@ class ShrinkSearch {
     return result == TrialResult::violated;
   }
 
-  bool adopt(const Schedule& candidate, int trials) {
-    for (int i = 0; i < trials; ++i) {
-      if (!violates(candidate)) continue;
-      adopted_.push_back(candidate);
-      return true;
-    }
-    return false;
+  bool adopt(const Schedule& candidate, int misses_max) {
+    int violations = 0, misses = 0;
+    while (violations < violations_needed_ && misses < misses_max)
+      ++(violates(candidate) ? violations : misses);
+    if (misses == misses_max) return false;
+    adopted_.push_back(candidate);
+    return true;
   }
 
   const RunTrial& trial_;
   std::vector<Schedule> adopted_;  // each is smaller than the one before
   std::vector<Schedule> rejected_;
   int patience_ = trials_per_candidate;  // more if the violation was hard to reproduce
+  int violations_needed_ = 1;            // two keep a reliable schedule from becoming a lucky one
   bool stopped_ = false;
 };
 
