@@ -1,6 +1,7 @@
 // Judges the calls and the watches with the checkers of the simulator.
 
 #include <algorithm>
+#include <map>
 
 #include "actors/chaos/checkers/api_answers.hpp"
 #include "tools/chaos/verdict/properties.hpp"
@@ -42,6 +43,18 @@ class CallCursor {
     for (; next_ < index_.entries().size(); ++next_) count_unchecked(index_.entries()[next_]);
   }
 
+  // The history keeps a write that the cluster has lost afterwards. One node that returns an old
+  // state may merely be stale; if most of them still do so at the end, the newer state is gone.
+  void report_rollback() {
+    const size_t voters = std::ranges::count(run_.nodes, true, &RunNode::voter);
+    if (run_.end == RunEnd::running || 2 * wrong_lists_.size() <= voters) return;
+    Finding finding{std::nullopt,
+                    "at the end, most nodes return a state without writes that were acknowledged"};
+    for (const auto& [node, line] : wrong_lists_) finding.witness.push_back(line);
+    finding.at = finding.witness.front().at;
+    add_finding(verdicts_.writes_kept, std::move(finding));
+  }
+
  private:
   void count_unchecked(const CallIndex::Entry& entry) {
     verdicts_.linearizable.unchecked += !entry.failed;
@@ -70,6 +83,12 @@ class CallCursor {
     const bool changed = !window.history.made_by(call.id).empty();
     // An error such as 401 or 429 says nothing about the state, only that nothing was written.
     if (entry.failed && !changed) return;
+    const bool lists = call.request.verb == ApiVerb::list && call.answer.status == 200 &&
+                       !call.request.at_least && !call.request.exactly;
+    if (lists && call.answer.revision < earliest)
+      wrong_lists_[call.node] = witness_of(call);
+    else if (lists)
+      wrong_lists_.clear();
     // A call that has made a change is compared only with that change.
     const auto newest = changed ? window.through : newest_for(call, earliest, window);
     if (!newest || (!changed && oldest_for(call, earliest) < window.from) ||
@@ -85,6 +104,9 @@ class CallCursor {
   }
 
   void report_lost(Call call, const HistoryWindow& window) {
+    // An update that repeats an earlier version should change nothing.
+    const auto writer = call.request.data.find(writer_field);
+    if (writer != call.request.data.end() && writer->second != std::to_string(call.id)) return;
     call.request.namespace_ = run_.history.namespace_;
     const ApiCall lost{call.id, call.request, call.answer, call.node, call.asked, call.answered};
     add_finding(verdicts_.writes_kept,
@@ -103,6 +125,7 @@ class CallCursor {
   ApiVerdicts& verdicts_;
   Violations& violations_;
   ApiAnswerChecker checker_;
+  std::map<std::string, WitnessLine> wrong_lists_;  // by node, since the last current list
   size_t next_ = 0;
 };
 
@@ -171,6 +194,7 @@ ApiVerdicts judge_api(const Run& run, const CallIndex& calls, WindowSize size, R
   };
   while (windows.advance()) run_both(check_calls, check_watches);
   call_cursor.leave_the_rest_unchecked();
+  call_cursor.report_rollback();
 
   auto& [writes, answers, events] = verdicts;
   add_results(answers, of_calls, "api_");

@@ -76,6 +76,22 @@ TEST_P(ApiVerdictsOf, without_a_history_nothing_is_exercised) {
   EXPECT_EQ(outcomes(), "nnn");
 }
 
+TEST_P(ApiVerdictsOf, writes_are_lost_if_most_nodes_end_at_an_older_revision) {
+  const auto add_old_list = [&](uint64_t id, const char* node) {
+    run.calls.push_back({id,
+                         id,
+                         node,
+                         9s,
+                         10s,
+                         {ApiVerb::list},
+                         {.status = 200, .revision = revision_of_change(5)}});
+  };
+  add_old_list(9001, "n1");
+  EXPECT_EQ(outcomes()[0], 'h');
+  add_old_list(9002, "n2");
+  EXPECT_EQ(outcomes()[0], 'V');
+}
+
 TEST_P(ApiVerdictsOf, an_acknowledged_write_that_is_not_in_the_history_is_lost) {
   change_call(ApiVerb::update, 409, [](Call& call) {
     call.answer = {200, "", ApiObject{call.request.name, "u", {1}, "", call.request.data}};
