@@ -103,7 +103,8 @@ std::string killing_fault(const Ledger& ledger, const std::string& pod_uid,
   for (const auto& [name, record] : ledger) {
     const live::FaultSpec& spec = record.active.spec;
     if (!record.begun || (spec.type != "KillPod" && spec.type != "StressMemory")) continue;
-    if (spec.pod->uid != pod_uid || container.empty()) continue;
+    if (spec.pod->uid != pod_uid || (!spec.container.empty() && spec.container != container))
+      continue;
     const Duration lasted = record.ended.value_or(record.active.ends) - record.active.armed;
     if (ended + rounding >= record.armed_at && ended <= record.armed_at + lasted + noticed_within)
       newest = std::max(newest, {record.armed_at, name});

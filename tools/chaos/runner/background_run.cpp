@@ -121,6 +121,7 @@ void Runner::run_steps(StepRunner steps) {
   else
     std::ranges::copy(steps.run(), std::back_inserter(plan_.left_out));
   final_plan_ = plan_json(plan_);
+  if (request_.target.has_steps) final_plan_.set("derived", true);
   GameDay day = plan_.day;
   day.probes.resize(day.probes.size() - request_.target.probes.size());  // a replay derives them
   json::Value replay = replay_json(day, std::move(steps.carried_out));

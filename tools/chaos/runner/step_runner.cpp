@@ -62,6 +62,11 @@ void StepRunner::await_recovery() {
     control.say("     steady after " + tenths_text(took));
 }
 
+void StepRunner::await_late_damage() {
+  workload.await_readiness_probes(plan.day.limits.recovery, control.halted());
+  await_recovery();
+}
+
 std::vector<std::string> StepRunner::run() {
   std::vector<std::string> left_out;
   std::set<const GameStep*> reported, injected;
@@ -98,7 +103,7 @@ std::vector<std::string> StepRunner::run() {
     if (skipped >= plan.day.steps.size())
       control.halt(RunEnd::aborted, "the cluster cannot carry out any step of the preset");
   }
-  await_recovery();  // damage may show late
+  await_late_damage();
   for (const GameStep* step : injected) reported.erase(step);
   if (2 * reported.size() > plan.day.steps.size() && !control.halted().stop_requested())
     control.halt(RunEnd::aborted, "the cluster could not carry out most steps of the preset");
@@ -137,7 +142,7 @@ json::Value StepRunner::explore() {
     if (failures == undrawn_steps_max)
       control.halt(RunEnd::aborted, "the cluster cannot carry out its steps: " + status.message());
   }
-  await_recovery();
+  await_late_damage();
   return explorer.coverage(injector.records());
 }
 

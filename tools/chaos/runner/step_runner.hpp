@@ -31,6 +31,7 @@ struct StepRunner {
   Status inject_step(const PlannedStep& planned);
   Result<GameStep> draw_step(Explorer& explorer, uint64_t choice);
   void await_recovery();
+  void await_late_damage();
 };
 
 }  // namespace shoal::chaos

@@ -118,7 +118,7 @@ std::vector<std::string> faults_for_workload(const json::Value& workload,
   for (const auto& volume : json::list_at(workload, {"spec", "template", "spec", "volumes"}))
     if (volume.find("persistentVolumeClaim")) volumes.push_back(json::text_at(volume, "name"));
   for (const std::string& volume : volumes)
-    faults.push_back(fmt::format("FillVolume, volume: '{}', duration: 5s", volume));
+    faults.push_back(fmt::format("SlowVolume, delay: 200ms, volume: '{}', duration: 5s", volume));
   faults.insert(faults.end(),
                 {"StressCPU, duration: 5s", "CutLink, duration: 10s", "PowerOff, duration: 10s"});
   return faults;

@@ -27,7 +27,8 @@ struct FaultFamilyRow {
 constexpr FaultFamilyRow fault_family_rows[] = {
     {"Actor", "actors"}, {"Messages", "actors"}, {"CrashProcess", "actors"},
     {"Link", "network"}, {"Disk", "disk"},       {"Clock", "clock"},
-    {"Pod", "pods"},     {"Stress", "pods"},     {"DNS", "pods"}};
+    {"Pod", "pods"},     {"Stress", "pods"},     {"DNS", "pods"},
+    {"Volume", "pods"}};
 
 bool isolates(const FaultRecord& fault, const Run& run) {
   if (fault.type != "CutLink" || fault.partial) return false;

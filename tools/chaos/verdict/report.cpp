@@ -87,6 +87,9 @@ std::vector<std::string> doubts_about(const Run& run, const std::vector<Verdict>
   const bool may_miss = misses_are_expected(run);
   for (const FaultRecord& fault : run.faults) {
     if (may_miss && !fault.had_effect && (fault.ended || !fault.refusal.empty())) continue;
+    // Nothing makes the application of --target write to its volumes.
+    if (run.plan.find("derived") && fault.type == "SlowVolume" && fault.began && fault.ended)
+      continue;
     const std::string doubt = doubt_about(fault, run.end != RunEnd::running);
     if (!doubt.empty() && ++faults <= fault_reasons_max)
       reasons.push_back(fmt::format("The fault {} ({}) {}", fault.name, fault_label(fault), doubt));

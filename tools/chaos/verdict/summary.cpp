@@ -66,9 +66,10 @@ std::string impact_lines(const Run& run, const std::vector<ApplicationImpact>& i
   for (const size_t i : shown) {
     const auto& [recovery, gap, errors] = impacts[i];
     cells.push_back({"", fault_label(run.faults[i]),
-                     !recovery        ? "not seen"
-                     : *recovery > 0s ? short_duration(*recovery)
-                                      : "unaffected",
+                     !recovery                  ? "not seen"
+                     : *recovery > 0s           ? short_duration(*recovery)
+                     : run.faults[i].had_effect ? "unaffected"
+                                                : "no effect",
                      gap_cell(gap), grouped_digits(errors)});
   }
   return "\n" + format_table(cells) +

@@ -78,6 +78,15 @@ void Application::follow_scale(const std::string& workload, const std::stop_toke
   recorder_.with([&](Run& run) { pods_.scaled_to(workload, replicas, recorder_.now(), run); });
 }
 
+void Application::await_readiness_probes(Duration limit, const std::stop_token& stop) {
+  const auto faults = options_.faults();
+  const Duration left =
+      recorder_.with([&](Run&) { return pods_.readiness_known_at(faults); }) - recorder_.now();
+  if (left > 1s && !stop.stop_requested())
+    options_.say("waiting for the readiness probes of the application");
+  recorder_.sleep(std::min(left, limit), stop);
+}
+
 void Application::note_recovery() {
   recorder_.with([&](Run& run) { pods_.expect_steady_pods(recorder_.now(), run); });
 }

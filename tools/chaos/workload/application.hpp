@@ -27,6 +27,7 @@ class Application {
   Duration least_wait() const { return exists_ ? steady_after : 0s; }
   // `since` is the beginning of the wait. With `lenient`, a probe needs only one success.
   ApplicationState check(Duration since, bool lenient, const std::stop_token& stop);
+  void await_readiness_probes(Duration limit, const std::stop_token& stop);
   void note_recovery();
   size_t missing_pods() const;
 

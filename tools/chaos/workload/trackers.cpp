@@ -37,6 +37,18 @@ std::string workload_of_pod(const json::Value& metadata) {
   return fmt::format("{} {}/{}", kind, json::text_at(metadata, "namespace"), name);
 }
 
+Duration readiness_lag_of(const json::Value& pod) {
+  int64_t seconds = 0;
+  for (const auto& container : json::list_at(pod, {"spec", "containers"})) {
+    const auto field = [&](const char* name) {
+      return std::min<int64_t>(json::integer_at(container, {"readinessProbe", name}), 3600);
+    };
+    seconds = std::max(
+        seconds, field("periodSeconds") * field("failureThreshold") + field("timeoutSeconds"));
+  }
+  return 1s * seconds;
+}
+
 }  // namespace
 
 void CrashTracker::update(const json::Value& peers, Period read, Deaths& deaths) {
@@ -95,6 +107,8 @@ void PodTracker::update(const json::Value& object, bool gone, Duration now, Run&
   }
   Pod& pod = pods_.try_emplace(uid, Pod{home + "/" + json::text_at(metadata, "name"), workload})
                  .first->second;
+  pod.node = json::text_at(object, {"spec", "nodeName"});
+  if (home != own_) pod.readiness_lag = readiness_lag_of(object);
   note_ends(object, pod, now, run);
   set_ready(pod, has_condition(object, "Ready"), now, run);
   pod.trouble = pod_trouble(object);
@@ -126,7 +140,7 @@ void PodTracker::note_ends(const json::Value& object, Pod& pod, Duration now, Ru
       add_death(
           {DeathKind::container,
            name,
-           json::text_at(object, {"spec", "nodeName"}),
+           pod.node,
            oom ? "out of memory" : fmt::format("exit code {}", code),
            {now, now},
            pod.name,
@@ -220,6 +234,17 @@ std::vector<Shortage> PodTracker::shortages(Duration now,
     found.push_back(std::move(shortage));
   }
   return found;
+}
+
+Duration PodTracker::readiness_known_at(const std::vector<FaultRecord>& faults) const {
+  std::map<std::string_view, Duration> ends;  // by the name of a pod or a node
+  for (const FaultRecord& fault : faults)
+    if (fault.ended) ends[fault.target.empty() ? fault.node : fault.target] = *fault.ended;
+  Duration known{0};
+  for (const auto& [uid, pod] : pods_)
+    if (const Duration end = std::max(ends[pod.name], ends[pod.node]); pod.changed < end)
+      known = std::max(known, end + pod.readiness_lag);
+  return known;
 }
 
 size_t PodTracker::missing_pods() const {

@@ -54,15 +54,18 @@ class PodTracker {
   // A pod that one of the faults has killed is not steady until its status has shown that.
   std::vector<Shortage> shortages(Duration now, const std::vector<FaultRecord>& faults) const;
   size_t missing_pods() const;
+  // Returns when the readiness probes must have failed, if these faults have left a pod hanging.
+  Duration readiness_known_at(const std::vector<FaultRecord>& faults) const;
 
  private:
   struct Pod {
     std::string name;  // NAMESPACE/NAME
-    std::string workload, trouble;
+    std::string workload, node, trouble;
     bool ready = false, starting = false, backs_off = false;
     bool was_broken = false;  // since before the first fault
     bool has_failed = false;  // since the last recovery, a container ended by itself or for good
     Duration changed{0};
+    Duration readiness_lag{0};
     std::map<std::string, int64_t> ends;  // how often each container has ended
 
     bool is_steady(Duration now) const { return ready && now - changed >= steady_after; }

@@ -40,6 +40,8 @@ class TrackedPods : public testing::Test {
         fmt::format(R"({{"metadata": {{"namespace": "shop", "name": "{0}",
       "uid": "{0}", "labels": {{"pod-template-hash": "x"}},
       "ownerReferences": [{{"controller": true, "kind": "ReplicaSet", "name": "web-x"}}]}},
+      "spec": {{"containers": [{{"readinessProbe": {{"periodSeconds": 5,
+                                                    "failureThreshold": 3}}}}]}},
       "status": {{"conditions": [{{"type": "Ready", "status": "{1}"}}], "containerStatuses": [
         {{"restartCount": {2}, "state": {{"{3}": {{}}}},
           "lastState": {{"terminated": {{"exitCode": 1}}}}}}]}}}})",
@@ -64,6 +66,13 @@ TEST_F(TrackedPods, a_killed_pod_must_restart_and_stay_ready) {
   see("a", 21s, 2, true);
   EXPECT_TRUE(recovered(23s));
   EXPECT_EQ(run.deaths.all.size(), 2u);
+}
+
+TEST_F(TrackedPods, readiness_is_known_when_the_probe_has_had_time_to_fail) {
+  run.faults = {{.type = "FreezePod", .node = "n1", .target = "shop/a", .ended = 10s}};
+  EXPECT_EQ(tracker.readiness_known_at(run.faults), 25s);
+  see("a", 12s, 1, true);
+  EXPECT_EQ(tracker.readiness_known_at(run.faults), 0s);
 }
 
 TEST_F(TrackedPods, a_pod_that_was_broken_before_does_not_count) {

@@ -53,6 +53,9 @@ class RunningWorkload final : public Workload {
   const std::string& namespace_name() const override { return namespace_; }
   WorkloadProgress cluster() const override;
   std::vector<std::string> converge(Duration limit, std::stop_token interrupt) override;
+  void await_readiness_probes(Duration limit, std::stop_token interrupt) override {
+    application_.await_readiness_probes(limit, interrupt);
+  }
   size_t missing_pods() const override { return application_.missing_pods(); }
   void stop() override;
   void fill(Run& run) const override;

@@ -64,6 +64,8 @@ class Workload {
   // recovered, for at most `limit`. Problems that the cluster had before the run do not count.
   // Returns a sentence for each remaining one, and records a Convergence unless it is interrupted.
   virtual std::vector<std::string> converge(Duration limit, std::stop_token interrupt) = 0;
+  // A pod that hangs stays Ready until its readiness probe has failed often enough.
+  virtual void await_readiness_probes(Duration limit, std::stop_token interrupt) = 0;
   // How many of the user's pods that were ready before the faults are not ready now.
   virtual size_t missing_pods() const = 0;
   // Stops the clients, reads the final state from every node and ends all threads. Takes at most

@@ -111,9 +111,9 @@ const openFaultsMax = 12;
 export function applicationTables({ application, timeline, result }, show) {
   if (application.length === 0) return [];
   const gap = (ms) => duration(ms || null);
-  const recovery = (ms) => {
+  const recovery = ({ hadEffect, application: { recoveryMs: ms } }) => {
     if (ms === null) return result === "running" ? "Not yet" : badge("warn", "Not seen");
-    return ms === 0 ? h("span.quiet", null, "Unaffected") : duration(ms);
+    return ms === 0 ? h("span.quiet", null, hadEffect ? "Unaffected" : "No effect") : duration(ms);
   };
   const availability = numberTable(
     ["Probe or workload", "Baseline", "Availability", "Longest gap"],
@@ -129,7 +129,7 @@ export function applicationTables({ application, timeline, result }, show) {
     ["Fault", "Recovered after", "Longest gap", "Errors"],
     faults.map((fault) => [
       h("button.link", { onclick: () => show(fault) }, capitalized(fault.description)),
-      recovery(fault.application.recoveryMs),
+      recovery(fault),
       gap(fault.application.longestGapMs),
       count(fault.application.errors),
     ]),
