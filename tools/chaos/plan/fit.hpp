@@ -19,10 +19,10 @@ using TryFault = std::function<Status(const live::FaultSpec&)>;
 Status fit_to_cluster(ChaosPlan& plan, const ClusterInventory& cluster, bool force,
                       const TryFault& try_fault);
 
-// Checks that the faults of one step stay within the DamageLimits. Nodes and pods that are still down
-// count too. So do they for the PodDisruptionBudgets.
-// Returns forbidden if the faults exceed a limit, or could destroy the quorum permanently. `force`
-// lifts only the limits that the game day has not set itself.
+// Checks that the faults of one step stay within the DamageLimits. Nodes and pods that are still
+// down count too. So do they for the PodDisruptionBudgets. Returns forbidden if the faults exceed a
+// limit, or could destroy the quorum permanently. `force` lifts only the limits that the game day
+// has not set itself.
 Status check_damage(const std::vector<FaultTarget>& targets, const ClusterInventory& cluster,
                     const DamageLimits& limits, bool force);
 

@@ -85,15 +85,10 @@ std::string status_failure(int status) {
   return status < 400 ? "" : fmt::format("HTTP {}", status);
 }
 
-json::Value read_object(Connections& connections, const std::string& path) {
-  return json::parse_or_null(connections.send_any({.target = path, .timeout = 5s}).body);
-}
-
 // Returns an empty string, which means the authorities of this machine, if the user may not read
 // that of the cluster.
-std::string trusted_authorities(Connections& connections) {
-  const auto secret =
-      read_object(connections, "/api/v1/namespaces/kube-system/secrets/shoal-ingress-ca");
+std::string trusted_authorities(const ReadApi& read) {
+  const auto secret = read("/api/v1/namespaces/kube-system/secrets/shoal-ingress-ca");
   const auto authority = decode_base64(json::text_at(secret, {"data", "tls.crt"}));
   if (!authority || authority->empty()) return "";
   const char* file = std::getenv("SSL_CERT_FILE");
@@ -101,9 +96,9 @@ std::string trusted_authorities(Connections& connections) {
 }
 
 // Returns the addresses of the Ingress that has this host or this address.
-std::vector<std::string> ingress_addresses(Connections& connections, const std::string& host) {
+std::vector<std::string> ingress_addresses(const ReadApi& read, const std::string& host) {
   const std::string wildcard = "*" + host.substr(std::min(host.find('.'), host.size()));
-  const auto list = read_object(connections, "/apis/networking.k8s.io/v1/ingresses");
+  const auto list = read("/apis/networking.k8s.io/v1/ingresses");
   for (const auto& ingress : json::list_at(list, "items")) {
     std::vector<std::string> addresses;
     for (const auto& entry : json::list_at(ingress, {"status", "loadBalancer", "ingress"}))
@@ -154,8 +149,8 @@ Attempt command_attempt(const Probe& probe) {
   return [probe](const std::stop_token& stop) { return run_command(probe, stop); };
 }
 
-Result<Attempt> url_attempt(Connections& connections, const Probe& probe) {
-  auto addresses = ingress_addresses(connections, probe.host);
+Result<Attempt> url_attempt(const ReadApi& read, const Probe& probe) {
+  auto addresses = ingress_addresses(read, probe.host);
   if (addresses.empty() && probe.derived)
     return Attempt([](const auto&) { return "found no address of its Ingress"; });
   if (addresses.empty() ||
@@ -167,7 +162,7 @@ Result<Attempt> url_attempt(Connections& connections, const Probe& probe) {
   options.tls = probe.tls;
   options.server_name = probe.host;
   options.connect_timeout = probe.timeout;
-  if (probe.tls) options.ca_pem = trusted_authorities(connections);
+  if (probe.tls) options.ca_pem = trusted_authorities(read);
   std::vector<std::shared_ptr<http::Client>> clients;
   for (const std::string& address : addresses) {
     options.host = address;

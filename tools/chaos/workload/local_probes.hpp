@@ -4,6 +4,7 @@
 #include <functional>
 #include <stop_token>
 
+#include "schema/base/json/value.hpp"
 #include "tools/chaos/workload/connections.hpp"
 #include "tools/chaos/workload/probe.hpp"
 
@@ -12,13 +13,16 @@ namespace shoal::chaos {
 // Returns why the attempt has failed, in a few words, or an empty string.
 using Attempt = std::function<std::string(const std::stop_token&)>;
 
+// Returns the object or the list at a path of the API, or null.
+using ReadApi = std::function<json::Value(const std::string& path)>;
+
 // Runs the command with /bin/sh. It succeeds with exit code 0. Processes that it leaves in its
 // process group are killed.
 Attempt command_attempt(const Probe& probe);
 // A GET succeeds with a status below 400. It trusts the authority of the cluster's Ingresses. The
 // host of an Ingress is called at the addresses of that Ingress if the probe is derived or the
 // cluster is local. bad_request: the address cannot be reached from here.
-Result<Attempt> url_attempt(Connections& connections, const Probe& probe);
+Result<Attempt> url_attempt(const ReadApi& read, const Probe& probe);
 // The same for a path of the API, such as the proxy of a Service, on any node.
 Attempt api_attempt(Connections& connections, std::string target, Duration timeout);
 

@@ -1,7 +1,8 @@
 #pragma once
-// Observer records samples of the cluster's state, each verdict about a node, the crashes that the members report, and the overload of this machine. It also keeps
-// scaling the Deployment tick, so that a controller or a scheduler that is stuck shows in the
-// samples. Thread safe, except for start() and stop().
+// Observer records samples of the cluster's state, each verdict about a node, the crashes that the
+// members report, and the overload of this machine. It also keeps scaling the Deployment tick, so
+// that a controller or a scheduler that is stuck shows in the samples. Thread safe, except for
+// start() and stop().
 
 #include <atomic>
 

@@ -63,7 +63,7 @@ TEST(Probe, takes_a_status_from_400_for_a_failure) {
   const auto attempt = [&](int status) {
     const auto text =
         fmt::format("http://127.0.0.1:{}/{} timeout=1m", server.server->port(), status);
-    return url_attempt(*parse_probe(text))({});
+    return url_attempt([](const auto&) { return json::Value(); }, *parse_probe(text)).value()({});
   };
   EXPECT_EQ(attempt(200), "");
   EXPECT_EQ(attempt(302), "");

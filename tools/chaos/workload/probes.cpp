@@ -96,7 +96,8 @@ Status Probes::resolve_one(Target& target, const std::string& default_namespace,
       (!name->certain && get("/api/v1/namespaces/" + name->namespace_).status == 404)) {
     if (probe.tcp)
       return {Code::bad_request, "tcp:// needs a Service; use a command for other hosts"};
-    SHOAL_ASSIGN(target.attempt, url_attempt(connections_, probe));
+    const auto read = [&](const std::string& path) { return json::parse_or_null(get(path).body); };
+    SHOAL_ASSIGN(target.attempt, url_attempt(read, probe));
     return {};
   }
   const Reply reply = get(core_path(name->namespace_, "services/" + name->name));
