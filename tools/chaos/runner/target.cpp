@@ -118,7 +118,7 @@ std::vector<std::string> faults_for_workload(const json::Value& workload,
   for (const auto& volume : json::list_at(workload, {"spec", "template", "spec", "volumes"}))
     if (volume.find("persistentVolumeClaim")) volumes.push_back(json::text_at(volume, "name"));
   for (const std::string& volume : volumes)
-    faults.push_back(fmt::format("FillVolume, volume: '{}', duration: 5s", volume));
+    faults.push_back(fmt::format("SlowVolume, delay: 200ms, volume: '{}', duration: 5s", volume));
   faults.insert(faults.end(),
                 {"StressCPU, duration: 5s", "CutLink, duration: 10s", "PowerOff, duration: 10s"});
   return faults;
@@ -214,6 +214,7 @@ Status resolve_target(const std::string& target, const std::string& namespace_,
   SHOAL_ASSIGN(const auto objects,
                fetch_target(*connections, target, namespace_,
                             access.namespace_.empty() ? "default" : access.namespace_));
+  request.target.name = target;
   request.target.namespace_ = objects.namespace_;
   request.target.probes = target_probes(objects, [&](const std::string& service, int64_t port) {
     const auto proxy = fmt::format("services/http:{}:{}/proxy/", service, port);
