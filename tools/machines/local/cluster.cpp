@@ -342,6 +342,8 @@ Status start_killed(ClusterRecord& record, const std::string& node, const std::s
   options.workers = record.workers;
   options.programs = programs;
   SHOAL_TRY(check_programs(options));
+  if (has_disk(found->plan) && is_cgroup_frozen(found->plan.cgroup))
+    return Status(Code::conflict, node + " is still being powered off");
   SHOAL_TRY(mount_disk(found->plan));
   found->killed = false;
   return start_node(record, *found, node_options(options, record.plan));
