@@ -8,7 +8,6 @@
 
 #include "schema/base/random.hpp"
 #include "schema/base/text.hpp"
-#include "tools/chaos/database/command_shell.hpp"
 #include "tools/chaos/verdict/wording.hpp"
 
 namespace shoal::chaos {
@@ -19,6 +18,7 @@ constexpr uint64_t writes_per_key = 4;
 constexpr int64_t database_calls_planned = 100'000;
 constexpr size_t database_calls_max = 500'000;
 constexpr size_t recorded_output_bytes_max = 240;
+constexpr Duration shell_start_timeout = 60s;
 constexpr Duration database_retry_gap = 100ms;
 
 // timeout(1) can end a command with SIGTERM, and a fault with SIGKILL.
@@ -27,6 +27,12 @@ CommandEnd end_of_command(std::optional<int> code) {
   if (*code == 0) return CommandEnd::ok;
   const bool crashed = *code >= 126 && *code <= 128 + SIGSYS && *code != 128 + SIGTERM;
   return crashed ? CommandEnd::broken : CommandEnd::failed;
+}
+
+std::string output_excerpt(std::string_view out, std::string_view err) {
+  std::string text = fmt::format("{} {}", trim(out), trim(err));
+  std::ranges::replace(text, '\n', ' ');
+  return printable_text(trim(text).substr(0, recorded_output_bytes_max));
 }
 
 void interpret_output(const CommandOutput& output, DatabaseCall& call) {
@@ -41,15 +47,16 @@ void interpret_output(const CommandOutput& output, DatabaseCall& call) {
     }
   }
   if (output.exit_code > 0) text = fmt::format("exit code {} {}", *output.exit_code, text);
-  text = fmt::format("{} {}", trim(text), trim(output.err));
-  std::ranges::replace(text, '\n', ' ');
-  call.output = printable_text(trim(text).substr(0, recorded_output_bytes_max));
+  call.output = output_excerpt(text, output.err);
 }
 
 }  // namespace
 
 DatabaseClients::DatabaseClients(DatabaseSetup setup)
-    : setup_(std::move(setup)), history_{setup_.key_prefix} {}
+    : setup_(std::move(setup)), history_{setup_.key_prefix} {
+  for (uint64_t client = 0; client < setup_.commands.clients; ++client)
+    for (auto* shells : {&writers_, &readers_}) shells->emplace_back(setup_.commands.shell);
+}
 
 DatabaseHistory DatabaseClients::history() const {
   const std::lock_guard lock(mutex_);
@@ -112,10 +119,7 @@ bool DatabaseClients::may_retry(const DatabaseCall& call, Duration deadline) con
 void DatabaseClients::in_each_client(const ClientWork& work) {
   std::vector<std::jthread> threads;
   for (uint64_t client = 0; client < setup_.commands.clients; ++client)
-    threads.emplace_back([&, client] {
-      CommandShell shell(setup_.commands.shell);
-      work(shell, client);
-    });
+    threads.emplace_back([&, client] { work(writers_[client], client); });
 }
 
 std::optional<DatabaseCall> DatabaseClients::await_write(CommandShell& shell, uint64_t client,
@@ -145,7 +149,7 @@ DatabaseCall DatabaseClients::await_value(CommandShell& shell, DatabaseCall read
 }
 
 void DatabaseClients::keep_writing(uint64_t client, const std::stop_token& stop) {
-  CommandShell shell(setup_.commands.shell);
+  CommandShell& shell = writers_[client];
   for (DatabaseCall next = first_write(client); goes_on(stop);) {
     const bool ok = record(perform(shell, next)).end == CommandEnd::ok;
     if (!ok || ++next.value % values_per_key > writes_per_key) next = first_write(client);
@@ -154,7 +158,7 @@ void DatabaseClients::keep_writing(uint64_t client, const std::stop_token& stop)
 
 // The key that was written last is the most likely one to be stale.
 void DatabaseClients::keep_reading(uint64_t client, const std::stop_token& stop) {
-  CommandShell shell(setup_.commands.shell);
+  CommandShell& shell = readers_[client];
   for (Random random(client); goes_on(stop);) {
     std::unique_lock lock(mutex_);
     const uint64_t key = random.below(4) ? newest_key_ : 1 + random.below(keys_);
@@ -167,6 +171,12 @@ void DatabaseClients::keep_reading(uint64_t client, const std::stop_token& stop)
 bool DatabaseClients::start() {
   const Duration patience = setup_.commands.timeout;
   in_each_client([&](CommandShell& shell, uint64_t client) {
+    // Otherwise the first fault could be over before a slow shell has started.
+    for (CommandShell* each : {&shell, &readers_[client]}) {
+      const CommandOutput tried = each->run("", "true", shell_start_timeout, setup_.abandoned);
+      if (tried.exit_code != 0)
+        return report("the shell does not start: " + output_excerpt(tried.out, tried.err));
+    }
     const auto write = await_write(shell, client, patience);
     if (!write) return;
     const DatabaseCall read = await_value(

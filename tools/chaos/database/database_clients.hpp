@@ -2,17 +2,17 @@
 // DatabaseClients writes and reads the user's database, and records each call. A client consists of
 // a writer and a reader, each with a thread and a shell. Only history() is thread safe.
 
+#include <deque>
 #include <functional>
 #include <map>
 #include <mutex>
 #include <thread>
 
+#include "tools/chaos/database/command_shell.hpp"
 #include "tools/chaos/plan/game_day.hpp"
 #include "tools/chaos/run/run.hpp"
 
 namespace shoal::chaos {
-
-class CommandShell;
 
 struct DatabaseSetup {
   DatabaseCommands commands;
@@ -51,6 +51,7 @@ class DatabaseClients {
   void keep_reading(uint64_t client, const std::stop_token& stop);
 
   const DatabaseSetup setup_;
+  std::deque<CommandShell> writers_, readers_;  // by client
   mutable std::mutex mutex_;
   DatabaseHistory history_;
   std::map<uint64_t, uint64_t> acknowledged_;  // the last value of each key

@@ -54,6 +54,7 @@ TEST(ChaosDatabase, a_command_that_does_not_work_is_reported_with_its_output) {
       {{"true", "echo 'what?'"}, "no value of this key: what?"},
       {{"true", "echo 4200"}, "no value of this key: 4200"},
       {{"echo oops; kill -USR1 $$", "true"}, "exit code 138 oops"},
+      {{"true", "true", "echo no pod >&2"}, "the shell does not start: no pod"},
       {{"/nowhere", "true"}, "exit code 127"},
       {{.write = "sleep 999", .timeout = 50ms}, "did not end in time"}};
   for (const auto& [commands, text] : cases) {
