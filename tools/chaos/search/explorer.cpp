@@ -31,15 +31,24 @@ std::set<std::string> all_fault_types() {
   return names;
 }
 
-// Nodes are named by their roles, so that a step means the same after an election.
-json::Array node_roles(const ClusterInventory& cluster) {
-  json::Array roles = {"leader", "leader"};
+// Nodes are named by their roles, so that a step means the same after an election. The leader
+// is listed twice. With a `kind`, only the nodes that have such an actor are listed.
+json::Array node_roles(const ClusterInventory& cluster, const std::string& kind = "") {
+  json::Array roles;
   int followers = 0, workers = 0;
   for (const auto& node : cluster.nodes) {
-    if (node.role == "Voter") roles.emplace_back(fmt::format("follower-{}", ++followers));
-    if (node.role == "Worker") roles.emplace_back(fmt::format("worker-{}", ++workers));
+    followers += node.role == "Voter";
+    workers += node.role == "Worker";
+    const auto is_here = [&](const InventoryActor& actor) {
+      return actor.type == kind && actor.path.starts_with(node.name + "/");
+    };
+    if (!kind.empty() && std::ranges::none_of(cluster.actors, is_here)) continue;
+    if (node.role == "Leader") roles.insert(roles.end(), 2, "leader");
+    if (node.role == "Voter") roles.emplace_back(fmt::format("follower-{}", followers));
+    if (node.role == "Worker") roles.emplace_back(fmt::format("worker-{}", workers));
     if (node.role == "Learner") roles.emplace_back(node.name);
   }
+  if (roles.empty()) roles.emplace_back("any");
   return roles;
 }
 
@@ -120,16 +129,16 @@ json::Value Explorer::pick(const json::Value& alternatives) {
   return all.empty() ? json::Value() : all[random_.below(all.size())];
 }
 
-std::string Explorer::least_tried(const std::set<std::string>& names) {
+std::string Explorer::least_tried(const std::set<std::string>& names, const std::string& group) {
   std::pair<size_t, uint64_t> least{SIZE_MAX, 0};
   std::string chosen;
   for (const auto& name : names) {
-    const std::pair rank{tries_[name], random_.next()};
+    const std::pair rank{tries_[group + name], random_.next()};
     if (rank > least) continue;
     least = rank;
     chosen = name;
   }
-  ++tries_[chosen];
+  ++tries_[group + chosen];
   return chosen;
 }
 
@@ -149,11 +158,12 @@ void Explorer::draw_actor(json::Value& fault, bool may_wait, const ClusterInvent
   const std::string type = json::text_at(fault, "fault");
   const bool of_messages = live::find_fault_type(type)->required & live::fault_message;
   const bool waits = may_wait && happens_once(type) && random_.below(2);
+  const bool needs_messages = waits || type != "KillActor";
   std::map<std::string, std::set<std::string>> paths;  // by kind
   json::Array weighted_kinds;
   for (const auto& actor : cluster.actors) {
     const std::string path = portable_path(actor.path);
-    if (path.empty() || (!actor.busy && (waits || type != "KillActor"))) continue;
+    if (path.empty() || (!actor.busy && needs_messages)) continue;
     if ((waits || of_messages) && json::at(space_, {"messages", actor.type}).is_null()) continue;
     if (paths[actor.type].insert(path).second) weighted_kinds.emplace_back(actor.type);
   }
@@ -161,7 +171,8 @@ void Explorer::draw_actor(json::Value& fault, bool may_wait, const ClusterInvent
   std::set<std::string> kinds;
   for (const auto& [kind, of_kind] : paths) kinds.insert(kind);
   // Some kinds, such as controllers, stand for many different actors.
-  const std::string kind = random_.below(4) ? least_tried(kinds) : pick(weighted_kinds).text();
+  const std::string kind = random_.below(4) ? least_tried(kinds, needs_messages ? "busy " : "")
+                                            : pick(weighted_kinds).text();
   fault.set("actor", least_tried(paths[kind]));
   fault.set("kind", kind);
   const json::Value message = pick(json::at(space_, {"messages", kind}));
@@ -220,7 +231,7 @@ Result<FaultTemplate> Explorer::complete(json::Value& fault, const std::string& 
   if (lacks("node", "hosts", "nodeLabels", "count", "pods", "workload")) {
     const std::string controller = controller_of_actor(json::text_at(fault, "actor"));
     if (controller.empty())
-      fault.set("node", pick(node_roles(cluster)));
+      fault.set("node", pick(node_roles(cluster, json::text_at(fault, "kind"))));
     else
       fault.set("hosts", controller);
   }

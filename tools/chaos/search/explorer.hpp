@@ -33,7 +33,8 @@ class Explorer {
 
  private:
   json::Value pick(const json::Value& alternatives);
-  std::string least_tried(const std::set<std::string>& names);
+  // Each group counts its tries separately.
+  std::string least_tried(const std::set<std::string>& names, const std::string& group = "");
   json::Array next_pattern();
   Result<FaultTemplate> complete(json::Value& fault, const std::string& focus,
                                  const ClusterInventory& cluster);

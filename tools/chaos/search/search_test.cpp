@@ -26,6 +26,7 @@ ClusterInventory explored_cluster(bool local) {
       cluster.pods.back().labels["app"] = "web";
     }
   }
+  cluster.actors.push_back({"n3/only-here", "RareActor"});
   return cluster;
 }
 
