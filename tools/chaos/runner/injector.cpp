@@ -157,7 +157,7 @@ Status Injector::power_cycle(Injection& injection) {
   FaultRecord& record = injection.record;
   SHOAL_ASSIGN(const local::PowerLoss loss,
                local::power_off(local_cluster_, record.node, record.duration));
-  record.began = control_.now();
+  record.began = loss.at - control_.origin();
   record.had_effect = loss.processes > 0;
   record.counters["killedProcesses"] = static_cast<int64_t>(loss.processes);
   record.evidence = fmt::format("killed {} processes", loss.processes);

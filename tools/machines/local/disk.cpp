@@ -40,8 +40,8 @@ Fd open_to_read(const std::string& path) {
   return Fd(open(path.c_str(), O_RDONLY | O_CLOEXEC));
 }
 
-// `device` is a folder of sysfs. Unlike mount(8) and losetup, this does not touch the files of other
-// loop devices, which hang while a replicated volume is unavailable.
+// `device` is a folder of sysfs. Unlike mount(8) and losetup, this does not touch the files of
+// other loop devices, which hang while a replicated volume is unavailable.
 bool has_image(const fs::path& device, const NodePlan& node) {
   std::error_code error;
   const std::string image = fs::canonical(disk_image(node), error);

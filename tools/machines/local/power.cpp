@@ -73,7 +73,8 @@ Status unknown_node(const std::string& cluster, const std::string& node) {
 // The disk goes first, because the end of a container syncs the file system below its overlay.
 // Can be repeated after an interruption.
 Result<PowerLoss> cut_power(ClusterRecord& record, const NodePlan& node) {
-  PowerLoss loss{marked_processes(node_marker(node)).size()};
+  PowerLoss loss{
+      (has_disk(node) ? cgroup_members(node.cgroup) : marked_processes(node_marker(node))).size()};
   if (!has_disk(node)) {
     SHOAL_TRY(kill_node(record, node.name));
     return loss;
@@ -108,9 +109,12 @@ Result<PowerLoss> power_off(const std::string& cluster, const std::string& node,
   }
   // This does not wait for the lock, so that several nodes can stop at the same moment.
   if (has_disk(plan)) freeze_cgroup(plan.cgroup, true);
+  const MonoTime frozen = system_clock().mono();
   const ClustersLock lock;
   SHOAL_ASSIGN(record, load_record(cluster));
-  return cut_power(record, plan);
+  SHOAL_ASSIGN(PowerLoss loss, cut_power(record, plan));
+  loss.at = has_disk(plan) ? frozen : system_clock().mono();
+  return loss;
 }
 
 bool is_powered_off(const std::string& cluster, const std::string& node) {

@@ -15,6 +15,7 @@ namespace shoal::local {
 struct PowerLoss {
   size_t processes = 0;
   std::optional<int64_t> unsynced_bytes;  // a lower bound; empty if the node has no disk of its own
+  MonoTime at;                            // since then, nothing has run on the node
 };
 // Kills everything on the node, and discards what it has not synced. conflict: it does not run.
 Result<PowerLoss> power_off(const std::string& cluster, const std::string& node, Duration duration);
