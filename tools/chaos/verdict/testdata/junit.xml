@@ -1,7 +1,20 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <testsuites>
-  <testsuite name="shoal chaos all" tests="13" failures="3" errors="1" skipped="1" time="60.000" timestamp="2026-12-26T18:00:00">
+  <testsuite name="shoal chaos all" tests="16" failures="3" errors="1" skipped="2" time="60.000" timestamp="2026-12-26T18:00:00">
     <properties><property name="seed" value="1"/></properties>
+    <testcase classname="application.chaos" name="The application recovers">
+      <system-out>1 wait</system-out>
+    </testcase>
+    <testcase classname="application.chaos" name="No container dies without a fault">
+      <skipped message="never exercised: no pod was ready"/>
+    </testcase>
+    <testcase classname="application.chaos" name="Probe http://web/ gap&#60;2s">
+      <failure type="probe-1" message="1 violation">all attempts failed for 2.8 s; the limit is 2.0 s
+  10.000 s  fault: PauseNode on n3
+  10.000 s  the attempt from n1 fails after 2.0 ms: connection refused
+  12.750 s  the attempt from n1 fails after 2.0 ms: connection refused
+</failure>
+    </testcase>
     <testcase classname="shoal.chaos" name="No acknowledged write is lost">
       <system-out>80 acknowledged writes</system-out>
     </testcase>
@@ -48,12 +61,8 @@ create chaos/k9 at n3 got 409 AlreadyExists, but no state from revision 70 to 75
     <testcase classname="shoal.chaos" name="Every fault ends on time">
       <system-out>6 faults</system-out>
     </testcase>
-    <testcase classname="shoal.chaos" name="Probe http://web/ gap&#60;2s">
-      <failure type="probe-1" message="1 violation">all attempts failed for 2.8 s; the limit is 2.0 s
-  10.000 s  fault: PauseNode on n3
-  10.000 s  the attempt from n1 fails after 2.0 ms: connection refused
-  12.750 s  the attempt from n1 fails after 2.0 ms: connection refused
-</failure>
+    <testcase classname="shoal.chaos" name="Nothing dies without a fault">
+      <system-out>3 nodes, 0 deaths by faults</system-out>
     </testcase>
     <testcase classname="shoal.chaos" name="The run is conclusive">
       <error type="inconclusive" message="inconclusive">The fault fault-6 (DelayLink on n1) shows no effect
