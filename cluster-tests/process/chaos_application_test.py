@@ -66,6 +66,8 @@ class ChaosApplication(unittest.TestCase):
         [fault] = report["timeline"]["faults"]
         self.assertIn("exit code 137", fault["deaths"][0])
         self.assertIn(f"killed by the Fault {fault['name']}", self.cluster.attempt("timeline", "deployment/fragile").stdout)
+        until("an Event reports the crash",
+              lambda: self.api.get("/api/v1/namespaces/default/events?fieldSelector=reason=ContainerCrashed")["items"])
 
     def test_crashes_without_a_fault_are_violations_and_events(self):
         def crash():

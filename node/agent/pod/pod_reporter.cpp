@@ -72,6 +72,12 @@ void PodReporter::log_exits(const core::Pod* pod) {
                                   {"attempt", run.attempt},
                                   {"exit_code", run.exit.code},
                                   {"reason", reason_of(run.exit)}});
+    if (pod && pod->metadata.deletionTimestamp.is_zero() && !tracked->stop_sent &&
+        run.exit.code != 0)
+      pod_.events.record(true, "ContainerCrashed",
+                         fmt::format("Container {} exited with code {} ({})", run.name,
+                                     run.exit.code, reason_of(run.exit)),
+                         field_of(*pod, run.name));
   }
 }
 

@@ -50,6 +50,8 @@ void CrashHistory::read(std::string_view line) {
     add_process(fields["child"], reason);
   } else if (event == "ceph_daemon_ended") {
     add_process(fields["daemon"], "unknown cause");
+  } else if (event == "runtime_ended") {
+    add_process("containerd", "unknown cause");
   } else if (event == "process_restarted") {
     if (reason == "guard")
       add_process("guard", "unknown cause");

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "node/runtime/shim/host/log_files.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::runtime::cri {
 namespace {
@@ -108,6 +109,8 @@ Task<> Monitor::check_regularly() {
 
 void Monitor::note_health(const Result<v1::StatusResponse>& status) {
   std::lock_guard lock(mutex_);
+  if (features_ && problem_.empty() && status.status().code() == Code::unavailable)
+    log_warning("runtime_ended", {{"reason", status.status().message()}});
   problem_ = status.ok() ? read_problem(*status)
                          : "container runtime is down: " + status.status().message();
   if (problem_.empty()) healthy_at_ = system_clock().mono();

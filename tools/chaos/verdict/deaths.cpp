@@ -19,6 +19,9 @@ bool ends_process(const FaultRecord& fault, const DeathRecord& death) {
   const std::string &type = fault.type, &reason = death.reason;
   if (death.name == "guard")
     return type == "PowerOff" || (type == "KillProcess" && fault.target == "guard");
+  // A containerd that is stopped may refuse connections too.
+  if (death.name == "containerd" && (fault.target == death.name || type == "PauseNode"))
+    return true;
   if (death.name != "shoald") return type == "PowerOff";
   const bool kills = type == "PowerOff" || type == "CrashProcess" ||
                      (type == "KillProcess" && fault.target != "containerd");
