@@ -12,6 +12,12 @@ namespace {
 
 Status check_step(GameStep step, const ChaosPlan& plan, const ClusterInventory& cluster, bool force,
                   const TryFault& try_fault) {
+  // The run's own pods do not exist yet, and may run on any node.
+  for (FaultTemplate& fault : step.faults) {
+    if (!fault.select.own_pods || !fault.select.node_of_pods || step.faults.size() > 1) continue;
+    fault.select.own_pods = false;
+    fault.select.pods.clear();
+  }
   std::erase_if(step.faults, [](const FaultTemplate& fault) { return fault.select.own_pods; });
   SHOAL_ASSIGN(const auto targets, choose_targets(step, cluster, plan.seed));
   SHOAL_TRY(check_damage(targets, cluster, plan.day.limits, force));

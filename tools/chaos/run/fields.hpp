@@ -286,10 +286,10 @@ void fields(MaybeConst<Run> auto& record, auto&& visit) {
   visit("lifetimes", record.lifetimes);
   visit("samples", record.samples);
   visit("probes", record.probes);
-  visit("database", record.database);
   visit("calls", record.calls);
   visit("history", record.history);
   visit("watches", record.watches);
+  visit("database", record.database);
 }
 
 struct IgnoreField {

@@ -31,7 +31,8 @@ void measure_probe(const Run& run, const ProbeRecord& probe, ApplicationReport& 
     if (attempt.asked < run.baseline.to) {
       ++early;
       if (attempt.ok) latencies.push_back(attempt.answered - attempt.asked);
-    } else if (origin_is_sound(run, attempt)) {
+    }
+    if (origin_is_sound(run, attempt)) {
       ++attempts;
       failed += !attempt.ok;
       if (!attempt.ok) all.errors.push_back(attempt.answered);

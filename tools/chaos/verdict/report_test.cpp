@@ -318,6 +318,14 @@ TEST_F(Judging, a_fault_of_a_workload_that_was_never_ready_proves_nothing) {
   EXPECT_EQ(result(), "inconclusive");
 }
 
+TEST_F(Judging, a_target_must_lose_a_pod_but_need_not_write_to_its_volume) {
+  run.plan = json::Members{{"derived", true}};
+  add_fault(run, "SlowVolume", "n2", 10s, 15s).had_effect = false;
+  EXPECT_EQ(result(), "inconclusive");
+  add_fault(run, "KillPod", "n2", 20s, 21s);
+  EXPECT_EQ(result(), "held");
+}
+
 TEST_F(Judging, the_impact_of_a_fault_lasts_until_the_application_has_recovered) {
   add_fault(run, "KillPod", "n2", 10s, 10100ms).target = "shop/db-0";
   kill_raft(30s);
