@@ -10,8 +10,8 @@ namespace shoal::chaos {
 namespace {
 
 constexpr size_t lanes_min = 3, lanes_max = 7;
-// Each lane has two ordinary clients, one that creates short-lived objects, and one that only reads:
-// on a node without a quorum, the others spend their time waiting for writes.
+// Each lane has two ordinary clients, one that creates short-lived objects, and one that only
+// reads: on a node without a quorum, the others spend their time waiting for writes.
 constexpr size_t clients_per_lane = 4, creator_place = 0, reader_place = 1;
 // Their average intervals with lanes_min lanes.
 constexpr Duration client_interval = 200ms, creator_interval = 500ms;

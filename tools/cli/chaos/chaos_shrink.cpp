@@ -27,8 +27,8 @@ struct FirstViolation {
   uint64_t count = 0;
 };
 
-// Later violations may be consequences of the first one. If several properties are violated at about
-// the same time, the most frequent one is the easiest to reproduce.
+// Later violations may be consequences of the first one. If several properties are violated at
+// about the same time, the most frequent one is the easiest to reproduce.
 FirstViolation first_violation(const chaos::Run& run) {
   FirstViolation first;
   for (const auto& verdict : judge(run).verdicts) {

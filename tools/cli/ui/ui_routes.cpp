@@ -38,8 +38,8 @@ bool names_leader(const json::Value& view) {
   });
 }
 
-// Nodes renew their Leases as long as there is a quorum. Unlike a time in memory, the newest renewal
-// survives restarts. Empty if it cannot be read.
+// Nodes renew their Leases as long as there is a quorum. Unlike a time in memory, the newest
+// renewal survives restarts. Empty if it cannot be read.
 std::string last_heartbeat(const ui::Get& get) {
   const auto body =
       get("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases?resourceVersion=0", "");
