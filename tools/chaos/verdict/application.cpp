@@ -42,7 +42,10 @@ void measure_probe(const Run& run, const ProbeRecord& probe, ApplicationReport& 
   AvailabilityRow row{probe.name, fmt::format("{} of {} ok", latencies.size(), early),
                       1 - static_cast<double>(failed) / attempts};
   std::ranges::sort(latencies);
-  if (!latencies.empty()) row.baseline += ", " + short_duration(latencies[latencies.size() / 2]);
+  if (!latencies.empty()) {
+    const Duration median = latencies[latencies.size() / 2];  // callers measure in steps of 10 ms
+    row.baseline += median > 0s ? ", " + short_duration(median) : ", under 10 ms";
+  }
   add_gaps(probe_gaps(run, probe), row, all);
   report.rows.push_back(std::move(row));
   report.attempts += attempts;
