@@ -80,6 +80,22 @@ std::string check_deaths(const Run& run, Verdict& verdict) {
   return ", " + count_of(explained, "death") + " by faults";
 }
 
+// A step may kill more actors at once than a node remembers. Their faults account for these.
+uint64_t unknown_deaths(const Run& run) {
+  uint64_t unknown = run.deaths.missed;
+  for (const FaultRecord& fault : run.faults) {
+    if (unknown == 0 || fault.type != "KillActor" || !fault.had_effect) continue;
+    const Period period = until_recovery(fault, run);
+    unknown -= std::ranges::none_of(run.deaths.all, [&](const DeathRecord& death) {
+      return death.node == fault.node && period.from <= death.within.to &&
+             death.within.from <= period.to &&
+             (death.kind == DeathKind::process || is_at_or_below(fault.target, death.name) ||
+              is_at_or_below(death.name, fault.target));
+    });
+  }
+  return unknown;
+}
+
 }  // namespace
 
 const FaultRecord* cause_of_death(const DeathRecord& death, const Run& run) {
@@ -106,11 +122,11 @@ Verdict judge_crashes(const Run& run) {
   const std::string deaths = check_deaths(run, verdict);
   verdict =
       concluded(verdict, count_of(verdict.checks, "node") + deaths, "no node reports its crashes");
+  const uint64_t unknown = unknown_deaths(run);
   if (verdict.outcome == Outcome::held &&
-      (run.deaths.missed || verdict.unchecked || run.deaths.nodes < run.nodes.size())) {
+      (unknown || verdict.unchecked || run.deaths.nodes < run.nodes.size())) {
     verdict.outcome = Outcome::inconclusive;
-    verdict.detail = run.deaths.missed
-                         ? count_of(run.deaths.missed, "death") + " could not be recorded"
+    verdict.detail = unknown             ? count_of(unknown, "death") + " could not be recorded"
                      : verdict.unchecked ? "a lease ended while the machine was overloaded"
                                          : "not every node has reported its crashes";
   }

@@ -370,6 +370,8 @@ TEST_F(Judging, a_fault_explains_only_the_deaths_that_it_can_cause) {
   EXPECT_EQ(with({container, "c", "n2", "", during, "shop/db-1", true}), "held");
   EXPECT_EQ(with({container, "c", "n2", "", during, "chaos/web-a"}), "no-crashes");
   run.deaths = {.missed = 1, .nodes = 3};
+  EXPECT_EQ(result(), "held") << "that was n1/raft";
+  run.deaths.missed = 2;
   EXPECT_EQ(result(), "inconclusive");
   run.deaths = {.nodes = 2};
   EXPECT_EQ(result(), "inconclusive");
