@@ -13,7 +13,7 @@ export function sinceWhen(times) {
 
 function nextSteps({ voters, workingVoters, nodes, faults, link }) {
   const code = (text) => h("code", null, text);
-  const missing = voters.filter((name) => !workingVoters.includes(name));
+  const missing = voters.filter((name) => !workingVoters.includes(name)).sort();
   const stalled = missing.filter((name) => nodes.find((node) => node.name === name)?.answers);
   const silent = missing.filter((name) => !stalled.includes(name));
   const cut = workingVoters.flatMap((a) =>
