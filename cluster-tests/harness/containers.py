@@ -31,8 +31,8 @@ def pod(name, script=IDLE, app=None, **spec):
 
 
 class ContainerCluster(LocalCluster):
-    def __init__(self, program, name, nodes=1, flags=(), runtime="cri", workers=0):
-        super().__init__(program, name, nodes, runtime, flags, ["--workers", workers])
+    def __init__(self, program, name, nodes=1, flags=(), runtime="cri", workers=0, options=()):
+        super().__init__(program, name, nodes, runtime, flags, ["--workers", workers, *options])
 
     def __enter__(self):
         signal.signal(signal.SIGTERM, lambda *_: os.kill(os.getpid(), signal.SIGINT))

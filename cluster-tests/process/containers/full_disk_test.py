@@ -85,6 +85,6 @@ if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as tempfile.tempdir:
         subprocess.check_call(["mount", "-t", "tmpfs", "-o", "size=400m", "small", tempfile.tempdir])
         try:
-            main("full-disk", ["--eviction-hard=nodefs.available<10%", "--eviction-pressure-seconds=1"])
+            main("full-disk", ["--eviction-hard=nodefs.available<10%", "--eviction-pressure-seconds=1"], options=["--shared-disk"])
         finally:
             subprocess.check_call(["umount", "--lazy", tempfile.tempdir])

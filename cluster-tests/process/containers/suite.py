@@ -106,8 +106,8 @@ class ContainerTest(unittest.TestCase):
         self.assert_prints(process, b"echo\n")
 
 
-def main(prefix, flags=(), nodes=1, workers=0):
-    with ContainerCluster(sys.argv.pop(1), prefix, nodes, flags, workers=workers) as cluster:
+def main(prefix, flags=(), nodes=1, workers=0, options=()):
+    with ContainerCluster(sys.argv.pop(1), prefix, nodes, flags, workers=workers, options=options) as cluster:
         ContainerTest.cluster = cluster
         passed = unittest.main(exit=False).result.wasSuccessful()
         for log in () if passed else ("shoald.log", "containerd.log"):
