@@ -42,7 +42,7 @@ Status check_verb_options(const ChaosVerb& verb, const Arguments& arguments) {
                              ? std::ranges::count(verb.options, std::string_view(option.name)) > 0
                              : verb.finds_cluster;
     const std::string name = option.name.substr(0, option.name.find(','));
-    if (!applies && arguments.has(name))
+    if (!applies && name != "output" && arguments.has(name))
       return {Code::bad_request,
               fmt::format("`shoal chaos {}` has no option --{}", verb.name, name)};
   }
