@@ -78,7 +78,7 @@ class ChaosRun(unittest.TestCase):
         report = self.finish(run)
         self.assertIn("crashed shoald in n4/upstream", json.dumps(report))
         outcomes = {verdict["id"]: verdict["outcome"] for verdict in report["verdicts"]}
-        self.assertEqual([outcomes[name] for name in ("writes-kept", "linearizable", "actors-return")], ["held"] * 3)
+        self.assertEqual([outcomes[name] for name in ("writes-kept", "linearizable", "actors-return", "no-crashes")], ["held"] * 4)
         again = subprocess.run([SHOAL, "chaos", "check", self.folder / "run.json", "-o", "json"], capture_output=True,
                                check=False)
         self.assertEqual({verdict["id"]: verdict["outcome"] for verdict in json.loads(again.stdout)["verdicts"]}, outcomes)

@@ -130,11 +130,12 @@ void PodTracker::note_ends(const json::Value& object, Pod& pod, Duration now, Ru
       const bool oom = json::text_at(end, "reason") == "OOMKilled";
       pod.backs_off |= restarts >= long_backoff_restarts && code == killed_exit_code && !oom &&
                        !state.find("running");
+      pod.simulated |= json::text_at(container, "containerID").starts_with("simulated:");
       if (ends <= pod.ends[name]) continue;
       pod.ends[name] = ends;
       pod.changed = now;
       const bool finished = code == 0 && !(must_run && list == "containerStatuses");
-      if (!has_baseline_ || pod.was_broken || finished) continue;
+      if (!has_baseline_ || pod.was_broken || pod.simulated || finished) continue;
       pod.has_failed = code != killed_exit_code || oom ||
                        json::text_at(object, {"spec", "restartPolicy"}) == "Never";
       add_death(

@@ -62,6 +62,7 @@ class PodTracker {
     std::string name;  // NAMESPACE/NAME
     std::string workload, node, trouble;
     bool ready = false, starting = false, backs_off = false;
+    bool simulated = false;   // its containers end with every shoald
     bool was_broken = false;  // since before the first fault
     bool has_failed = false;  // since the last recovery, a container ended by itself or for good
     Duration changed{0};
