@@ -5,15 +5,18 @@ A busy machine can violate the properties that have a time limit, so this test e
     chaos_run_test.py SHOAL-BINARY
 """
 import json
+import os
 import pathlib
 import signal
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from xml.etree import ElementTree
 
 from harness.local_cluster import LocalCluster
+from harness.programs import ROOT
 from harness.waiting import PATIENCE_S, killed_if_late, until
 
 SHOAL = ""
@@ -75,10 +78,23 @@ class ChaosRun(unittest.TestCase):
         report = self.finish(run)
         self.assertIn("crashed shoald in n4/upstream", json.dumps(report))
         outcomes = {verdict["id"]: verdict["outcome"] for verdict in report["verdicts"]}
-        self.assertEqual([outcomes[name] for name in ("writes-kept", "linearizable", "actors-return")], ["held"] * 3)
+        self.assertEqual([outcomes[name] for name in ("writes-kept", "linearizable", "actors-return", "no-crashes")], ["held"] * 4)
         again = subprocess.run([SHOAL, "chaos", "check", self.folder / "run.json", "-o", "json"], capture_output=True,
                                check=False)
         self.assertEqual({verdict["id"]: verdict["outcome"] for verdict in json.loads(again.stdout)["verdicts"]}, outcomes)
+
+    def test_1_an_exploration_is_shrunk_to_the_fault_that_matters(self):
+        # The probe fails while a clock jumps. The limits keep the other faults harmless.
+        probe = f"! {ROOT}/tools/kubectl --kubeconfig {self.cluster.kubeconfig} get faults | grep -q 'JumpClock.*Active' timeout=60s"
+        day = self.folder / "day.yaml"
+        day.write_text(f"limits: {{nodes: 0, recovery: {PATIENCE_S}s}}\nsteps: [{{fault: JumpClock, offset: 1s, duration: 4s}}]")
+        found = self.cluster.attempt("chaos", "explore", day, "--probe", probe, "--force", "--out", self.folder)
+        self.assertEqual(found.returncode, 1, found.stderr)
+        self.assertIn("kinds of actors", found.stdout)
+        shrunk = json.loads(self.cluster.shoal("chaos", "shrink", self.folder, "--force", "-o", "json"))
+        self.assertEqual((shrunk["property"], shrunk["faults"]), ("probe-1", 1))
+        self.assertIn("JumpClock", shrunk["gameDay"].partition("steps:")[2])
+        self.cluster.shoal("chaos", "run", self.folder / "shrunk.yaml", "--dry-run", "--force")
 
     def test_2_wrong_use_changes_nothing(self):
         for step, message in (("{fault: PauseNode, node: n9, duration: 1s}", "line 3: pause n9 for 1s: the selector"),
@@ -109,6 +125,21 @@ class ChaosRun(unittest.TestCase):
         self.await_line(run, "killed")
         until("stop reaches a node", lambda: self.cluster.attempt("chaos", "stop").stdout)
         self.assertIn("stopped its faults", json.dumps(self.finish(run)))
+
+    def test_4_a_power_cut_loses_only_what_was_not_synced(self):
+        for cut in range(2):
+            run = self.start("{fault: PowerOff, node: n3, duration: 1s}", "--force")
+            path, lines = self.cluster.folder / f"nodes/n3/file-{cut}", 0
+            with open(path, "wb", buffering=0) as file:  # it also keeps the old file system alive beyond the next mount
+                file.write(b"synced\n")
+                os.fsync(file.fileno())
+                with self.assertRaises(OSError):
+                    while run.poll() is None:
+                        lines += file.write(b"\n")
+                        time.sleep(0.001)
+                self.assertIn("discarded all unsynced writes", json.dumps(self.finish(run)))
+            self.assertEqual(path.read_text().strip("\n\0"), "synced")
+            self.assertLess(path.read_text().count("\n") - 1, lines)
 
     def test_5_a_node_is_powered_on_although_the_runner_was_killed(self):
         run = self.start("{fault: PowerOff, node: n3, duration: 1s}", "--force")

@@ -19,7 +19,10 @@ bool have_same_target(const live::FaultSpec& a, const live::FaultSpec& b) {
     case live::FaultFamily::link:
       return std::ranges::find_first_of(a.peers, b.peers) != a.peers.end();
     case live::FaultFamily::pod:
-      return a.type == b.type && a.pod->uid == b.pod->uid;
+      if (a.pod->uid != b.pod->uid) return false;
+      if (!a.volume.empty() && !b.volume.empty()) return true;  // a process has only one tracer
+      return a.type == b.type &&
+             (a.container == b.container || a.container.empty() || b.container.empty());
     case live::FaultFamily::disk:
     case live::FaultFamily::clock:
       break;
@@ -90,6 +93,23 @@ std::vector<std::string> expired_faults(const Ledger& ledger, MonoTime now) {
     if (now - time >= ended_fault_kept || ended.size() - expired.size() > ended_faults_max)
       expired.emplace_back(name);
   return expired;
+}
+
+std::string killing_fault(const Ledger& ledger, const std::string& pod_uid,
+                          const std::string& container, WallTime ended) {
+  // The status of a container has whole seconds, and the runtime notices its end a little later.
+  constexpr Duration rounding = 1s, noticed_within = 3s;
+  std::pair<WallTime, std::string> newest;
+  for (const auto& [name, record] : ledger) {
+    const live::FaultSpec& spec = record.active.spec;
+    if (!record.begun || (spec.type != "KillPod" && spec.type != "StressMemory")) continue;
+    if (spec.pod->uid != pod_uid || (!spec.container.empty() && spec.container != container))
+      continue;
+    const Duration lasted = record.ended.value_or(record.active.ends) - record.active.armed;
+    if (ended + rounding >= record.armed_at && ended <= record.armed_at + lasted + noticed_within)
+      newest = std::max(newest, {record.armed_at, name});
+  }
+  return newest.second;
 }
 
 Step next_step(const LedgerEntry& record, MonoTime now) {

@@ -15,12 +15,14 @@ struct SpecKey {
 };
 // The fields that a game day passes on to the Fault as they are.
 constexpr SpecKey spec_keys[] = {
-    {live::fault_message, "message"}, {live::fault_moment, "moment"},
-    {live::fault_delay, "delay"},     {live::fault_percent, "percent"},
-    {live::fault_process, "process"}, {live::fault_direction, "direction"},
-    {live::fault_period, "period"},   {live::fault_clock, "clock"},
-    {live::fault_offset, "offset"},   {live::fault_drift_percent, "driftPercent"},
-    {live::fault_workers, "workers"}, {live::fault_memory, "memory"}};
+    {live::fault_message, "message"},     {live::fault_moment, "moment"},
+    {live::fault_delay, "delay"},         {live::fault_percent, "percent"},
+    {live::fault_process, "process"},     {live::fault_direction, "direction"},
+    {live::fault_period, "period"},       {live::fault_clock, "clock"},
+    {live::fault_offset, "offset"},       {live::fault_drift_percent, "driftPercent"},
+    {live::fault_workers, "workers"},     {live::fault_memory, "memory"},
+    {live::fault_container, "container"}, {live::fault_volume, "volume"},
+    {live::fault_remote, "remote"}};
 
 // PowerOff has the same fields as PauseNode.
 Result<const live::FaultType*> type_of(const YamlFields& fields) {
@@ -38,7 +40,7 @@ std::vector<std::string_view> keys_of(unsigned takes) {
                                         "hosts", "nodeLabels", "count"};
   if (takes & live::fault_actor) keys.insert(keys.end(), {"actor", "kind"});
   if (takes & live::fault_peers) keys.push_back("peers");
-  if (takes & live::fault_pod) keys.insert(keys.end(), {"pods", "namespace", "workload"});
+  if (!(takes & live::fault_actor)) keys.insert(keys.end(), {"pods", "namespace", "workload"});
   for (const auto& key : spec_keys)
     if (takes & key.field) keys.push_back(key.name);
   return keys;
@@ -79,7 +81,9 @@ Result<TargetSelector> read_selector(const YamlFields& fields, unsigned takes) {
   SHOAL_TRY(fields.read("actor", select.actors));
   SHOAL_TRY(fields.read("kind", select.actor_kind));
   SHOAL_TRY(fields.read("peers", select.peers));
-  if (takes & live::fault_pod) SHOAL_TRY(read_pods(fields, select));
+  select.node_of_pods = !(takes & live::fault_pod) &&
+                        (fields.has("pods") || fields.has("workload") || fields.has("namespace"));
+  if (takes & live::fault_pod || select.node_of_pods) SHOAL_TRY(read_pods(fields, select));
   std::optional<uint64_t> count = 1;
   if (json::text_at(fields.value(), "count") == "all")
     count = TargetSelector::all;
@@ -129,6 +133,10 @@ Result<live::FaultSpec> read_spec(const YamlFields& fields, const live::FaultTyp
 }
 
 }  // namespace
+
+std::vector<std::string_view> fault_keys(unsigned takes) {
+  return keys_of(takes);
+}
 
 Result<FaultTemplate> read_fault_template(const YamlFields& fields) {
   SHOAL_ASSIGN(const live::FaultType* type, type_of(fields));
