@@ -115,7 +115,7 @@ probes:
 - "true"
 steps:
 - {fault: HangDisk, node: follower-2, duration: 4s}
-- {fault: CutLink, node: leader, duration: 500ms}
+- {fault: CutLink, node: leader, duration: 1s}
 )");
   EXPECT_TRUE(shrunk.complete);
   EXPECT_EQ(shrunk.violations, measuring_trials);
@@ -129,6 +129,13 @@ TEST(ShrinkTest, FindsARareViolationThatDependsOnTheNameOfANode) {
   const Shrunk shrunk = shrink(*recorded_replay(1min), trial, trial);
   EXPECT_EQ(shrunk.schedule.size(), 1u);
   EXPECT_TRUE(shrunk.violations == 1 || shrunk.violations == 2);
+}
+
+TEST(ShrinkTest, UndoesAShorteningThatWasOnlyLucky) {
+  const Shrunk shrunk = shrink(
+      *recorded_replay(1min), [](const Schedule&) { return TrialResult::violated; },
+      [](const Schedule& schedule) { return violated_if(has_text(schedule, "duration: 2s")); });
+  EXPECT_EQ(shrunk.violations, measuring_trials);
 }
 
 TEST(ShrinkTest, ClaimsNothingThatNoTrialHasShown) {

@@ -10,8 +10,7 @@ namespace {
 
 constexpr int trials_per_candidate = 2;
 constexpr int reproducing_rounds_max = 3;
-constexpr size_t measured_candidates_max = 3;
-constexpr Duration shortened_min = 500ms;
+constexpr Duration shortened_min = 1s;
 
 Schedule last_steps(Schedule schedule, size_t steps) {
   const size_t last = schedule.back().step;
@@ -120,16 +119,18 @@ Shrunk shrink(const Replay& replay, const RunTrial& search, const RunTrial& meas
   ShrinkSearch state(search);
   if (!state.reproduce(replay)) return {{}, !state.stopped()};
   state.remove_faults();
+  const std::vector<Schedule> unshortened = state.adopted();
   state.shorten_faults();
-  const auto& adopted = state.adopted();
-  const Shrunk smallest = with_frequency({adopted.back(), !state.stopped()}, measure);
-  if (smallest.violations > 0 || smallest.trials < measuring_trials) return smallest;
-  // The last reductions were lucky.
-  for (size_t back = 1; back < std::min(adopted.size(), measured_candidates_max); ++back) {
-    const Shrunk larger = with_frequency({adopted.rbegin()[back], smallest.complete}, measure);
-    if (larger.violations > 0) return larger;
-  }
-  return smallest;
+  Shrunk result = with_frequency({state.adopted().back(), !state.stopped()}, measure);
+  // The last reductions may have been lucky.
+  const auto reconsider = [&](const Schedule& schedule) {
+    if (schedule == result.schedule || result.trials < measuring_trials) return;
+    const Shrunk larger = with_frequency({schedule, result.complete}, measure);
+    if (larger.violations > result.violations) result = larger;
+  };
+  if (2 * result.violations < measuring_trials) reconsider(unshortened.back());
+  if (result.violations == 0 && unshortened.size() > 1) reconsider(unshortened.rbegin()[1]);
+  return result;
 }
 
 }  // namespace shoal::chaos
