@@ -69,6 +69,13 @@ class ChaosApplication(unittest.TestCase):
         until("an Event reports the crash",
               lambda: self.api.get("/api/v1/namespaces/default/events?fieldSelector=reason=ContainerCrashed")["items"])
 
+    def test_an_error_in_the_baseline_does_not_excuse_later_ones(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-test-")))
+        (folder / "probe").write_text(f"cd {folder}; echo >> calls; n=$(wc -l < calls); [ $n != 6 ] && [ ! -e broken -o $((n % 3)) = 0 ]")
+        _, verdicts = self.run_chaos("{limits: {recovery: 10s}, steps: [{fault: KillActor, node: n1, actor: controllers}, {wait: 2s}]}",
+                                     "--probe", f"sh {folder}/probe every=500ms gap<1m", at_first_fault=(folder / "broken").touch)
+        self.assertEqual(verdicts["application-recovers"]["outcome"], "violated")
+
     def test_crashes_without_a_fault_are_violations_and_events(self):
         def crash():
             nodes = self.cluster.status()

@@ -44,7 +44,13 @@ Status Application::measure_baseline(const std::stop_token& interrupt) {
     options_.say("measuring the baseline of the application");
     recorder_.sleep(baseline_length, interrupt);
   }
-  SHOAL_TRY(probes_.end_baseline());
+  Status probes = probes_.end_baseline();
+  if (!probes.ok()) {
+    options_.say("a probe has failed; waiting until it works steadily");
+    recorder_.wait_for(pods_start_max, 100ms, interrupt,
+                       [&] { return (probes = probes_.end_baseline()).ok(); });
+  }
+  SHOAL_TRY(probes);
   note_recovery();
   recorder_.with([&](Run& run) { run.baseline = {began, recorder_.now()}; });
   return {};

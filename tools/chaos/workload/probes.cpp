@@ -281,7 +281,7 @@ Status Probes::end_baseline() {
   const std::lock_guard lock(mutex_);
   for (Target& target : std::span(targets_).subspan(1)) {
     target.flaky = !target.failing.empty();
-    if (target.flaky && !target.succeeded)
+    if (target.flaky && !(target.succeeded && probe_record(target.probe).success_min))
       return {Code::bad_request,
               fmt::format("the probe '{}' fails before any fault was injected: {}",
                           target.probe.text, target.error)};
