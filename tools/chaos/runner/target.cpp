@@ -17,8 +17,9 @@ namespace shoal::chaos {
 namespace {
 
 constexpr size_t target_workloads_max = 32, target_probes_max = 16;
-// The user has promised no availability, so a derived probe only has to recover.
-constexpr const char* derived_condition = " gap<1m";
+// The user has promised no availability, so a derived probe only has to recover. After repeated
+// kills, a node delays the restart of a container by up to five minutes.
+constexpr const char* derived_condition = " gap<6m";
 
 struct TargetKind {
   std::string_view name, short_name;

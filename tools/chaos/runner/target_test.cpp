@@ -37,9 +37,9 @@ TargetObjects shop_objects() {
 
 TEST(ChaosTarget, probes_come_from_its_services_and_ingresses) {
   EXPECT_EQ(target_probes(shop_objects(), [](const auto&, int64_t port) { return port != 8080; }),
-            (std::vector<std::string>{"http://db.shop:80/ gap<1m", "tcp://db.shop:8080 gap<1m",
-                                      "http://db.shop:90/ready gap<1m", "tcp://db.shop:5432 gap<1m",
-                                      "https://db.test/a gap<1m"}));
+            (std::vector<std::string>{"http://db.shop:80/ gap<6m", "tcp://db.shop:8080 gap<6m",
+                                      "http://db.shop:90/ready gap<6m", "tcp://db.shop:5432 gap<6m",
+                                      "https://db.test/a gap<6m"}));
 }
 
 TEST(ChaosTarget, faults_hit_its_pods_volumes_and_nodes) {

@@ -49,6 +49,23 @@ Duration readiness_lag_of(const json::Value& pod) {
   return 1s * seconds;
 }
 
+// A program may exit while its volume or its network fails. Its next start decides.
+bool was_disturbed(const std::string& pod, Duration at, const std::vector<FaultRecord>& faults) {
+  return std::ranges::any_of(faults, [&](const FaultRecord& fault) {
+    return fault.target == pod && fault.type != "KillPod" && fault.requested <= at &&
+           at <= fault.ended.value_or(fault.requested) + steady_after;
+  });
+}
+
+// A container that has failed its liveness probe is killed only after its grace period.
+Duration kill_delay_of(const json::Value& pod, const std::string& name) {
+  for (const auto& container : json::list_at(pod, {"spec", "containers"}))
+    if (json::text_at(container, "name") == name && container.find("livenessProbe"))
+      return 1s * std::min<int64_t>(
+                      json::integer_at(pod, {"spec", "terminationGracePeriodSeconds"}), 3600);
+  return 0s;
+}
+
 }  // namespace
 
 void CrashTracker::update(const json::Value& peers, Period read, Deaths& deaths) {
@@ -117,7 +134,7 @@ void PodTracker::update(const json::Value& object, bool gone, Duration now, Run&
 
 void PodTracker::note_ends(const json::Value& object, Pod& pod, Duration now, Run& run) const {
   const bool must_run = json::text_at(object, {"spec", "restartPolicy"}) == "Always";
-  pod.backs_off = false;
+  pod.backs_off = pod.awaits_late_restart = false;
   for (const std::string_view list : {"initContainerStatuses", "containerStatuses"})
     for (const auto& container : json::list_at(object, {"status", list})) {
       const json::Value& state = json::at(container, "state");
@@ -128,22 +145,24 @@ void PodTracker::note_ends(const json::Value& object, Pod& pod, Duration now, Ru
       const int64_t code = json::integer_at(end, "exitCode");
       const std::string name = json::text_at(container, "name");
       const bool oom = json::text_at(end, "reason") == "OOMKilled";
-      pod.backs_off |= restarts >= long_backoff_restarts && code == killed_exit_code && !oom &&
-                       !state.find("running");
+      const bool late = restarts >= long_backoff_restarts && !state.find("running");
+      pod.awaits_late_restart |= late;
+      pod.backs_off |= late && code == killed_exit_code && !oom;
       pod.simulated |= json::text_at(container, "containerID").starts_with("simulated:");
       if (ends <= pod.ends[name]) continue;
       pod.ends[name] = ends;
-      pod.changed = now;
+      pod.changed = pod.last_end = now;
       const bool finished = code == 0 && !(must_run && list == "containerStatuses");
       if (!has_baseline_ || pod.was_broken || pod.simulated || finished) continue;
       pod.has_failed = code != killed_exit_code || oom ||
                        json::text_at(object, {"spec", "restartPolicy"}) == "Never";
+      const Duration delay = code == killed_exit_code && !oom ? kill_delay_of(object, name) : 0s;
       add_death(
           {DeathKind::container,
            name,
            pod.node,
            oom ? "out of memory" : fmt::format("exit code {}", code),
-           {now, now},
+           {now - std::min(now, delay), now},
            pod.name,
            json::text_at(object, {"metadata", "annotations", "shoal.dev/lease-bound"}) == "true"},
           run.deaths);
@@ -226,8 +245,9 @@ std::vector<Shortage> PodTracker::shortages(Duration now,
         continue;
       }
       if (!pod.trouble.empty()) trouble = ": " + pod.trouble;
-      shortage.crashing |= pod.has_failed;
-      shortage.backs_off |= pod.backs_off && kill != kills.end();
+      const bool excused = pod.awaits_late_restart && was_disturbed(pod.name, pod.last_end, faults);
+      shortage.crashing |= pod.has_failed && !excused;
+      shortage.backs_off |= excused || (pod.backs_off && kill != kills.end());
     }
     if (steady >= group.wanted) continue;
     shortage.sentence =

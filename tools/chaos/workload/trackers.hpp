@@ -65,7 +65,8 @@ class PodTracker {
     bool simulated = false;   // its containers end with every shoald
     bool was_broken = false;  // since before the first fault
     bool has_failed = false;  // since the last recovery, a container ended by itself or for good
-    Duration changed{0};
+    bool awaits_late_restart = false;
+    Duration changed{0}, last_end{0};
     Duration readiness_lag{0};
     std::map<std::string, int64_t> ends;  // how often each container has ended
 

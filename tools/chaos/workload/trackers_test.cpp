@@ -68,6 +68,23 @@ TEST_F(TrackedPods, a_killed_pod_must_restart_and_stay_ready) {
   EXPECT_EQ(run.deaths.all.size(), 2u);
 }
 
+TEST_F(TrackedPods, a_backoff_is_excused_if_the_container_ended_during_a_fault) {
+  run.faults = {{.type = "FailVolume", .target = "shop/a", .requested = 5s, .ended = 50s}};
+  see("a", 45s, 4, false);
+  EXPECT_TRUE(tracker.shortages(110s, run.faults).at(0).backs_off);
+  EXPECT_FALSE(tracker.shortages(110s, run.faults).at(0).crashing);
+  see("a", 125s, 5, false);
+  EXPECT_TRUE(tracker.shortages(130s, run.faults).at(0).crashing);
+}
+
+TEST_F(TrackedPods, a_kill_may_have_been_decided_one_grace_period_earlier) {
+  const auto pod = R"({"metadata": {"uid": "a"},
+    "spec": {"terminationGracePeriodSeconds": 30, "containers": [{"livenessProbe": {}}]},
+    "status": {"containerStatuses": [{"state": {"terminated": {"exitCode": 137}}}]}})";
+  tracker.update(json::parse_or_null(pod), false, 50s, run);
+  EXPECT_EQ(run.deaths.all.at(0).within.from, 20s);
+}
+
 TEST_F(TrackedPods, readiness_is_known_when_the_probe_has_had_time_to_fail) {
   run.faults = {{.type = "FreezePod", .node = "n1", .target = "shop/a", .ended = 10s}};
   EXPECT_EQ(tracker.readiness_known_at(run.faults), 25s);

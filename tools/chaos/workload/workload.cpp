@@ -210,7 +210,7 @@ std::vector<std::string> RunningWorkload::record_convergence(Duration limit,
     }
     if (!backs_off) convergence.overload = sign;
     options_.say("waiting longer, because " +
-                 (backs_off ? "repeated kills have put a pod into backoff"
+                 (backs_off ? "the faults have put a pod into backoff"
                             : "the machines seem to be overloaded: " + sign));
   }
   convergence.checks = conditions.checks;
