@@ -30,16 +30,16 @@ class ChaosApplication(unittest.TestCase):
         cls.addClassCleanup(cls.cluster.down)
         cls.api = cls.cluster.api
 
-    def deploy(self, name, replicas, script):
+    def deploy(self, name, replicas, script, namespace="default"):
         container = {"name": "main", "image": "busybox:1", "command": ["busybox", "sh", "-c", script],
                      "env": [{"name": "IP", "valueFrom": {"fieldRef": {"fieldPath": "status.podIP"}}}],
                      "volumeMounts": [{"name": "d", "mountPath": "/srv/d"}]}
-        path = "/apis/apps/v1/namespaces/default/deployments"
+        path = f"/apis/apps/v1/namespaces/{namespace}/deployments"
         self.api.call("POST", path, {"metadata": {"name": name}, "spec": {
             "replicas": replicas, "selector": {"matchLabels": {"app": name}},
             "template": {"metadata": {"labels": {"app": name}}, "spec": {
                 "terminationGracePeriodSeconds": 1, "containers": [container], "volumes": [{"name": "d", "emptyDir": {}}]}}}})
-        self.addCleanup(self.api.call, "DELETE", f"{path}/{name}")
+        self.addCleanup(self.api.call, "DELETE", path)
         until("the pods are ready", lambda: self.api.get(f"{path}/{name}")["status"].get("readyReplicas") == replicas)
 
     def run_chaos(self, day, *options, at_first_fault=lambda: None):
@@ -75,6 +75,14 @@ class ChaosApplication(unittest.TestCase):
         _, verdicts = self.run_chaos("{limits: {recovery: 10s}, steps: [{fault: KillActor, node: n1, actor: controllers}, {wait: 2s}]}",
                                      "--probe", f"sh {folder}/probe every=500ms gap<1m", at_first_fault=(folder / "broken").touch)
         self.assertEqual(verdicts["application-recovers"]["outcome"], "violated")
+
+    def test_faults_use_the_namespace_of_the_target_where_a_user_may_delete_a_workload(self):
+        self.api.call("POST", "/api/v1/namespaces", {"metadata": {"name": "other"}})
+        for name in ("kept", "deleted"):
+            self.deploy(name, 1, SERVE, "other")
+        _, verdicts = self.run_chaos("steps: [{fault: KillPod, pods: app=kept, duration: 1m}]", "--target", "deployment/kept", "-n", "other",
+                                     at_first_fault=lambda: self.api.call("DELETE", "/apis/apps/v1/namespaces/other/deployments/deleted"))
+        self.assertEqual(verdicts["application-recovers"]["outcome"], "held")
 
     def test_crashes_without_a_fault_are_violations_and_events(self):
         def crash():

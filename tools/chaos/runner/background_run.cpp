@@ -165,6 +165,10 @@ Result<std::unique_ptr<Workload>> Runner::start_workload(const ClusterInventory&
   options.image = request_.image;
   options.probe_namespace = cluster.current_namespace;
   options.application_namespace = request_.target.namespace_;
+  for (const GameStep& step : plan_.day.steps)
+    for (const FaultTemplate& fault : step.faults)
+      if (!fault.select.pod_namespace.empty() && fault.select.pod_namespace != request_.target.namespace_)
+        options.application_namespace.clear();
   options.faults = [&injector] { return injector.records(); };
   options.say = [this](const std::string& line) { control_.say(line); };
   for (const auto& text : plan_.day.probes) {

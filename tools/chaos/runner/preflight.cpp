@@ -135,6 +135,7 @@ Result<ClusterInventory> check_before_run(Connections& connections, const RunReq
   cluster.local = !request.local_cluster.empty();
   SHOAL_ASSIGN(const auto access, client::access_of(request.kubeconfig, request.context));
   if (!access.namespace_.empty()) cluster.current_namespace = access.namespace_;
+  if (!request.target.namespace_.empty()) cluster.current_namespace = request.target.namespace_;
   SHOAL_TRY(update_inventory_when_healthy(connections, plan, request.force, interrupt, cluster));
   SHOAL_TRY(check_no_faults(connections));  // a run that held the lock may have left one
   const Status fitted = fit_to_cluster(plan, cluster, request.force, [&](const auto& spec) {

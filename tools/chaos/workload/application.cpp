@@ -79,7 +79,7 @@ void Application::follow_scale(const std::string& workload, const std::stop_toke
   const std::string path = apps_path(workload.substr(space + 1, slash - space - 1),
                                      to_lower(kind) + "s" + workload.substr(slash));
   const Reply reply = connections_.send_any({.target = path, .stop = stop});
-  if (!reply.ok()) return;
+  if (!reply.ok() && reply.status != 404) return;  // a deleted one has no replicas
   const int64_t replicas = json::integer_at(json::parse_or_null(reply.body), {"spec", "replicas"});
   recorder_.with([&](Run& run) { pods_.scaled_to(workload, replicas, recorder_.now(), run); });
 }

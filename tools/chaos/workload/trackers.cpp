@@ -111,9 +111,11 @@ void PodTracker::update(const json::Value& object, bool gone, Duration now, Run&
                     home = json::text_at(metadata, "namespace");
   const std::string phase = json::text_at(object, {"status", "phase"});
   const std::string workload = workload_of_pod(metadata);
-  if (uid.empty() || gone || metadata.find("deletionTimestamp")) return remove(uid, now, run);
-  if (phase == "Succeeded") {
-    if (workload.starts_with("Pod ")) scaled_to(workload, 0, now, run);
+  if (uid.empty() || gone || metadata.find("deletionTimestamp") || phase == "Succeeded") {
+    const bool deleted_by_user =
+        has_condition(object, "Ready") && !has_condition(object, "DisruptionTarget");
+    if (workload.starts_with("Pod ") && (phase == "Succeeded" || deleted_by_user))
+      scaled_to(workload, 0, now, run);
     return remove(uid, now, run);
   }
   if (home != own_ && !pods_.contains(uid)) {
