@@ -81,6 +81,7 @@ void fields(MaybeConst<FaultRecord> auto& record, auto&& visit) {
   visit("type", record.type);
   visit("node", record.node);
   visit("target", record.target);
+  visit("container", record.container);
   visit("actorType", record.actor_type);
   visit("peers", record.peers);
   visit("partial", record.partial);

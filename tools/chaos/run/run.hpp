@@ -32,6 +32,7 @@ struct FaultRecord {
   std::string node;
   // An actor's path, a process (shoald, guard, containerd) or a pod as NAMESPACE/NAME.
   std::string target;
+  std::string container;           // of that pod; empty means all
   std::string actor_type;          // groups actors in the recovery table, for example "raft"
   std::vector<std::string> peers;  // of a link fault; empty means all other nodes
   bool partial = false;            // a CutLink in one direction, or with less than 100% loss

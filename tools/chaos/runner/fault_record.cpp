@@ -25,6 +25,7 @@ FaultRecord new_fault_record(const std::string& name, const FaultTarget& target,
   record.target = spec.pod             ? spec.pod->namespace_ + "/" + spec.pod->name
                   : spec.actor.empty() ? spec.process
                                        : spec.actor;
+  record.container = spec.container;
   record.actor_type = target.actor_type;
   record.peers = spec.peers;
   record.partial =

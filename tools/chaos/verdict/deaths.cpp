@@ -40,7 +40,14 @@ bool ends_actor(const FaultRecord& fault, const DeathRecord& death) {
 
 // A fault need not kill a container itself: it may fail its liveness probe, or end its lease.
 bool ends_container(const FaultRecord& fault, const DeathRecord& death, const Run& run) {
-  if (lane_family(fault) == "pods") return fault.target == death.pod;
+  const bool crashed =
+      death.reason == "exit code 134" || death.reason == "exit code 139";  // SIGABRT, SIGSEGV
+  const bool denies_resource =
+      fault.type == "FailVolume" || fault.type == "FillVolume" || fault.type == "StressMemory";
+  if (lane_family(fault) == "pods")
+    return fault.target == death.pod &&
+           (fault.container.empty() || fault.container == death.name) &&
+           (fault.had_effect || !fault.ended) && (!crashed || denies_resource);
   if (death.lease_bound) return true;
   const bool cuts = fault.type == "CutLink" || fault.type == "FlapLink";
   if (fault.node == death.node)
