@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <condition_variable>
+#include <set>
 
 #include "schema/base/random.hpp"
 #include "schema/base/text.hpp"
@@ -193,6 +194,26 @@ bool DatabaseClients::start() {
     threads_.emplace_back([this, client](std::stop_token stop) { keep_reading(client, stop); });
   }
   return true;
+}
+
+bool DatabaseClients::await_recovery() {
+  const Duration began = now(), deadline = began + setup_.recovery + setup_.commands.every;
+  std::set<std::pair<uint64_t, DatabaseVerb>> working;
+  DatabaseCall failure;
+  do {
+    const std::lock_guard lock(mutex_);
+    for (auto call = history_.calls.rbegin();
+         call != history_.calls.rend() && call->answered >= began; ++call) {
+      if (call->end == CommandEnd::ok)
+        working.emplace(call->client, call->verb);
+      else if (call->answered > failure.answered)
+        failure = *call;
+    }
+    if (working.size() == threads_.size()) return true;
+  } while (may_retry(failure, deadline));
+  if (!setup_.abandoned.stop_requested())
+    report("the commands do not work again after a step: " + failure.output);
+  return false;
 }
 
 void DatabaseClients::finish(bool verify) {

@@ -29,6 +29,8 @@ class DatabaseClients {
 
   // Returns false unless each client can write a key and read it. history() then has the reason.
   bool start();
+  // Waits until each writer and reader has succeeded again. Returns false like start().
+  bool await_recovery();
   // Stops the clients. With `verify`, waits until they can write again, and reads all keys.
   void finish(bool verify);
   DatabaseHistory history() const;

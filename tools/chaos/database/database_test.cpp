@@ -49,6 +49,24 @@ TEST(ChaosDatabase, only_a_fault_excuses_a_hang_and_a_power_cut_must_discard_wri
   EXPECT_EQ(database_outcomes({}, 11, {{.type = "PowerOff", .began = 1s}}), "inconclusive held");
 }
 
+TEST(ChaosDatabase, a_series_of_failures_must_begin_with_a_fault) {
+  std::vector<DatabaseCall> calls{call_of_key(DatabaseVerb::read, 11, 2, 3)};
+  for (const int at : {20, 40, 50, 60})
+    calls.push_back(call_of_key(DatabaseVerb::read, 0, at, at + 1, CommandEnd::failed));
+  EXPECT_EQ(database_outcomes(calls, 11, {{.requested = 19s, .ended = 22s}}), "held held");
+  EXPECT_EQ(database_outcomes(calls, 11, {{.requested = 55s}}), "inconclusive inconclusive");
+}
+
+TEST(ChaosDatabase, one_that_stays_read_only_has_not_recovered) {
+  DatabaseClients clients({.commands = {.write = "[ $KEY = k1 ]",
+                                        .read = "echo 11 | grep ^${KEY#k}1 || :",
+                                        .clients = 1},
+                           .key_prefix = "k",
+                           .recovery = 300ms});
+  ASSERT_TRUE(clients.start());
+  EXPECT_FALSE(clients.await_recovery());
+}
+
 TEST(ChaosDatabase, a_command_that_does_not_work_is_reported_with_its_output) {
   const std::pair<DatabaseCommands, const char*> cases[] = {
       {{"true", "echo 'what?'"}, "no value of this key: what?"},

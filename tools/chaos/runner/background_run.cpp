@@ -96,7 +96,7 @@ Status Runner::prepare_and_run() {
     const std::jthread judge_thread(
         [&](std::stop_token stop) { judge_meanwhile(injector, *workload, stop); });
     run_steps({plan_, request_.force, std::move(cluster), *connections_, control_, injector,
-               *halt_monitor, *workload});
+               *halt_monitor, *workload, database_});
   }
   if (database_) database_->finish(!control_.halted().stop_requested());
   halt_monitor.reset();

@@ -58,6 +58,8 @@ void StepRunner::await_recovery() {
     control.halt(RunEnd::aborted,
                  fmt::format("there was no recovery within {}: {}",
                              duration_text(plan.day.limits.recovery), fmt::join(remaining, "; ")));
+  else if (database && !database->await_recovery())
+    control.halt(RunEnd::aborted, "the database, or a command for it, no longer works");
   else if (const Duration took = control.now() - began; took >= remarkable_recovery)
     control.say("     steady after " + tenths_text(took));
 }

@@ -2,6 +2,7 @@
 // StepRunner carries out the steps of a plan: it chooses the targets, has them injected, and waits
 // for the recovery. A step that fails halts the run. Not thread safe.
 
+#include "tools/chaos/database/database_clients.hpp"
 #include "tools/chaos/runner/halt_monitor.hpp"
 #include "tools/chaos/search/explorer.hpp"
 #include "tools/chaos/workload/workload.hpp"
@@ -18,6 +19,7 @@ struct StepRunner {
   Injector& injector;
   const HaltMonitor& halt_monitor;
   Workload& workload;
+  std::optional<DatabaseClients>& database;
   json::Array carried_out = {};  // see record_step()
 
   // Blocks until the plan is finished or the run is halted. Returns the steps of a preset that it

@@ -12,6 +12,7 @@ namespace shoal::chaos {
 namespace {
 
 constexpr Duration hang_excused_after_fault = 10s;
+constexpr int unexplained_failures_max = 3;  // in a row
 
 using KeyCalls = std::vector<const DatabaseCall*>;
 
@@ -76,6 +77,8 @@ void check_writes_of_key(const Run& run, const KeyCalls& calls, Verdict& verdict
 
 // Returns why the history cannot show that a property holds, or an empty string.
 std::string doubt_about_commands(const Run& run) {
+  // For each writer and reader that has succeeded since a fault last made it fail.
+  std::map<std::pair<uint64_t, DatabaseVerb>, int> failures;
   for (const DatabaseCall& call : run.database.calls) {
     const auto explains = [&](const FaultRecord& fault) {
       return fault.requested <= call.answered &&
@@ -85,6 +88,13 @@ std::string doubt_about_commands(const Run& run) {
       return "a command does not work: " + database_call_text(run, call);
     if (call.end == CommandEnd::unanswered && std::ranges::none_of(run.faults, explains))
       return "no fault explains why a command gave no answer: " + database_call_text(run, call);
+    const std::pair sender(call.client, call.verb);
+    if (call.end == CommandEnd::ok)
+      failures[sender] = 0;
+    else if (std::ranges::any_of(run.faults, explains))
+      failures.erase(sender);
+    else if (failures.contains(sender) && ++failures[sender] == unexplained_failures_max)
+      return "no fault explains why a command keeps failing: " + database_call_text(run, call);
   }
   return run.database.problem;
 }
