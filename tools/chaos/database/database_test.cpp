@@ -19,6 +19,7 @@ std::string database_outcomes(std::vector<DatabaseCall> calls, std::optional<uin
   Run run;
   run.database = {"k", "", calls};
   run.faults = faults;
+  run.host_paths["n2"] = "shop/db";
   run.end = RunEnd::completed;
   const auto verdicts = judge_database(run);
   return std::string(outcome_name(verdicts[0].outcome)) + " " +
@@ -47,6 +48,10 @@ TEST(ChaosDatabase, only_a_fault_excuses_a_hang_and_a_power_cut_must_discard_wri
   EXPECT_EQ(database_outcomes({hang}, 11, {{.ended = 35s}}), "held held");
   EXPECT_EQ(database_outcomes({hang}, 11, {{.ended = 5s}}), "inconclusive inconclusive");
   EXPECT_EQ(database_outcomes({}, 11, {{.type = "PowerOff", .began = 1s}}), "inconclusive held");
+  FaultRecord cut{.type = "PowerOff", .began = 1s, .counters = {{"discardedBytes", 1}}};
+  EXPECT_EQ(database_outcomes({}, 11, {cut}), "held held");
+  cut.node = "n2";
+  EXPECT_EQ(database_outcomes({}, 11, {cut}), "inconclusive held");
 }
 
 TEST(ChaosDatabase, a_series_of_failures_must_begin_with_a_fault) {

@@ -280,6 +280,7 @@ void fields(MaybeConst<Run> auto& record, auto&& visit) {
   visit("convergences", record.convergences);
   visit("baseline", record.baseline);
   visit("workloads", record.workloads);
+  visit("hostPaths", record.host_paths);
   visit("deaths", record.deaths);
   visit("overloads", record.overloads);
   visit("alerts", record.alerts);

@@ -297,6 +297,7 @@ struct Run {
   std::vector<Convergence> convergences;
   Period baseline;  // in which the application was measured before the first fault
   std::vector<WorkloadRecord> workloads;
+  std::map<std::string, std::string> host_paths;  // by node: a pod with a writable hostPath
   Deaths deaths;
   std::vector<Period> overloads;  // in which the runner's machine was short of CPU time
   std::vector<Alert> alerts;

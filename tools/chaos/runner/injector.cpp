@@ -163,8 +163,9 @@ Status Injector::power_cycle(Injection& injection) {
   record.evidence = fmt::format("killed {} processes", loss.processes);
   if (loss.unsynced_bytes) {
     record.counters["discardedBytes"] = *loss.unsynced_bytes;
-    record.evidence += fmt::format(", and discarded all unsynced writes (at least {} KiB)",
-                                   *loss.unsynced_bytes / 1024);
+    record.evidence +=
+        fmt::format(", and discarded all unsynced writes of the node's disk (at least {} KiB)",
+                    *loss.unsynced_bytes / 1024);
   } else {
     record.evidence += "; unsynced writes survive, because the node has no disk of its own";
   }

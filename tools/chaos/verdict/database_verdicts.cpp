@@ -100,9 +100,14 @@ std::string doubt_about_commands(const Run& run) {
 }
 
 std::string doubt_about_durability(const Run& run, const Verdict& kept) {
-  for (const FaultRecord& fault : run.faults)
-    if (fault.type == "PowerOff" && fault.began && !fault.counters.contains("discardedBytes"))
+  for (const FaultRecord& fault : run.faults) {
+    if (fault.type != "PowerOff" || !fault.began) continue;
+    if (!fault.counters.contains("discardedBytes"))
       return fault.node + " has no disk of its own, so its unsynced writes survived PowerOff";
+    if (run.host_paths.contains(fault.node))
+      return "PowerOff keeps the unsynced writes in the hostPath of " +
+             run.host_paths.at(fault.node) + "; use a claim";
+  }
   if (kept.unchecked == 0 || run.end == RunEnd::running) return "";
   return count_of(kept.unchecked, "write") + " could not be read back at the end";
 }

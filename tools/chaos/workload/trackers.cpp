@@ -49,6 +49,17 @@ Duration readiness_lag_of(const json::Value& pod) {
   return 1s * seconds;
 }
 
+bool has_writable_host_path(const json::Value& pod) {
+  std::set<std::string> writable;
+  for (const auto& container : json::list_at(pod, {"spec", "containers"}))
+    for (const auto& mount : json::list_at(container, "volumeMounts"))
+      if (!json::is_true_at(mount, {"readOnly"})) writable.insert(json::text_at(mount, "name"));
+  return std::ranges::any_of(
+      json::list_at(pod, {"spec", "volumes"}), [&](const json::Value& volume) {
+        return volume.find("hostPath") && writable.contains(json::text_at(volume, "name"));
+      });
+}
+
 // A program may exit while its volume or its network fails. Its next start decides.
 bool was_disturbed(const std::string& pod, Duration at, const std::vector<FaultRecord>& faults) {
   return std::ranges::any_of(faults, [&](const FaultRecord& fault) {
@@ -128,6 +139,7 @@ void PodTracker::update(const json::Value& object, bool gone, Duration now, Run&
                  .first->second;
   pod.node = json::text_at(object, {"spec", "nodeName"});
   if (home != own_) pod.readiness_lag = readiness_lag_of(object);
+  if (home != own_ && has_writable_host_path(object)) run.host_paths[pod.node] = pod.name;
   note_ends(object, pod, now, run);
   set_ready(pod, has_condition(object, "Ready"), now, run);
   pod.trouble = pod_trouble(object);

@@ -243,6 +243,7 @@ void RunningWorkload::fill(Run& run) const {
     run.verdicts = own.verdicts;
     run.lifetimes = own.lifetimes;
     run.probes = own.probes;
+    run.host_paths = own.host_paths;
     run.convergences = own.convergences;
     run.unavailable = own.unavailable;
     run.baseline = own.baseline;
