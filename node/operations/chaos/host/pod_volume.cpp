@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "node/network/kernel/scripts.hpp"
+#include "node/operations/chaos/host/container_path.hpp"
 #include "node/operations/chaos/host/injections.hpp"
 #include "node/operations/chaos/host/pod_faults.hpp"
 #include "node/runtime/process/process_runtime.hpp"
@@ -31,9 +32,8 @@ std::string mounts_of_volume(const RunningPod& pod, const std::string& volume) {
   for (const RunningContainer& container : pod.containers)
     for (const auto& mount : container.object->volumeMounts) {
       if (mount.name != volume || mount.mountPath.find('\n') != std::string::npos) continue;
-      const auto path = fmt::format("/proc/{}/root/{}", container.oldest.pid, mount.mountPath);
       struct statx root;
-      if (statx(AT_FDCWD, path.c_str(), AT_STATX_DONT_SYNC, STATX_INO, &root) == 0)
+      if (chaos::stat_in_container(container.oldest.pid, mount.mountPath.c_str(), root))
         lines += fmt::format("\n{}\n{}:{}:{}", mount.mountPath, root.stx_dev_major,
                              root.stx_dev_minor, root.stx_ino);
     }

@@ -24,6 +24,7 @@
 #include <set>
 
 #include "node/guard/process_id.hpp"
+#include "node/operations/chaos/host/container_path.hpp"
 #include "node/runtime/shim/host/subfolders.hpp"
 
 namespace {
@@ -173,7 +174,8 @@ bool Tracer::affects(pid_t thread) const {
   if (!call || !describe(process + "/fd/" + to_string(call->fd), file)) return false;
   if (!S_ISREG(file.stx_mode) && !S_ISDIR(file.stx_mode)) return false;
   for (char** mount = mounts_; mount[0] && mount[1]; mount += 2) {
-    if (!describe(process + "/root/" + mount[0], root) || root.stx_mnt_id != file.stx_mnt_id)
+    if (!shoal::chaos::stat_in_container(thread, mount[0], root) ||
+        root.stx_mnt_id != file.stx_mnt_id)
       continue;
     // Another container can have another volume at this path.
     if (mount[1] == to_string(root.stx_dev_major) + ":" + to_string(root.stx_dev_minor) + ":" +
