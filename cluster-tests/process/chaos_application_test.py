@@ -44,7 +44,7 @@ class ChaosApplication(unittest.TestCase):
 
     def run_chaos(self, day, *options, at_first_fault=lambda: None):
         """Returns the report, and its verdicts by their IDs."""
-        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-test-")))
+        self.folder = folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-test-")))
         (folder / "day.yaml").write_text(day)
         command = self.cluster.command("chaos", "run", folder / "day.yaml", "--force", "--out", folder, "-o", "json", *options)
         with (open(folder / "report.json", "w") as output,
@@ -68,6 +68,13 @@ class ChaosApplication(unittest.TestCase):
         self.assertIn(f"killed by the Fault {fault['name']}", self.cluster.attempt("timeline", "deployment/fragile").stdout)
         until("an Event reports the crash",
               lambda: self.api.get("/api/v1/namespaces/default/events?fieldSelector=reason=ContainerCrashed")["items"])
+
+        self.assertIn("has only 2 of 3 pods ready; repair it", self.cluster.attempt("chaos", "shrink", self.folder).stderr)
+        record = self.folder / "run.json"
+        record.write_text(record.read_text().replace(self.cluster.name, "staging"))
+        elsewhere = subprocess.run([SHOAL, "chaos", "shrink", record], capture_output=True, text=True, check=False,
+                                   env={**self.cluster.environment, "KUBECONFIG": str(self.cluster.kubeconfig)})
+        self.assertIn("the run was recorded on staging", elsewhere.stderr)
 
     def test_an_error_in_the_baseline_does_not_excuse_later_ones(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-test-")))

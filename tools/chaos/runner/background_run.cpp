@@ -46,6 +46,7 @@ class Runner final : public BackgroundRun {
   Status prepare_and_run();
   Result<std::unique_ptr<Workload>> start_workload(const ClusterInventory& cluster,
                                                    const Injector& injector);
+  void halt_if_damaged(const Workload& workload);
   void start_database();
   void run_steps(StepRunner steps);
   void describe_run(const ClusterInventory& cluster);
@@ -86,11 +87,16 @@ Status Runner::prepare_and_run() {
   SHOAL_ASSIGN(ClusterInventory cluster,
                check_before_run(*connections_, request_, plan_, control_.halted()));
   describe_run(cluster);
+  if (!request_.expected_cluster.empty() && request_.expected_cluster != description_.cluster)
+    return {Code::bad_request, fmt::format("the run was recorded on {}, and this is {}; choose the "
+                                           "cluster with --name or --context",
+                                           request_.expected_cluster, description_.cluster)};
   Injector injector(*connections_, control_, request_.local_cluster);
   std::optional<HaltMonitor> halt_monitor;
   halt_monitor.emplace(*connections_, control_, injector, cluster.nodes, request_.local_cluster);
   SHOAL_ASSIGN(const auto workload, start_workload(cluster, injector));
   cluster.workload_namespace = workload->namespace_name();
+  halt_if_damaged(*workload);
   if (plan_.day.database) start_database();
   {
     const std::jthread judge_thread(
@@ -102,6 +108,16 @@ Status Runner::prepare_and_run() {
   halt_monitor.reset();
   finish(injector, *workload);
   return {};
+}
+
+void Runner::halt_if_damaged(const Workload& workload) {
+  Run baseline;
+  workload.fill(baseline);
+  for (const auto& [name, counts] : baseline.workloads)
+    if (const auto expected = request_.expected_pods.find(name);
+        expected != request_.expected_pods.end() && counts.front().wanted < expected->second)
+      control_.halt(RunEnd::aborted, fmt::format("{} has only {} of {} pods ready; repair it first",
+                                                 name, counts.front().wanted, expected->second));
 }
 
 void Runner::start_database() {

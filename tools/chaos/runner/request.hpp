@@ -1,6 +1,7 @@
 #pragma once
 // RunRequest is what a user asks of `shoal chaos run`.
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -30,6 +31,9 @@ struct RunRequest {
   std::vector<std::string> probes;  // in addition to those of the game day
   std::string image;                // of the workload; empty: the default
   RunTarget target;
+  // For a replay. The run injects nothing into another cluster, or if a workload has fewer pods.
+  std::string expected_cluster;
+  std::map<std::string, uint64_t> expected_pods;
   bool explores = false;  // draws its steps; the preset or game day only contributes to them
   bool force = false;
   bool stop_on_violation = false;

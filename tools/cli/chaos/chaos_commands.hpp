@@ -20,6 +20,8 @@ Result<int> run_chaos_stop(const Arguments& arguments);
 // Returns a request without a game day and a cluster.
 Result<chaos::RunRequest> read_run_options(const Arguments& arguments);
 Status find_run_cluster(const Arguments& arguments, chaos::RunRequest& request);
+// Returns the given options that choose a cluster, each after a space.
+std::string cluster_flags(const Arguments& arguments);
 // A cluster that does not answer is not the user's mistake, so it gives exit_inconclusive.
 Result<int> failed_before_run(const Status& status);
 

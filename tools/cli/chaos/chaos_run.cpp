@@ -116,6 +116,13 @@ Status find_run_cluster(const Arguments& arguments, chaos::RunRequest& request) 
   return {};
 }
 
+std::string cluster_flags(const Arguments& arguments) {
+  std::string flags;
+  for (const char* name : {"name", "context", "kubeconfig", "data-dir"})
+    if (arguments.has(name)) flags += fmt::format(" --{} {}", name, arguments.get(name));
+  return flags;
+}
+
 Result<int> failed_before_run(const Status& status) {
   if (status.code() != Code::unavailable && status.code() != Code::timeout) return status;
   say(status.message());
@@ -175,8 +182,8 @@ Result<int> run_chaos_run(const Arguments& arguments) {
   if (output.saved.ok()) {
     say(fmt::format("wrote {0}/report.html and {0}/run.json", output.folder));
     if (output.code == 1)
-      say(fmt::format("`shoal chaos shrink {}/run.json` finds the faults that matter",
-                      output.folder));
+      say(fmt::format("`shoal chaos shrink {}/run.json{}` finds the faults that matter",
+                      output.folder, cluster_flags(arguments)));
     return output.code;
   }
   say("cannot save the results: " + output.saved.message());

@@ -111,7 +111,8 @@ std::string options_to_repeat(const chaos::RunRequest& request) {
 }
 
 Result<int> report_shrunk(const chaos::Shrunk& shrunk, const ShrinkTrials& trials,
-                          const FirstViolation& violation, const std::string& path, bool as_json) {
+                          const FirstViolation& violation, const std::string& path,
+                          const Arguments& arguments) {
   if (!trials.ended.ok()) say("cannot continue: " + trials.ended.message());
   if (shrunk.schedule.empty()) {
     SHOAL_TRY(trials.ended.code() == Code::unavailable ? Status() : trials.ended);
@@ -127,17 +128,20 @@ Result<int> report_shrunk(const chaos::Shrunk& shrunk, const ShrinkTrials& trial
                     {"violations", shrunk.violations},
                     {"complete", shrunk.complete},
                     {"gameDay", text}};
-  print(as_json ? json::print(document) + "\n" : chaos::printable_text(text));
+  print(arguments.json() ? json::print(document) + "\n" : chaos::printable_text(text));
   SHOAL_TRY(create_folder_of(path));
   SHOAL_TRY(save_text(text, path));
   say(fmt::format("wrote {0}; run it with `shoal chaos run {0}{1}`", path,
-                  options_to_repeat(trials.request)));
+                  cluster_flags(arguments) + options_to_repeat(trials.request)));
   return shrunk.violations > 0 ? 0 : exit_inconclusive;
 }
 
 Status prepare_trials(const Arguments& arguments, const chaos::Run& run,
                       chaos::RunRequest& request) {
   SHOAL_TRY(find_run_cluster(arguments, request));
+  if (cluster_flags(arguments).empty()) request.expected_cluster = run.cluster;
+  for (const auto& [name, counts] : run.workloads)
+    if (!counts.empty()) request.expected_pods[name] = counts.back().wanted;
   const json::Value& recorded = json::at(run.plan, "replay");
   if (request.image.empty()) request.image = json::text_at(recorded, "image");
   request.game_day_file = "the steps of the run";
@@ -182,7 +186,7 @@ Result<int> run_chaos_shrink(const Arguments& arguments) {
     return chaos::runner_now() < limit ? trials.run(schedule) : chaos::TrialResult::unavailable;
   };
   const chaos::Shrunk shrunk = chaos::shrink(*replay, search, measure);
-  return report_shrunk(shrunk, trials, violation, path, arguments.json());
+  return report_shrunk(shrunk, trials, violation, path, arguments);
 }
 
 }  // namespace shoal::cli
