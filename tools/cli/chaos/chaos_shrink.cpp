@@ -55,7 +55,7 @@ struct ShrinkTrials {
   bool reproduced = false;
   Status ended = {};  // why no more trials are possible
 
-  chaos::TrialResult run(const chaos::Schedule& schedule) {
+  chaos::TrialResult run(const chaos::Schedule& schedule, bool searches) {
     request.game_day = chaos::game_day_text(settings, schedule);
     for (int attempt = 1; ended.ok(); ++attempt) {
       const auto violated = run_once();
@@ -67,7 +67,7 @@ struct ShrinkTrials {
       if (violated.ok())
         return *violated ? chaos::TrialResult::violated : chaos::TrialResult::not_violated;
       // A step may depend on one that was removed.
-      if (reproduced && violated.status().code() == Code::invalid)
+      if (searches && reproduced && violated.status().code() == Code::invalid)
         return chaos::TrialResult::not_violated;
       if (attempt == unjudged_trials_max) ended = violated.status();
     }
@@ -181,9 +181,10 @@ Result<int> run_chaos_shrink(const Arguments& arguments) {
                   count_faults(replay->by_selector)));
   ShrinkTrials trials{std::move(request), replay->settings, violation.id};
   const MonoTime limit = chaos::runner_now() + length;
-  const auto measure = [&](const chaos::Schedule& schedule) { return trials.run(schedule); };
+  const auto measure = [&](const chaos::Schedule& schedule) { return trials.run(schedule, false); };
   const auto search = [&](const chaos::Schedule& schedule) {
-    return chaos::runner_now() < limit ? trials.run(schedule) : chaos::TrialResult::unavailable;
+    return chaos::runner_now() < limit ? trials.run(schedule, true)
+                                       : chaos::TrialResult::unavailable;
   };
   const chaos::Shrunk shrunk = chaos::shrink(*replay, search, measure);
   return report_shrunk(shrunk, trials, violation, path, arguments);
