@@ -37,6 +37,10 @@ FirstViolation first_violation(const chaos::Run& run) {
     for (const auto& finding : verdict.findings) {
       Duration shown = finding.at.value_or(run.elapsed);
       for (const auto& line : finding.witness) shown = std::max(shown, line.at.value_or(shown));
+      // Only the final read shows a lost write, but the next fault is the likely cause.
+      if (verdict.id == chaos::property::database_writes_kept)
+        for (const auto& fault : run.faults)
+          if (fault.requested > finding.at) shown = std::min(shown, fault.requested);
       at = std::min(at, shown);
     }
     const bool together = at + same_cause_within > first.at && at - same_cause_within < first.at;
