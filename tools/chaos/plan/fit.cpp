@@ -32,6 +32,8 @@ bool is_one_of(const std::string& type, std::initializer_list<std::string_view> 
 
 bool disables_node(const live::FaultSpec& spec) {
   if (is_one_of(spec.type, {"KillProcess", "StopProcess"})) return spec.process == "shoald";
+  if (is_one_of(spec.type, {"SuspendActor", "SpinActor", "DropMessages"}))
+    return spec.actor == spec.node + "/raft";
   return is_one_of(spec.type, {"CrashProcess", "PauseNode", "CutLink", "FlapLink", "HangDisk",
                                "FillDisk", "FailDisk", power_off_type});
 }
