@@ -44,6 +44,12 @@ Result<doctor::Findings> ask_nodes(const Arguments& arguments, const std::string
   for (const auto& node : json::list_at(list, "items"))
     if (only.empty() || json::text_at(json::at(node, "metadata"), "name") == only)
       findings.push_back(finding_of_node(node));
+  if (const auto current = session.send("GET", "/api/v1/nodes?limit=1"); !current.ok()) {
+    std::erase_if(findings, [](const auto& each) { return each.level == FindingLevel::ok; });
+    findings.push_back({"quorum", FindingLevel::error,
+                        "the state of the nodes is unknown: " + current.status().message(),
+                        "run `shoal status`, and start the nodes that are down"});
+  }
   return findings;
 }
 
