@@ -183,7 +183,8 @@ Result<std::unique_ptr<Workload>> Runner::start_workload(const ClusterInventory&
   options.application_namespace = request_.target.namespace_;
   for (const GameStep& step : plan_.day.steps)
     for (const FaultTemplate& fault : step.faults)
-      if (!fault.select.pod_namespace.empty() && fault.select.pod_namespace != request_.target.namespace_)
+      if (!fault.select.pod_namespace.empty() &&
+          fault.select.pod_namespace != request_.target.namespace_)
         options.application_namespace.clear();
   options.faults = [&injector] { return injector.records(); };
   options.say = [this](const std::string& line) { control_.say(line); };

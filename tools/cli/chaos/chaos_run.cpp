@@ -118,7 +118,7 @@ Status find_run_cluster(const Arguments& arguments, chaos::RunRequest& request) 
 
 std::string cluster_flags(const Arguments& arguments) {
   std::string flags;
-  for (const char* name : {"name", "context", "kubeconfig", "data-dir"})
+  for (const char* name : {"name", "context", "kubeconfig", "data-dir", "config", "at"})
     if (arguments.has(name)) flags += fmt::format(" --{} {}", name, arguments.get(name));
   return flags;
 }
