@@ -125,7 +125,7 @@ JUDGES = [
           "cluster-tests/process/soak --hours 1", r"^\d+ minutes, \d+ nodes"),
     Judge("chaos-hour", 63, "an hour of chaos on three nodes with containerd",
           'cluster-tests/process/long_chaos --minutes 60 --out "$OUT"', CHAOS),
-    Judge("chaos-explore", 130, "two hours of drawn faults, with workers and PostgreSQL on a replicated volume",
+    Judge("explore", 130, "two hours of drawn faults, with workers and PostgreSQL on a replicated volume",
           'tools/setup --for long; cluster-tests/storage/explore --minutes 120 --out "$OUT"',
           r"[1-9]\d* properties held under [\d,]+ faults"),
     Judge("chaos-faults-end", 10, "faults end on time, whichever processes are killed",
