@@ -190,6 +190,9 @@ class FailingClusterTest(PageTest):
         self.browser.wait_for("#banner", "the replica of n3")
         self.browser.wait_for(".next-steps", "Start or reconnect n1 and n2.")
         self.browser.wait_for(".hero", "Since about")
+        advice = self.cluster.attempt("doctor").stdout
+        self.assertIn("the state of the nodes is unknown", advice)
+        self.assertNotIn("has found no problem", advice)
         self.assertEqual(self.browser.texts(".host .chip"), [])
         self.assertEqual(self.browser.texts(".host:is([data-key=n1], [data-key=n2]) .mark.good"), [])
         self.visit("object?resource=deployments.apps&namespace=default&name=stuck")
