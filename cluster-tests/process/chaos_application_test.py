@@ -79,7 +79,7 @@ class ChaosApplication(unittest.TestCase):
     def test_an_error_in_the_baseline_does_not_excuse_later_ones(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-test-")))
         (folder / "probe").write_text(f"cd {folder}; echo >> calls; n=$(wc -l < calls); [ $n != 6 ] && [ ! -e broken -o $((n % 3)) = 0 ]")
-        _, verdicts = self.run_chaos("{limits: {recovery: 10s}, steps: [{fault: KillActor, node: n1, actor: controllers}, {wait: 2s}]}",
+        _, verdicts = self.run_chaos("{limits: {recovery: 10s}, steps: [{fault: KillActor, node: n1, actor: controllers, duration: 1m}]}",
                                      "--probe", f"sh {folder}/probe every=500ms gap<1m", at_first_fault=(folder / "broken").touch)
         self.assertEqual(verdicts["application-recovers"]["outcome"], "violated")
 
