@@ -116,8 +116,9 @@ void Runner::halt_if_damaged(const Workload& workload) {
   for (const auto& [name, counts] : baseline.workloads)
     if (const auto expected = request_.expected_pods.find(name);
         expected != request_.expected_pods.end() && counts.front().wanted < expected->second)
-      control_.halt(RunEnd::aborted, fmt::format("{} has only {} of {} pods ready; repair it first",
-                                                 name, counts.front().wanted, expected->second));
+      control_.halt(RunEnd::aborted,
+                    fmt::format("{} has only {} of {} pods ready; repair it, or pass --force", name,
+                                counts.front().wanted, expected->second));
 }
 
 void Runner::start_database() {

@@ -19,7 +19,8 @@ namespace {
 
 constexpr Duration shrink_length = 15min;
 constexpr Duration same_cause_within = 5s;
-constexpr int unjudged_trials_max = 3;  // in a row
+constexpr Duration unsynced_for_max = 1min;  // Linux writes data back after about 30 s
+constexpr int unjudged_trials_max = 3;       // in a row
 
 struct FirstViolation {
   std::string id, title;
@@ -37,10 +38,11 @@ FirstViolation first_violation(const chaos::Run& run) {
     for (const auto& finding : verdict.findings) {
       Duration shown = finding.at.value_or(run.elapsed);
       for (const auto& line : finding.witness) shown = std::max(shown, line.at.value_or(shown));
-      // Only the final read shows a lost write, but the next fault is the likely cause.
+      // Only the final read shows a lost write, but a fault soon after the write has caused it.
       if (verdict.id == chaos::property::database_writes_kept)
         for (const auto& fault : run.faults)
-          if (fault.requested > finding.at) shown = std::min(shown, fault.requested);
+          if (fault.requested - unsynced_for_max > finding.at)
+            shown = std::min(shown, fault.requested);
       at = std::min(at, shown);
     }
     const bool together = at + same_cause_within > first.at && at - same_cause_within < first.at;
@@ -145,7 +147,7 @@ Status prepare_trials(const Arguments& arguments, const chaos::Run& run,
   SHOAL_TRY(find_run_cluster(arguments, request));
   if (cluster_flags(arguments).empty()) request.expected_cluster = run.cluster;
   for (const auto& [name, counts] : run.workloads)
-    if (!counts.empty()) request.expected_pods[name] = counts.back().wanted;
+    if (!counts.empty() && !request.force) request.expected_pods[name] = counts.back().wanted;
   const json::Value& recorded = json::at(run.plan, "replay");
   if (request.image.empty()) request.image = json::text_at(recorded, "image");
   request.game_day_file = "the steps of the run";
