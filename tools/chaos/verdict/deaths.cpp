@@ -38,16 +38,21 @@ bool ends_actor(const FaultRecord& fault, const DeathRecord& death) {
          is_at_or_below(death.name, fault.target);
 }
 
+// A program may crash when it lacks a resource, and its watchdog may abort it when it is slow.
+bool may_cause_exit(const FaultRecord& fault, const DeathRecord& death) {
+  const bool aborted = death.reason == "exit code 134", segfault = death.reason == "exit code 139";
+  if (!aborted && !segfault) return true;
+  if (!fault.container.empty() && fault.container != death.name) return false;
+  const std::string& type = fault.type;
+  return type == "FailVolume" || type == "FillVolume" || type == "StressMemory" ||
+         (aborted && (type == "FreezePod" || type == "SlowVolume"));
+}
+
 // A fault need not kill a container itself: it may fail its liveness probe, or end its lease.
 bool ends_container(const FaultRecord& fault, const DeathRecord& death, const Run& run) {
-  const bool crashed =
-      death.reason == "exit code 134" || death.reason == "exit code 139";  // SIGABRT, SIGSEGV
-  const bool denies_resource =
-      fault.type == "FailVolume" || fault.type == "FillVolume" || fault.type == "StressMemory";
   if (lane_family(fault) == "pods")
-    return fault.target == death.pod &&
-           (fault.container.empty() || fault.container == death.name) &&
-           (fault.had_effect || !fault.ended) && (!crashed || denies_resource);
+    return fault.target == death.pod && (fault.had_effect || !fault.ended) &&
+           may_cause_exit(fault, death);
   if (death.lease_bound) return true;
   const bool cuts = fault.type == "CutLink" || fault.type == "FlapLink";
   if (fault.node == death.node)

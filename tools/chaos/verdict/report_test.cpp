@@ -370,8 +370,11 @@ TEST_F(Judging, a_fault_explains_only_the_deaths_that_it_can_cause) {
   EXPECT_EQ(with({container, "c", "n2", "", during, "shop/db-1", true}), "held");
   EXPECT_EQ(with({container, "c", "n2", "", during, "chaos/web-a"}), "no-crashes");
   EXPECT_EQ(with({container, "c", "n3", "exit code 139", during, "shop/db-0"}), "containers-stay");
+  run.faults.back().type = "FreezePod";
+  EXPECT_EQ(with({container, "c", "n3", "exit code 134", during, "shop/db-0"}), "held");
   run.faults.back().container = "sidecar";
-  EXPECT_EQ(with({container, "c", "n3", "", during, "shop/db-0"}), "containers-stay");
+  EXPECT_EQ(with({container, "c", "n3", "exit code 1", during, "shop/db-0"}), "held");
+  EXPECT_EQ(with({container, "c", "n3", "exit code 134", during, "shop/db-0"}), "containers-stay");
   run.deaths = {.missed = 1, .nodes = 3};
   EXPECT_EQ(result(), "held") << "that was n1/raft";
   run.deaths.missed = 2;
