@@ -159,7 +159,7 @@ void PodTracker::note_ends(const json::Value& object, Pod& pod, Duration now, Ru
       const int64_t code = json::integer_at(end, "exitCode");
       const std::string name = json::text_at(container, "name");
       const bool oom = json::text_at(end, "reason") == "OOMKilled";
-      const bool late = restarts >= long_backoff_restarts && !state.find("running");
+      const bool late = ends > long_backoff_restarts;
       pod.awaits_late_restart |= late;
       pod.backs_off |= late && code == killed_exit_code && !oom;
       pod.simulated |= json::text_at(container, "containerID").starts_with("simulated:");

@@ -73,6 +73,8 @@ TEST_F(TrackedPods, a_backoff_is_excused_if_the_container_ended_during_a_fault) 
   see("a", 45s, 4, false);
   EXPECT_TRUE(tracker.shortages(110s, run.faults).at(0).backs_off);
   EXPECT_FALSE(tracker.shortages(110s, run.faults).at(0).crashing);
+  see("a", 120s, 5, true);
+  EXPECT_FALSE(tracker.shortages(121s, run.faults).at(0).crashing);
   see("a", 125s, 5, false);
   EXPECT_TRUE(tracker.shortages(130s, run.faults).at(0).crashing);
 }
