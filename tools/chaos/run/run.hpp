@@ -297,7 +297,8 @@ struct Run {
   std::vector<Convergence> convergences;
   Period baseline;  // in which the application was measured before the first fault
   std::vector<WorkloadRecord> workloads;
-  std::map<std::string, std::string> host_paths;  // by node: a pod with a writable hostPath
+  // By node, or "" for any node: a pod or a claim that can write to a folder of the host.
+  std::map<std::string, std::string> host_paths;
   Deaths deaths;
   std::vector<Period> overloads;  // in which the runner's machine was short of CPU time
   std::vector<Alert> alerts;

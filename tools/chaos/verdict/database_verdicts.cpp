@@ -104,9 +104,11 @@ std::string doubt_about_durability(const Run& run, const Verdict& kept) {
     if (fault.type != "PowerOff" || !fault.began) continue;
     if (!fault.counters.contains("discardedBytes"))
       return fault.node + " has no disk of its own, so its unsynced writes survived PowerOff";
-    if (run.host_paths.contains(fault.node))
-      return "PowerOff keeps the unsynced writes in the hostPath of " +
-             run.host_paths.at(fault.node) + "; use a claim";
+    for (const auto& [node, user] : run.host_paths)
+      if (node.empty() || node == fault.node)
+        return user +
+               " uses a folder of the host, where PowerOff keeps unsynced writes; use the class "
+               "local-path";
   }
   if (kept.unchecked == 0 || run.end == RunEnd::running) return "";
   return count_of(kept.unchecked, "write") + " could not be read back at the end";

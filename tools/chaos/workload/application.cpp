@@ -52,6 +52,9 @@ Status Application::measure_baseline(const std::stop_token& interrupt) {
   }
   SHOAL_TRY(probes);
   note_recovery();
+  const Reply volumes =
+      connections_.send_any({.target = "/api/v1/persistentvolumes", .stop = interrupt});
+  recorder_.with([&](Run& run) { pods_.note_volumes(json::parse_or_null(volumes.body), run); });
   recorder_.with([&](Run& run) { run.baseline = {began, recorder_.now()}; });
   return {};
 }

@@ -139,11 +139,23 @@ void PodTracker::update(const json::Value& object, bool gone, Duration now, Run&
                  .first->second;
   pod.node = json::text_at(object, {"spec", "nodeName"});
   if (home != own_) pod.readiness_lag = readiness_lag_of(object);
-  if (home != own_ && has_writable_host_path(object)) run.host_paths[pod.node] = pod.name;
+  if (home != own_ && !workload.starts_with("DaemonSet ") && has_writable_host_path(object))
+    run.host_paths[pod.node] = pod.name;
   note_ends(object, pod, now, run);
   set_ready(pod, has_condition(object, "Ready"), now, run);
   pod.trouble = pod_trouble(object);
   pod.starting = home != own_ && !pod.ready && pod.trouble.empty();
+}
+
+void PodTracker::note_volumes(const json::Value& list, Run& run) const {
+  for (const auto& volume : json::list_at(list, "items")) {
+    const json::Value& spec = json::at(volume, "spec");
+    const std::string home = json::text_at(spec, {"claimRef", "namespace"});
+    if ((spec.find("hostPath") || spec.find("local")) && !home.empty() &&
+        (only_.empty() || home == only_) &&
+        !json::at(volume, {"metadata", "annotations"}).find("pv.kubernetes.io/provisioned-by"))
+      run.host_paths[""] = home + "/" + json::text_at(spec, {"claimRef", "name"});
+  }
 }
 
 void PodTracker::note_ends(const json::Value& object, Pod& pod, Duration now, Run& run) const {

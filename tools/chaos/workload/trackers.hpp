@@ -43,6 +43,8 @@ class PodTracker {
 
   void replace(const json::Value& list, Duration now, Run& run);
   void update(const json::Value& pod, bool gone, Duration now, Run& run);
+  // Records the claims that are bound to a folder which an administrator has chosen.
+  void note_volumes(const json::Value& list, Run& run) const;
 
   bool empty() const { return groups_.empty(); }
   bool has_starting_pods() const;

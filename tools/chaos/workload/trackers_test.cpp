@@ -87,6 +87,15 @@ TEST_F(TrackedPods, a_kill_may_have_been_decided_one_grace_period_earlier) {
   EXPECT_EQ(run.deaths.all.at(0).within.from, 20s);
 }
 
+TEST_F(TrackedPods, only_a_folder_that_was_not_provisioned_is_one_of_the_host) {
+  const auto volumes = R"({"items": [
+    {"spec": {"local": {}, "claimRef": {"namespace": "shop", "name": "manual"}}},
+    {"spec": {"local": {}, "claimRef": {"namespace": "shop", "name": "provisioned"}},
+     "metadata": {"annotations": {"pv.kubernetes.io/provisioned-by": "x"}}}]})";
+  tracker.note_volumes(json::parse_or_null(volumes), run);
+  EXPECT_EQ(run.host_paths.at(""), "shop/manual");
+}
+
 TEST_F(TrackedPods, readiness_is_known_when_the_probe_has_had_time_to_fail) {
   run.faults = {{.type = "FreezePod", .node = "n1", .target = "shop/a", .ended = 10s}};
   EXPECT_EQ(tracker.readiness_known_at(run.faults), 25s);
