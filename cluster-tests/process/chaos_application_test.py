@@ -80,7 +80,7 @@ class ChaosApplication(unittest.TestCase):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-test-")))
         (folder / "probe").write_text(f"cd {folder}; echo >> calls; n=$(wc -l < calls); [ $n != 6 ] && [ ! -e broken -o $((n % 3)) = 0 ]")
         _, verdicts = self.run_chaos("{limits: {recovery: 10s}, steps: [{fault: KillActor, node: n1, actor: controllers, duration: 1m}]}",
-                                     "--probe", f"sh {folder}/probe every=500ms gap<1m", at_first_fault=(folder / "broken").touch)
+                                     "--probe", f"sh {folder}/probe every=500ms errors<90%", at_first_fault=(folder / "broken").touch)
         self.assertEqual(verdicts["application-recovers"]["outcome"], "violated")
 
     def test_faults_use_the_namespace_of_the_target_where_a_user_may_delete_a_workload(self):

@@ -44,13 +44,10 @@ Status Application::measure_baseline(const std::stop_token& interrupt) {
     options_.say("measuring the baseline of the application");
     recorder_.sleep(baseline_length, interrupt);
   }
-  Status probes = probes_.end_baseline();
-  if (!probes.ok()) {
-    options_.say("a probe has failed; waiting until it works steadily");
-    recorder_.wait_for(pods_start_max, 100ms, interrupt,
-                       [&] { return (probes = probes_.end_baseline()).ok(); });
-  }
-  SHOAL_TRY(probes);
+  const auto are_steady = [&] { return probes_.end_baseline(false).ok(); };
+  if (!are_steady()) options_.say("a probe has failed; waiting until it works steadily");
+  recorder_.wait_for(pods_start_max, 100ms, interrupt, are_steady);
+  SHOAL_TRY(probes_.end_baseline(true));
   note_recovery();
   const Reply volumes =
       connections_.send_any({.target = "/api/v1/persistentvolumes", .stop = interrupt});

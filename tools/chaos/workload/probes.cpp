@@ -277,11 +277,11 @@ void Probes::record() {
   });
 }
 
-Status Probes::end_baseline() {
+Status Probes::end_baseline(bool tolerant) {
   const std::lock_guard lock(mutex_);
   for (Target& target : std::span(targets_).subspan(1)) {
     target.flaky = !target.failing.empty();
-    if (target.flaky && !(target.succeeded && probe_record(target.probe).success_min))
+    if (target.flaky && !(tolerant && target.succeeded && probe_record(target.probe).success_min))
       return {Code::bad_request,
               fmt::format("the probe '{}' fails before any fault was injected: {}",
                           target.probe.text, target.error)};

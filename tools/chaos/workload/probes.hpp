@@ -32,8 +32,9 @@ class Probes {
   Status try_all(const std::stop_token& interrupt);
   // Results are recorded from now on.
   void record();
-  // bad_request: a probe does not work steadily, and sets no share of successes. Can be repeated.
-  Status end_baseline();
+  // bad_request: a probe does not work steadily. With `tolerant`, one that sets errors< may have
+  // errors. Can be repeated.
+  Status end_baseline(bool tolerant);
   // Returns a sentence for each of the user's probes that has not succeeded since `since`, or not
   // steadily from every origin. With `lenient`, or if it had errors in the baseline, one success is
   // enough.
