@@ -75,11 +75,13 @@ ApplicationState Application::check(Duration since, bool lenient, const std::sto
 void Application::follow_scale(const std::string& workload, const std::stop_token& stop) {
   const size_t space = workload.find(' '), slash = workload.find('/');
   const std::string kind = workload.substr(0, space);
-  if (kind != "Deployment" && kind != "StatefulSet") return;
+  if (kind != "Deployment" && kind != "StatefulSet" && kind != "ReplicaSet" && kind != "DaemonSet")
+    return;
   const std::string path = apps_path(workload.substr(space + 1, slash - space - 1),
                                      to_lower(kind) + "s" + workload.substr(slash));
   const Reply reply = connections_.send_any({.target = path, .stop = stop});
-  if (!reply.ok() && reply.status != 404) return;  // a deleted one has no replicas
+  // A workload that was deleted has no replicas.
+  if (reply.status != 404 && (!reply.ok() || kind == "DaemonSet")) return;
   const int64_t replicas = json::integer_at(json::parse_or_null(reply.body), {"spec", "replicas"});
   recorder_.with([&](Run& run) { pods_.scaled_to(workload, replicas, recorder_.now(), run); });
 }
