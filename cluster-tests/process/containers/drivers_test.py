@@ -17,7 +17,7 @@ REMAINS = "cd /var/lib/kubelet; grep /var/lib/kubelet/ /proc/mounts; find pods s
 class Drivers(DriverTest):
     @classmethod
     def setUpClass(cls):
-        cls.disks = cls.cluster.folder / "disks"
+        cls.disks = cls.cluster.folder / "driver-disks"
         cls.disks.mkdir()
         (cls.disks / "calls").touch()
         cls.drivers = {node: cls.start_driver(node) for node in cls.cluster.nodes}
