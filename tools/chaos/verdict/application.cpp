@@ -112,11 +112,12 @@ Verdict judge_application_recovery(const Run& run) {
     // Overload is an excuse only while the cluster is down too, and no container keeps ending.
     const bool excused = !wait.application.empty() && !wait.remaining.empty() && !wait.crashing &&
                          !sign_of_overload(run, wait).empty();
-    ++(excused ? verdict.unchecked : verdict.checks);
+    // After a wait that overload has extended, one success of a probe was enough.
+    ++(excused || !wait.overload.empty() ? verdict.unchecked : verdict.checks);
     if (!excused && !wait.application.empty()) add_finding(verdict, failed_recovery(wait, run));
   }
   verdict = concluded(verdict, count_of(verdict.checks, "wait"), "the run did not wait for it");
-  if (verdict.outcome != Outcome::held) return verdict;
+  if (verdict.outcome == Outcome::violated || run.convergences.empty()) return verdict;
   std::string doubt = verdict.unchecked ? "it was down while the machines were overloaded" : "";
   for (const WorkloadRecord& workload : run.workloads) {
     if (std::ranges::any_of(workload.counts, &ReadyCount::wanted)) continue;
