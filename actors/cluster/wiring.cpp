@@ -138,6 +138,11 @@ class RealCluster final : public Cluster {
     if (node == cluster_->name()) return cluster_->setup.serve_faults(request);
     cluster_->inspect(node, request, deadline);
   }
+  void ask_controller(const NodeName& node, const AskController& request,
+                      Duration deadline) override {
+    if (node == cluster_->name()) return cluster_->setup.serve_review(request);
+    cluster_->request(node, request, deadline);
+  }
   void list_raft(Reply<std::string> reply) override { cluster::list_raft(cluster_, reply); }
   void raft_status(Reply<std::string> reply) override { cluster::raft_status(cluster_, reply); }
   void kill_actor(const std::string& name, Reply<Done> reply) override {
@@ -210,6 +215,7 @@ struct Inbox {
   }
   void on(const Member& from, Chunk& m) const { transport->take_chunk(from.name, std::move(m)); }
   void on(const Member&, TransferRequest& m) const { transport->take_transfer_request(m); }
+  void on(const Member&, AskController& m) const { cluster->setup.serve_review(m); }
   void on(const Member&, MemberList& m) const { cluster->receive_members(std::move(m)); }
   void on(const Member& from, Addresses& m) const {
     cluster->receive_addresses(from.name, m.members);

@@ -19,6 +19,7 @@ struct FromProgram {
     actorReport @4 :ActorReport;  # The state of an actor has changed.
     actorMessage @5 :ActorMessage;  # For another actor of this controller.
     actorEnded @6 :ActorEnded;  # Answers `stopActor`, or reports that an actor has failed.
+    reviewed @7 :Reviewed;  # Answers `review`.
   }
 }
 
@@ -39,6 +40,7 @@ struct ToProgram {
     configureActor @8 :ConfigureActor;  # The config of an actor has changed.
     actorMessage @9 :ActorMessage;  # From another actor of this controller.
     stopActor @10 :StopActor;  # Stop an actor. Answered by `actorEnded`.
+    review @11 :Review;  # A request of the API waits for the answer, which is `reviewed`.
   }
 }
 
@@ -63,6 +65,8 @@ struct Description {
   reads @4 :List(Kind) $Mail.max(256);  # Further kinds that it reads.
   writes @5 :List(Kind) $Mail.max(256);  # Further kinds that its explicit plans change.
   actorTypes @6 :List(Text) $Mail.max(64);  # The types of its long-lived actors.
+  setsDefaults @7 :Bool;  # Whether it answers reviews with the task `setDefaults`.
+  validates @8 :Bool;  # Whether it answers reviews with the task `validate`.
 }
 
 struct Kind {
@@ -166,6 +170,31 @@ struct Event {
   warning @0 :Bool;  # Its type is Warning instead of Normal.
   reason @1 :Text;  # CamelCase.
   message @2 :Text $Mail.secret;  # For people.
+}
+
+struct Review {
+  # Calls a pure function of the program for objects of the primary kind.
+  id @0 :UInt64;  # The answer refers to it.
+  task @1 :ReviewTask;  # Selects the function.
+  apiVersion @2 :Text;  # For `convert`: the wanted group and version. Otherwise the primary's.
+  objects @3 :List(Text) $Mail.secret;
+  # For `convert`: objects of any versions. For `setDefaults`: one object. For `validate`: the new
+  # object and, in an update, the old one.
+}
+
+enum ReviewTask {
+  convert @0;
+  setDefaults @1;
+  validate @2;
+}
+
+struct Reviewed {
+  id @0 :UInt64;  # The id of the review.
+  objects @1 :List(Text) $Mail.secret;
+  # For `convert`: the converted objects, in order. For `setDefaults`: the object before and after
+  # the function, both as the program's types write it. shoald applies only the difference.
+  problems @2 :List(Text) $Mail.secret;  # For `validate`: why the object is refused.
+  error @3 :Text $Mail.secret;  # Not empty: the function has failed, and so does the request.
 }
 
 struct DesiredActor {

@@ -29,11 +29,24 @@ struct PeerMail $Mail.mailbox {
     disk @8 :DiskReport;  # The free space on the sender's disk.
     stateHashes @9 :ReportedHashes;  # Hashes of the sender's state, to compare.
     inspection @10 :Inspection;  # A question about the receiver itself.
+    askController @11 :AskController;  # For a program that is connected to the receiver.
   }
 }
 
 struct Transactions {
   all @0 :List(Data);  # Each is an encoded Transaction of log.capnp, which the leader copies.
+}
+
+struct AskController {
+  controller @0 :Text;  # The name of a Controller.
+  generation @1 :Int64;  # Its generation, for which the sender has checked that it may answer.
+  uid @2 :Text;  # Its uid.
+  review @3 :Data $Mail.secret;  # An encoded ToProgram of external.capnp.
+  reply @4 :Mail.Reply(ControllerAnswer);  # unavailable if no process is active on the receiver.
+}
+
+struct ControllerAnswer {
+  reviewed @0 :Data $Mail.secret;  # An encoded FromProgram.
 }
 
 struct Chunk {

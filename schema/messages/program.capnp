@@ -15,12 +15,18 @@ struct SessionMail $Mail.mailbox {
     setLink @2 :SetLink;  # Sent at each change, and repeated every second.
     end @3 :EndSession;  # If it is lost, the connection is closed without a goodbye.
     delivered @4 :Delivered;  # The actor's own message: the answer to ProgramSent.
+    review @5 :SendReview;  # Ask the program, and wait for its answer.
   }
 }
 
 struct SendToProgram {
   message @0 :External.ToProgram;  # It is dropped if the session has ended.
   link @1 :Link;  # If it is set, the message is also dropped once this link is closed.
+}
+
+struct SendReview {
+  review @0 :External.Review;  # The session chooses its id.
+  reply @1 :Mail.Reply(External.Reviewed);  # unavailable if the session ends first.
 }
 
 struct Delivered {

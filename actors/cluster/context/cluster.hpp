@@ -92,6 +92,8 @@ struct ClusterSetup {
     request.reply.answer(Status(Code::method_not_allowed, "this node has no faults"));
   };
   std::function<void(NodeStatus&)> describe_faults = [](NodeStatus&) {};
+  // Passes a review to the active process of an external controller on this node.
+  std::function<void(const AskController&)> serve_review = [](const AskController&) {};
   // Called if this replica's state must not be used any more. It must then be rebuilt from other
   // members, after a restart of the process. Called at most once, from any thread.
   std::function<void(const std::string& why)> rebuild;
@@ -199,6 +201,8 @@ class Cluster : public replica::LeaderRoute {
   virtual void poll_trace(tap::Poll poll, Reply<tap::Page> reply) = 0;
   // Passes the request to a member, which may be this node.
   virtual void ask_faults(const NodeName& node, const FaultRequest& request, Duration deadline) = 0;
+  virtual void ask_controller(const NodeName& node, const AskController& request,
+                              Duration deadline) = 0;
   // list_raft() returns the state of Raft on every node that answers, raft_status() only on this
   // one.
   virtual void list_raft(Reply<std::string> reply) = 0;

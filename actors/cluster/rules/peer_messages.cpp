@@ -18,12 +18,12 @@ LinkClass lane_of(const PeerMail& message) {
                                                                      : LinkClass::control;
   const bool large =
       inspection ? holds_one_of<ListActors, SampleUsage, PollTrace, journal::Read>(*inspection)
-                 : holds_one_of<Chunk, MemberList>(message);
+                 : holds_one_of<Chunk, MemberList, AskController>(message);
   return large ? LinkClass::bulk : LinkClass::control;
 }
 
 bool waits_long(const PeerMail& message) {
-  return holds_one_of<TransferRequest>(message);
+  return holds_one_of<TransferRequest, AskController>(message);
 }
 
 std::vector<Transactions> split_transactions(std::vector<Bytes> transactions) {

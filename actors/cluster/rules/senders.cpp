@@ -33,6 +33,7 @@ struct SenderRules {
   bool operator()(const Program&) const { return true; }
   bool operator()(const raft::Message& m) const { return may_send_raft(sender, m.type); }
   bool operator()(const Chunk&) const { return sender.has_replica(); }
+  bool operator()(const AskController&) const { return sender.has_replica(); }
   bool operator()(const MemberList&) const { return !sender.witness; }
   bool operator()(const Observation&) const { return true; }
   bool operator()(const TransferRequest&) const { return !sender.witness; }

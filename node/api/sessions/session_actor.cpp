@@ -98,6 +98,27 @@ void SessionActor::on(const SendToProgram& m) {
   if (!state_.end && !(m.link && m.link->closed())) send(m.message);
 }
 
+// Clients of the API cause reviews, so they must not be able to fill the session's buffer.
+void SessionActor::on(const SendReview& m) {
+  const SessionBounds& bounds = setup_->bounds;
+  if (state_.end) return m.reply.answer(Status(Code::unavailable, "its session has ended"));
+  if (reviews_.size() >= bounds.open_reviews_max || output_bytes_ > bounds.buffered_bytes_max / 4)
+    return m.reply.answer(Status(Code::too_many_requests, "too many requests wait for it"));
+  external::Review review = m.review;
+  review.id = ++last_review_;
+  reviews_[review.id] = {m.reply, pings_};
+  send(std::move(review));
+}
+
+void SessionActor::expire_reviews() {
+  while (!reviews_.empty()) {
+    const OpenReview& oldest = reviews_.begin()->second;
+    if (pings_ - oldest.sent_at_ping < setup_->bounds.review_pings) return;
+    oldest.reply.answer(Status(Code::timeout, "its program has not answered in time"));
+    reviews_.erase(reviews_.begin());
+  }
+}
+
 void SessionActor::on(const Delivered& m) {
   delivering_ = false;
   if (m.status.code() == Code::bad_request)
@@ -129,6 +150,7 @@ void SessionActor::end(external::Goodbye why) {
   if (state_.end) return;
   state_.end = std::move(why);
   link_ = nullptr;
+  reviews_.clear();
   input_->discard_all();
   report();
   (void)self().send(ConnectionChanged{});  // to say goodbye
@@ -139,6 +161,7 @@ void SessionActor::ping() {
   context().later(bounds.ping_every, [this] { ping(); }, "ping");
   on(ConnectionChanged{});
   if (state_.end) return report();
+  expire_reviews();
   if (waits_for_shard()) unanswered_ = 0;  // its pongs are not read
   if (unanswered_ >= bounds.ends_after_pings) {
     const auto seconds = std::to_string(unanswered_ * bounds.ping_every / std::chrono::seconds(1));
@@ -200,6 +223,11 @@ void SessionActor::handle(external::FromProgram message) {
     state_.replica = hello->replica;
     state_.hello = std::make_shared<const external::Hello>(std::move(*hello));
     return report();
+  }
+  if (auto* reviewed = std::get_if<external::Reviewed>(&message)) {
+    if (const auto open = reviews_.extract(reviewed->id))
+      open.mapped().reply.answer(std::move(*reviewed));
+    return;
   }
   // A standby may still send answers from the time when it was active.
   if (link_ && !std::holds_alternative<uint64_t>(message))

@@ -6,6 +6,7 @@
 // opens a new session.
 
 #include <deque>
+#include <map>
 
 #include "actors/controllers/external/session_reader.hpp"
 #include "node/api/sessions/setup.hpp"
@@ -20,16 +21,22 @@ class SessionActor final : public Actor<SessionActor, SessionMail> {
   Status start() override;
   void on(const ConnectionChanged&);
   void on(const SendToProgram& m);
+  void on(const SendReview& m);
   void on(const SetLink& m) { link_ = m.link; }
   void on(const Delivered& m);
   void on(const EndSession& m) { end(m.why); }
 
  private:
   class Input;
+  struct OpenReview {
+    Reply<external::Reviewed> reply;
+    uint64_t sent_at_ping = 0;
+  };
 
   void report();
   void end(external::Goodbye why);
   void ping();
+  void expire_reviews();
   void read();
   bool may_read();
   bool waits_for_shard() const;
@@ -59,6 +66,8 @@ class SessionActor final : public Actor<SessionActor, SessionMail> {
   uint64_t pings_ = 0;
   uint32_t unanswered_ = 0;  // pings since the last message
   bool said_goodbye_ = false;
+  std::map<uint64_t, OpenReview> reviews_;  // by id
+  uint64_t last_review_ = 0;
 };
 
 }  // namespace shoal::sessions

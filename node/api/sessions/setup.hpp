@@ -16,6 +16,7 @@ namespace shoal::sessions {
 using controllers::ConnectionChanged;
 using controllers::Delivered;
 using controllers::EndSession;
+using controllers::SendReview;
 using controllers::SendToProgram;
 using controllers::SessionMail;
 using controllers::SetLink;
@@ -33,6 +34,8 @@ struct SessionBounds {
   Duration ping_every = std::chrono::seconds(1);
   uint32_t silent_after_pings = 3;  // then a standby takes over
   uint32_t ends_after_pings = 10;
+  size_t open_reviews_max = 128;  // of one session
+  uint32_t review_pings = 10;     // for the answer to a review
   Duration goodbye_time = std::chrono::seconds(2);  // for the program to read its last message
 };
 

@@ -37,6 +37,7 @@ class Session {
   void on(external::Reconcile& reconcile);
   void on(external::Objects& objects);
   void on(uint64_t& ping);
+  void on(external::Review&) {}
   void on(external::Goodbye& goodbye);
   void on(external::StartActor& start);
   void on(external::ConfigureActor& config);
