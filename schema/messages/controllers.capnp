@@ -248,6 +248,28 @@ struct ProgramResult {
   editsObject @6 :Bool;  # An explicit plan writes the object, and perhaps its spec.
   fights @7 :List(Fight);  # The fields that other managers keep changing.
   memory @8 :DecisionMemory $Mail.shared;  # For the next reconcile. Not set: it has not changed.
+  lastProposalWaits @9 :Bool;  # It is proposed only when all others are committed.
+  incomplete @10 :Bool;  # Writes of the decision were left for a later reconcile.
+  metrics @11 :List(External.Metric);  # As in the decision.
+  step @12 :LoopStep;  # For the detection of loops.
+}
+
+struct LoopStep {
+  # The inputs and the writes of one reconcile; see LoopDetector. Keys are hashed.
+  revision @0 :Mail.Revision;  # The revision of its view.
+  inputs @1 :List(LoopInput);  # The objects that the program has received.
+  actorStates @2 :UInt64;  # A hash of the reports and failures of its actors.
+  decision @3 :UInt64;  # A hash of the decision, without timestamps of the current time.
+  written @4 :List(UInt64);  # The keys of the written objects, sorted.
+  writtenSpecs @5 :List(UInt64);  # Those to which another controller may react with a status.
+  oldestChanged @6 :Mail.Revision;  # The least revision of a changed or deleted object, or 0.
+  addsChildren @7 :Bool;  # It creates children, and deletes nothing.
+}
+
+struct LoopInput {
+  key @0 :UInt64;  # The hash of the object's key.
+  revision @1 :Mail.Revision;  # Its last change.
+  controlled @2 :Bool;  # It has a controlling owner, and is not the primary object.
 }
 
 struct DecisionMemory $Mail.cpp("decision::Memory") {

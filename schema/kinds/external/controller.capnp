@@ -46,6 +46,9 @@ struct ControllerSpec {
   # changes the Controller must be allowed to act as the account.
   namespaces @3 :List(Text) $Api.proto(4) $Api.max(256) $Api.set $Api.format("unique");
   # The controller reconciles only the objects in these namespaces. Empty: in all namespaces.
+  labelSelector @4 :Text $Api.proto(5);
+  # The controller reconciles only the primary objects that match this selector, such as
+  # "app=web,tier!=test", and those that have its finalizer. Empty: all objects.
 }
 
 struct ControllerKind {
@@ -54,6 +57,10 @@ struct ControllerKind {
   # The group and the version, such as apps/v1.
   kind @1 :Text $Api.proto(2) $Api.always $Api.required;
   # The kind, such as Deployment.
+  optional @2 :Bool $Api.proto(3);
+  # Only for children. While the kind is not defined, the controller works without these children.
+  replace @3 :Bool $Api.proto(4);
+  # Only for children. A child is deleted and created again if an immutable field must change.
 }
 
 struct ControllerAccount {

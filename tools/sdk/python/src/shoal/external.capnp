@@ -12,6 +12,8 @@ struct FromProgram {
     actorReport @4 :ActorReport;  # The state of an actor has changed.
     actorMessage @5 :ActorMessage;  # For another actor of this controller.
     actorEnded @6 :ActorEnded;  # Answers `stopActor`, or reports that an actor has failed.
+    debugging @7 :Void;
+    # A debugger may stop the program: for the rest of the session, shoald waits 10 minutes for it.
   }
 }
 
@@ -56,6 +58,11 @@ struct Description {
   reads @4 :List(Kind);  # Further kinds that it reads.
   writes @5 :List(Kind);  # Further kinds that its explicit plans change.
   actorTypes @6 :List(Text);  # The types of its long-lived actors.
+  labelSelector @7 :Text;  # It reconciles only the objects that match. Empty: all.
+  optionalChildren @8 :List(Kind);  # Those of `children` that need not be defined.
+  replacedChildren @9 :List(Kind);
+  # Those of `children` whose objects are deleted and created again if an update is impossible.
+  probes @10 :Bool;  # Whether it answers /healthz and /readyz on SHOAL_PROBE_PORT.
 }
 
 struct Kind {
@@ -89,6 +96,9 @@ struct Reconcile {
   # The only randomness that a decision may use. It depends only on the object's uid.
   actors @5 :List(ActorState);  # The object's running actors.
   refusals @6 :List(Text);  # Why writes of the last decision were refused.
+  missingKinds @7 :List(Kind);  # The optional kinds of children that are not defined.
+  deselected @8 :Bool;
+  # The object no longer matches the label selector, but still has the controller's finalizer.
 }
 
 struct Read {
@@ -112,6 +122,19 @@ struct Decision {
   events @3 :List(Event);  # Events about the object.
   actors @4 :List(DesiredActor);
   # All actors that the object should have. Others are stopped. Ignored with `error`.
+  metrics @5 :List(Metric);  # They count once all writes of the decision are committed.
+}
+
+struct Metric {
+  name @0 :Text;  # A name that ends in _total is a counter, and any other a gauge.
+  labels @1 :List(MetricLabel);  # In any order.
+  value @2 :Float64;
+  # It is added to a counter. A gauge is the sum of the last values of all objects.
+}
+
+struct MetricLabel {
+  name @0 :Text;  # As in Prometheus.
+  value @1 :Text;  # Any text.
 }
 
 struct Outcome {
@@ -130,6 +153,7 @@ struct Desired {
   status @1 :Text;  # Applied to the object's status. Empty: unchanged.
   finalizer @2 :Bool;
   # Whether the object has this controller's finalizer. It is committed before an actor starts.
+  units @3 :List(Unit);  # Further writes, as in a Plan. The status waits for them.
 }
 
 struct Plan {
