@@ -14,6 +14,7 @@ struct FromProgram {
     actorEnded @6 :ActorEnded;  # Answers `stopActor`, or reports that an actor has failed.
     debugging @7 :Void;
     # A debugger may stop the program: for the rest of the session, shoald waits 10 minutes for it.
+    reviewed @8 :Reviewed;  # Answers `review`.
   }
 }
 
@@ -34,6 +35,7 @@ struct ToProgram {
     configureActor @8 :ConfigureActor;  # The config of an actor has changed.
     actorMessage @9 :ActorMessage;  # From another actor of this controller.
     stopActor @10 :StopActor;  # Stop an actor. Answered by `actorEnded`.
+    review @11 :Review;  # A request of the API waits for the answer, which is `reviewed`.
   }
 }
 
@@ -63,6 +65,8 @@ struct Description {
   replacedChildren @9 :List(Kind);
   # Those of `children` whose objects are deleted and created again if an update is impossible.
   probes @10 :Bool;  # Whether it answers /healthz and /readyz on SHOAL_PROBE_PORT.
+  setsDefaults @11 :Bool;  # Whether it answers reviews with the task `setDefaults`.
+  validates @12 :Bool;  # Whether it answers reviews with the task `validate`.
 }
 
 struct Kind {
@@ -183,6 +187,31 @@ struct Event {
   warning @0 :Bool;  # Its type is Warning instead of Normal.
   reason @1 :Text;  # CamelCase.
   message @2 :Text;  # For people.
+}
+
+struct Review {
+  # Calls a pure function of the program for objects of the primary kind.
+  id @0 :UInt64;  # The answer refers to it.
+  task @1 :ReviewTask;  # Selects the function.
+  apiVersion @2 :Text;  # For `convert`: the wanted group and version. Otherwise the primary's.
+  objects @3 :List(Text);
+  # For `convert`: objects of any versions. For `setDefaults`: one object. For `validate`: the new
+  # object and, in an update, the old one.
+}
+
+enum ReviewTask {
+  convert @0;
+  setDefaults @1;
+  validate @2;
+}
+
+struct Reviewed {
+  id @0 :UInt64;  # The id of the review.
+  objects @1 :List(Text);
+  # For `convert`: the converted objects, in order. For `setDefaults`: the object before and after
+  # the function, both as the program's types write it. shoald applies only the difference.
+  problems @2 :List(Text);  # For `validate`: why the object is refused.
+  error @3 :Text;  # Not empty: the function has failed, and so does the request.
 }
 
 struct DesiredActor {
