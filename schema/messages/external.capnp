@@ -22,6 +22,8 @@ struct FromProgram {
     debugging @7 :Void;
     # A debugger may stop the program: for the rest of the session, shoald waits 10 minutes for it.
     reviewed @8 :Reviewed;  # Answers `review`.
+    renewToken @9 :RenewToken;  # The program's token file has changed.
+    actorIdle @10 :ActorIdle;  # Answers `stepActor`.
   }
 }
 
@@ -43,6 +45,7 @@ struct ToProgram {
     actorMessage @9 :ActorMessage;  # From another actor of this controller.
     stopActor @10 :StopActor;  # Stop an actor. Answered by `actorEnded`.
     review @11 :Review;  # A request of the API waits for the answer, which is `reviewed`.
+    stepActor @12 :StepActor;  # Only tests send it. Answered by `actorIdle` or `actorEnded`.
   }
 }
 
@@ -86,6 +89,12 @@ struct Welcome {
   node @1 :Text;  # The node at the other end of the session.
   servers @2 :List(Text);  # The URLs of the API of other nodes, to try when this session ends.
   messageBytesMax @3 :UInt32;  # shoald ends the session at a larger message.
+  renewsTokens @4 :Bool;  # Whether the program may send `renewToken`.
+}
+
+struct RenewToken {
+  token @0 :Text $Mail.max(16384) $Mail.secret;
+  # It replaces the session's token if it is valid for the same user, and is ignored otherwise.
 }
 
 struct Lead {
@@ -134,6 +143,8 @@ struct Decision {
   actors @4 :List(DesiredActor);
   # All actors that the object should have. Others are stopped. Ignored with `error`.
   metrics @5 :List(Metric);  # They count once all writes of the decision are committed.
+  accidental @6 :Bool;
+  # With `error`: the controller has not raised it on purpose. Only tests use this.
 }
 
 struct Metric {
@@ -241,6 +252,17 @@ struct StartActor {
   config @3 :Text $Mail.secret;  # JSON.
   configNumber @4 :UInt64;  # Grows with each change of the config.
   epoch @5 :UInt64;  # As in Lead: the fencing token for work outside the cluster.
+  stepped @6 :Bool;  # In a test: the actor runs only during `stepActor`, without jitter.
+}
+
+struct StepActor {
+  id @0 :UInt64;  # The actor. It handles its config, its messages and the timers that are due.
+  nowUnixMs @1 :Int64;  # The time of its clock until the next step.
+}
+
+struct ActorIdle {
+  id @0 :UInt64;  # The actor.
+  nextTimerMs @1 :UInt64;  # The time until it needs another step, rounded up; 0: never.
 }
 
 struct ConfigureActor {

@@ -42,4 +42,5 @@ struct SessionState {
   hello @1 :External.Hello $Mail.shared;  # Not set until the program was welcomed.
   silent @2 :Bool;  # The program has not answered for some seconds.
   end @3 :External.Goodbye $Mail.optional;  # The first reason to end the session.
+  token @4 :Text $Mail.secret;  # The last one that the program has sent as a renewal; unchecked.
 }

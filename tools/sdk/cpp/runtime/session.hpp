@@ -43,6 +43,7 @@ class Session {
   void on(external::ConfigureActor& config);
   void on(external::ActorMessage& message);
   void on(external::StopActor& stop);
+  void on(external::StepActor&) {}
   std::shared_ptr<ActorThread> find_actor(uint64_t id) const;
 
   const Program& program_;
