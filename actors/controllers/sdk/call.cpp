@@ -31,7 +31,9 @@ struct Call {
   std::vector<Child> children = {};                // in the order of their declaration
   schema::Box status = {};
   bool finalizer = false;
-  std::optional<external::Plan> plan = {};
+  std::vector<external::Unit> units = {};
+  bool is_plan = false;
+  std::map<ChildName, std::string> sources = {};  // the JSON of `objects`
 };
 
 namespace {
@@ -54,9 +56,17 @@ std::vector<external::Kind> names_of(const std::vector<const schema::Kind*>& kin
   return out;
 }
 
+Call::ChildName full_name_of(const Call& call, const schema::Kind& kind, const void* object) {
+  const meta::ObjectMeta& metadata = metadata_of(kind, const_cast<void*>(object));
+  const bool is_default = kind.namespaced && metadata.namespace_.empty() && call.primary;
+  return {kind.api_version, kind.kind, (is_default ? primary_metadata(call) : metadata).namespace_,
+          metadata.name};
+}
+
 void* keep_object(Call& call, const schema::Kind& kind, std::string_view text) {
   void* object = call.objects.emplace_back(*kind.structure).get();
   read_fields(text, *kind.structure, object);
+  call.sources[full_name_of(call, kind, object)] = text;
   return object;
 }
 
@@ -84,14 +94,15 @@ std::string child_text(const schema::Kind& kind, schema::Box& child) {
 }
 
 external::Outcome outcome_of(Call& call) {
-  if (call.plan) {
+  std::erase_if(call.units, [](const auto& unit) { return unit.operations.empty(); });
+  if (call.is_plan) {
     if (!call.children.empty() || call.status || call.finalizer)
       throw std::logic_error(
-          "a reconcile uses either plan(), or child(), status() and keep_finalizer(), not both");
-    std::erase_if(call.plan->units, [](const auto& unit) { return unit.operations.empty(); });
-    return std::move(*call.plan);
+          "with child(), status() or keep_finalizer(), call transaction() without plan()");
+    return external::Plan{std::move(call.units)};
   }
   external::Desired desired;
+  desired.units = std::move(call.units);
   for (auto& [kind, object] : call.children) desired.children.push_back(child_text(*kind, object));
   if (call.status) {
     const schema::Field& field = *call.status.type().find("status");
@@ -126,7 +137,10 @@ external::Description describe(const Controller& controller) {
           names_of(controller.children),
           names_of(controller.reads),
           names_of(controller.writes),
-          {controller.actor_types.begin(), controller.actor_types.end()}};
+          {controller.actor_types.begin(), controller.actor_types.end()},
+          controller.label_selector,
+          names_of(controller.optional_children),
+          names_of(controller.replaced_children)};
 }
 
 external::Decision decide(const Controller& controller, const external::Reconcile& reconcile,
@@ -157,7 +171,11 @@ std::string current_failure() {
 }
 
 void UntypedTransaction::add(Verb verb, const schema::Kind& kind, const void* object) {
-  call_->plan->units[unit_].operations.push_back({protocol_verb(verb), set_fields(kind, object)});
+  std::string text = set_fields(kind, object);
+  const auto source = call_->sources.find(full_name_of(*call_, kind, object));
+  if ((verb == Verb::update || verb == Verb::update_status) && source != call_->sources.end())
+    text = with_unknown_fields(*kind.structure, text, source->second);
+  call_->units[unit_].operations.push_back({protocol_verb(verb), std::move(text)});
 }
 
 bool UntypedContext::terminating() const {
@@ -198,6 +216,23 @@ uint64_t UntypedContext::seed() const {
 
 const std::vector<std::string>& UntypedContext::refusals() const {
   return call_.reconcile.refusals;
+}
+
+bool UntypedContext::selected() const {
+  return !call_.reconcile.deselected;
+}
+
+void UntypedContext::metric(std::string name, double value,
+                            const api::StringMap<std::string>& labels) {
+  call_.decision.metrics.push_back({std::move(name), {}, value});
+  for (const auto& [label, text] : labels)
+    call_.decision.metrics.back().labels.push_back({label, text});
+}
+
+bool UntypedContext::is_defined(const schema::Kind& kind) const {
+  return std::ranges::none_of(call_.reconcile.missing_kinds, [&](const external::Kind& missing) {
+    return missing.api_version == kind.api_version && missing.kind == kind.kind;
+  });
 }
 
 const void* UntypedContext::primary() const {
@@ -245,12 +280,12 @@ void UntypedContext::put_condition(std::vector<meta::Condition>& desired,
 }
 
 void UntypedContext::use_plan() {
-  if (!call_.plan) call_.plan.emplace();
+  call_.is_plan = true;
 }
 
 UntypedTransaction UntypedContext::add_transaction(std::string why) {
-  call_.plan->units.push_back({{}, std::move(why)});
-  return {call_, call_.plan->units.size() - 1};
+  call_.units.push_back({{}, std::move(why)});
+  return {call_, call_.units.size() - 1};
 }
 
 const std::vector<const void*>& UntypedContext::observed_children(const schema::Kind& kind) {

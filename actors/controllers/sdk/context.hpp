@@ -30,11 +30,24 @@ using Labels = api::StringMap<std::string>;
 template <class... Kinds>
 struct Owns {};  // the kinds of its children
 template <class... Kinds>
+struct Optional {};  // those of them that need not be defined in the cluster
+template <class... Kinds>
+struct Replaces {};  // those of them that are deleted and created again if an update is impossible
+template <class... Kinds>
 struct Reads {};  // further kinds that it reads
 template <class... Kinds>
 struct Writes {};  // further kinds that it reads and that its plans change
 template <class... Actors>
 struct Runs {};  // its long-lived actors
+template <size_t size>
+struct StringLiteral {
+  constexpr StringLiteral(const char (&given)[size]) {
+    std::char_traits<char>::copy(text, given, size);
+  }
+  char text[size] = {};
+};
+template <StringLiteral selector>
+struct Selects {};  // it reconciles only the objects that match this label selector
 
 // Whether `Use` is a List<...> that contains T.
 template <template <class...> class List, class T, class Use>
@@ -108,7 +121,11 @@ class Plan {
 template <class Primary, class... Uses>
 class Context : private UntypedContext {
  public:
-  explicit Context(Call& call) : UntypedContext(call) {}
+  explicit Context(Call& call) : UntypedContext(call) {
+    static_assert(
+        (owns_all(Uses{}) && ...),
+        "the kinds of sdk::Optional<...> and sdk::Replaces<...> must also be in sdk::Owns<...>");
+  }
 
   // ---- The desired state
 
@@ -136,12 +153,15 @@ class Context : private UntypedContext {
     static_assert(
         requires(Primary object, std::vector<meta::Condition> all) {
           object.status.conditions = all;
-        },
-        "add `conditions :List(Shoal.Condition)` to the status in the schema");
+        }, "add `conditions :List(Shoal.Condition)` to the status in the schema");
     put_condition(status().conditions, static_cast<const Primary*>(primary())->status.conditions,
                   std::move(type), holds, std::move(reason), std::move(message));
   }
   using UntypedContext::keep_finalizer;
+  // Adds writes of objects that are not children. The status is stored after all of them.
+  Transaction<Primary, Uses...> transaction(std::string why) {
+    return Transaction<Primary, Uses...>(add_transaction(std::move(why)));
+  }
 
   // Instead of the desired state: lists the writes one by one. After a call of this function,
   // nothing else is written, and no child is deleted.
@@ -164,6 +184,13 @@ class Context : private UntypedContext {
   std::vector<const T*> observed() {
     static_assert(owns<T>, "add this kind to sdk::Owns<...> in the arguments of the Context");
     return typed<T>(observed_children(kind_of<T>()));
+  }
+  // Whether the cluster has this optional kind. If not, its children are left out.
+  template <class T>
+  bool defined() const {
+    static_assert((is_listed<Optional, T, Uses> || ...),
+                  "add this kind to sdk::Optional<...> in the arguments of the Context");
+    return is_defined(kind_of<T>());
   }
   // Returns an object, or null. Without a namespace, it looks in that of the reconciled object.
   template <class T>
@@ -203,10 +230,12 @@ class Context : private UntypedContext {
   // ---- Everything else; see untyped_context.hpp
 
   using UntypedContext::event;
+  using UntypedContext::metric;
   using UntypedContext::now;
   using UntypedContext::refusals;
   using UntypedContext::requeue_after;
   using UntypedContext::seed;
+  using UntypedContext::selected;
   using UntypedContext::terminating;
   using UntypedContext::timestamp;
   using UntypedContext::warning;
@@ -214,6 +243,13 @@ class Context : private UntypedContext {
  private:
   template <class T>
   static constexpr bool owns = (is_listed<Owns, T, Uses> || ...);
+  template <template <class...> class List, class... Kinds>
+  static constexpr bool owns_all(List<Kinds...>) {
+    return ((owns<Kinds> || !(is_listed<Optional, Kinds, List<Kinds...>> ||
+                              is_listed<Replaces, Kinds, List<Kinds...>>)) &&
+            ...);
+  }
+  static constexpr bool owns_all(...) { return true; }
 
   template <class T>
   static const schema::Kind& readable() {
@@ -243,6 +279,18 @@ template <class... Kinds>
 void declare(Controller& controller, Writes<Kinds...>) {
   (controller.writes.push_back(&kind_of<Kinds>()), ...);
 }
+template <class... Kinds>
+void declare(Controller& controller, Optional<Kinds...>) {
+  (controller.optional_children.push_back(&kind_of<Kinds>()), ...);
+}
+template <class... Kinds>
+void declare(Controller& controller, Replaces<Kinds...>) {
+  (controller.replaced_children.push_back(&kind_of<Kinds>()), ...);
+}
+template <StringLiteral selector>
+void declare(Controller& controller, Selects<selector>) {
+  controller.label_selector = selector.text;
+}
 template <class... Actors>
 void declare(Controller& controller, Runs<Actors...>) {
   (controller.actor_types.push_back(Actors::type), ...);
@@ -251,7 +299,8 @@ template <class Other>
 void declare(Controller&, Other) {
   static_assert(sizeof(Other) == 0,
                 "after its kind, a Context takes only sdk::Owns<...>, sdk::Reads<...>, "
-                "sdk::Writes<...> and sdk::Runs<...>");
+                "sdk::Writes<...>, sdk::Optional<...>, sdk::Replaces<...>, sdk::Selects<...> and "
+                "sdk::Runs<...>");
 }
 
 // Returns the controller with this name and function.

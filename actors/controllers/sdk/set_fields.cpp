@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "schema/base/json/lookup.hpp"
+#include "schema/model/descriptor/box.hpp"
 #include "schema/model/walk/element_access.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "schema/model/walk/json_encode.hpp"
@@ -67,7 +69,65 @@ void write_members(const schema::Struct& type, const void* value, json::Writer& 
   }
 }
 
+void keep_unknown(const schema::Struct& type, json::Value& next, const json::Value& source);
+
+bool have_same_key(const Field& list, const json::Value& a, const json::Value& b) {
+  constexpr std::string_view usual[] = {"name", "type"};
+  const auto is_same = [&](std::string_view key) { return json::at(a, key) == json::at(b, key); };
+  if (!list.list_keys.empty()) return std::ranges::all_of(list.list_keys, is_same);
+  const auto key =
+      std::ranges::find_if(usual, [&](std::string_view name) { return a.find(name) != nullptr; });
+  return key == std::end(usual) || is_same(*key);
+}
+
+// Unchanged elements are paired first. The others are paired in their order, if their keys agree.
+void keep_unknown_in_list(const Field& field, json::Array& next, const json::Array& source) {
+  json::Array known;  // null: it is paired
+  for (const json::Value& element : source) {
+    schema::Box value(*field.structure);
+    read_fields(json::print(element), *field.structure, value.get());
+    known.push_back(json::parse_or_null(set_fields(*field.structure, value.get())));
+  }
+  std::vector<bool> paired(next.size());
+  for (const bool exact : {true, false})
+    for (size_t i = 0; i < next.size(); ++i)
+      for (size_t j = 0; j < known.size() && !paired[i]; ++j) {
+        paired[i] = !known[j].is_null() &&
+                    (exact ? known[j] == next[i] : have_same_key(field, next[i], known[j]));
+        if (!paired[i]) continue;
+        keep_unknown(*field.structure, next[i], source[j]);
+        known[j] = {};
+      }
+}
+
+void keep_unknown(const schema::Struct& type, json::Value& next, const json::Value& source) {
+  if (!source.is_object() || type.untagged || type.find_other_members()) return;
+  for (const auto& [key, old] : source.members()) {
+    const Field* field = type.find(key);
+    if (!field) next.set(key, old);
+    if (!field || field->type != Type::structure || field->structure->untagged) continue;
+    // A plain struct is left out when its known fields are empty. It has not been removed.
+    json::Value value = json::at(next, key);
+    if (value.is_null() && field->shape != Shape::single) continue;
+    if (field->shape == Shape::list)
+      keep_unknown_in_list(*field, value.elements(), json::list_at(source, key));
+    else if (field->shape == Shape::map)
+      for (auto& [name, entry] : value.members())
+        keep_unknown(*field->structure, entry, json::at(old, name));
+    else
+      keep_unknown(*field->structure, value, old);
+    if (!value.is_null()) next.set(key, std::move(value));
+  }
+}
+
 }  // namespace
+
+std::string with_unknown_fields(const schema::Struct& type, std::string_view text,
+                                std::string_view source) {
+  json::Value next = json::parse_or_null(text);
+  keep_unknown(type, next, json::parse_or_null(source));
+  return json::print(next);
+}
 
 std::string set_fields(const schema::Struct& type, const void* value) {
   json::Writer out;

@@ -14,6 +14,10 @@ std::string set_fields(const schema::Struct& type, const void* value);
 // Also prints the apiVersion and the kind.
 std::string set_fields(const schema::Kind& kind, const void* object);
 
+// Adds to `text` the fields of `source` that the type does not know. Both are JSON of one object.
+std::string with_unknown_fields(const schema::Struct& type, std::string_view text,
+                                std::string_view source);
+
 // Reads JSON into a new struct, and ignores unknown fields. Throws std::runtime_error.
 void read_fields(std::string_view text, const schema::Struct& type, void* value);
 

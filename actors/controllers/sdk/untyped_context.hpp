@@ -31,6 +31,8 @@ struct Controller {
   const schema::Kind* primary = nullptr;
   std::string_view definition;  // the CustomResourceDefinition of that kind as JSON, or empty
   std::vector<const schema::Kind*> children, reads, writes;
+  std::vector<const schema::Kind*> optional_children, replaced_children;  // also in `children`
+  std::string label_selector;
   std::vector<std::string_view> actor_types;
   std::function<void(const void* object, Call& call)> reconcile;
 };
@@ -70,6 +72,10 @@ class UntypedContext {
   uint64_t seed() const;
   // Why writes of the last reconcile were refused.
   const std::vector<std::string>& refusals() const;
+  // False if the object has left sdk::Selects<...>, and is reconciled only for its finalizer.
+  bool selected() const;
+  // Sets this object's part of a gauge, or adds to a counter if the name ends in _total.
+  void metric(std::string name, double value, const api::StringMap<std::string>& labels = {});
 
   const void* primary() const;
   const std::string& own_namespace() const;
@@ -77,6 +83,7 @@ class UntypedContext {
   void* desired_status();  // an object of the primary kind; only its status counts
   void put_condition(std::vector<meta::Condition>& desired, const std::vector<meta::Condition>& old,
                      std::string type, bool holds, std::string reason, std::string message) const;
+  bool is_defined(const schema::Kind& kind) const;
   void use_plan();
   UntypedTransaction add_transaction(std::string why);
   const std::vector<const void*>& observed_children(const schema::Kind& kind);

@@ -109,6 +109,42 @@ TEST(SdkContext, a_plan_lists_transactions_with_their_preconditions) {
   EXPECT_EQ(units[0].operations.at(1).verb, external::Verb::update_status);
 }
 
+TEST(SdkContext, an_update_keeps_the_fields_that_the_type_does_not_know) {
+  const auto reconcile = [](const ::Library& library,
+                            Context<::Library, Writes<::Library>>& context) {
+    ::Library next = library;
+    next.spec.shelves.erase(next.spec.shelves.begin());
+    next.spec.shelves[0].rows = 7;
+    next.spec.tags.clear();
+    context.transaction("edit").update(next);
+  };
+  const external::Reconcile request{1, R"({"metadata":{"name":"b"},"status":{"new":1},"spec":{
+      "tags":["t"],"shelves":[{"name":"a","new":2},{"name":"b","new":3}]}})"};
+  const auto decision = decide(controller("library", +reconcile), request, {});
+  const auto sent = *json::parse(
+      std::get<external::Desired>(decision.outcome).units.at(0).operations.at(0).object);
+  EXPECT_TRUE(*sent.find("status") == *json::parse(R"({"new":1})"));
+  EXPECT_TRUE(*sent.find("spec")->find("shelves") ==
+              *json::parse(R"([{"name":"b","rows":7,"new":3}])"));
+  EXPECT_EQ(sent.find("spec")->find("tags"), nullptr);
+}
+
+TEST(SdkContext, has_a_selector_options_of_children_and_metrics) {
+  using Options = Context<::Library, Owns<core::Pod, core::Service>, Optional<core::Service>,
+                          Replaces<core::Pod>, Selects<"a=b">>;
+  const auto made = controller(
+      "library", +[](const ::Library&, Options& context) {
+        if (!context.selected() && !context.defined<core::Service>())
+          context.metric("books", 2, {{"a", "b"}});
+      });
+  EXPECT_EQ(describe(made).label_selector, "a=b");
+  EXPECT_EQ(describe(made).optional_children.at(0).kind, "Service");
+  EXPECT_EQ(describe(made).replaced_children.at(0).kind, "Pod");
+  const external::Reconcile request{
+      .object = "{}", .missing_kinds = {{"v1", "Service"}}, .deselected = true};
+  EXPECT_EQ(decide(made, request, {}).metrics.at(0).labels.at(0).value, "b");
+}
+
 TEST(SdkContext, mistakes_become_errors) {
   const auto error_of = [](auto reconcile) {
     return std::get<std::string>(decision_of(reconcile).outcome);
@@ -123,7 +159,7 @@ TEST(SdkContext, mistakes_become_errors) {
               context.keep_finalizer();
               context.plan();
             }),
-            "a reconcile uses either plan(), or child(), status() and keep_finalizer(), not both");
+            "with child(), status() or keep_finalizer(), call transaction() without plan()");
 }
 
 }  // namespace

@@ -38,7 +38,7 @@ struct Counter : Actor<::Task, ::Progress, ::Task> {
 using Uses = Context<core::ConfigMap, Reads<core::Secret>, Runs<Counter>>;
 
 void reconcile_map(const core::ConfigMap& map, Uses& context) {
-  if (map.metadata.name == "huge") context.event("Huge", std::string(9 << 20, 'x'));
+  if (map.metadata.name == "huge") context.event("Huge", std::string(17 << 20, 'x'));
   if (map.metadata.name == "read") context.event("Read", context.get<core::Secret>("s")->type);
   if (map.metadata.name != "actor") return;
   const auto state = context.actor<Counter>("one", {"count"});

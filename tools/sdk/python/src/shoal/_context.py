@@ -28,6 +28,8 @@ class Request:
     seed: int
     actors: Mapping[str, tuple[str, str]]  # from the name to the report and the failure
     refusals: Sequence[str]
+    missing_kinds: Sequence[Kind] = ()
+    deselected: bool = False
 
 
 class ReadRefused(Exception):
@@ -46,9 +48,11 @@ class Context:
         self.object: Object = json.loads(request.object)  # The primary object, as JSON.
         self.seed = request.seed  # Depends only on the object's uid.
         self.refusals = request.refusals  # Why writes of the last decision were refused.
+        self.selected = not request.deselected  # False: only its finalizer still causes reconciles.
         self._request = request
         self._read = read
         self._events: list[dict[str, Any]] = []
+        self._metrics: list[dict[str, Any]] = []
         self._requeue_after_ms = 0
 
     @property
@@ -104,8 +108,11 @@ class Context:
     def list(self, kind: Kind | type[Resource], *, namespace: str | None = None,
              labels: Mapping[str, str] | str = "") -> builtins.list[Any]:
         """Returns the objects with these labels, or that match a selector. The namespace "" means all."""
-        selector = labels if isinstance(labels, str) else ",".join(f"{key}={value}" for key, value in labels.items())
-        return self._fetch(kind, namespace, "", selector)
+        return self._fetch(kind, namespace, "", selector_text(labels))
+
+    def defined(self, kind: Kind | type[Resource]) -> bool:
+        """Whether the cluster has this optional kind of children. If not, its children are left out."""
+        return kind_of(kind) not in self._request.missing_kinds
 
     def actor(self, name: str) -> ActorState:
         """Returns the state of one of the object's actors. It is empty if the actor does not run."""
@@ -125,6 +132,11 @@ class Context:
     def event(self, reason: str, message: str, *, warning: bool = False) -> None:
         """Records an Event about the object. The reason is in CamelCase."""
         self._events.append({"warning": warning, "reason": reason, "message": wire.short_text(message, 1024)})
+
+    def metric(self, name: str, value: float, /, **labels: str) -> None:
+        """Sets this object's part of a gauge, or adds to a counter if the name ends in _total."""
+        self._metrics.append({"name": name, "value": float(value),
+                              "labels": [{"name": key, "value": str(text)} for key, text in labels.items()]})
 
     def requeue_after(self, delay: Duration) -> None:
         """Asks for another reconcile even if nothing changes. The shortest delay wins."""
@@ -148,6 +160,10 @@ class Context:
             raise ValueError("the namespace, name or label selector of a read is too long")
         read = {"kind": kind_message(kind), "namespace": namespace, "name": name, "labelSelector": selector}
         return [_typed(kind, json.loads(item)) for item in self._read(read)]
+
+
+def selector_text(labels: Mapping[str, str] | str) -> str:
+    return labels if isinstance(labels, str) else ",".join(f"{key}={value}" for key, value in labels.items())
 
 
 def kind_message(kind: Kind | type[Resource]) -> dict[str, str]:

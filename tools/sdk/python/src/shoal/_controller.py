@@ -9,13 +9,13 @@ import socket
 import sys
 import threading
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NoReturn, TypeVar, overload
 
 from . import wire
 from ._actor import Actor, ActorTable, DesiredActor
 from ._connect import Settings, connect, read_settings
-from ._context import Context, kind_message
+from ._context import Context, kind_message, selector_text
 from ._decision import Desired, Plan
 from ._objects import Kind, Object, Resource, to_text
 from ._session import Goodbye, Session
@@ -39,22 +39,31 @@ class Controller:
     """Calls `reconcile` for each object of the primary kind, and again when anything that it has read changes.
 
     `children` are the kinds that it owns, `reads` further kinds that it reads, and `writes` further kinds that its
-    plans change. `shoal controller` derives the permissions from these lists."""
+    plans change. `shoal controller` derives the permissions from these lists.
+
+    Of the kinds of children, those in `optional` need not be defined, and those in `replace` are deleted and created
+    again if an update is impossible. `labels` selects the primary objects."""
 
     @overload
     def __init__(self, name: str, primary: type[R], reconcile: Callable[[R, Context], Desired | Plan], *,
                  children: Kinds = (), reads: Kinds = (), writes: Kinds = (),
+                 optional: Kinds = (), replace: Kinds = (), labels: Mapping[str, str] | str = "",
                  actors: Sequence[type[Actor]] = ()) -> None: ...
     @overload
     def __init__(self, name: str, primary: Kind, reconcile: Callable[[Object, Context], Desired | Plan], *,
                  children: Kinds = (), reads: Kinds = (), writes: Kinds = (),
+                 optional: Kinds = (), replace: Kinds = (), labels: Mapping[str, str] | str = "",
                  actors: Sequence[type[Actor]] = ()) -> None: ...
 
     def __init__(self, name: str, primary: Kind | type[Resource], reconcile: Callable[[Any, Context], Desired | Plan],
                  *, children: Kinds = (), reads: Kinds = (), writes: Kinds = (),
+                 optional: Kinds = (), replace: Kinds = (), labels: Mapping[str, str] | str = "",
                  actors: Sequence[type[Actor]] = ()) -> None:
         if not re.fullmatch(r"[a-z0-9]([-a-z0-9]{0,50}[a-z0-9])?", name):
             raise ValueError(f'"{name}" cannot name a controller; use at most 52 lower-case letters, digits and hyphens')
+        for kind in map(kind_message, (*optional, *replace)):
+            if kind not in map(kind_message, children):
+                raise ValueError(f"{kind['kind']} is in optional or replace, so it must also be in children")
         self.name = name
         self._primary = primary
         self._reconcile = reconcile
@@ -68,6 +77,8 @@ class Controller:
                 "name": name, "primary": kind_message(primary), "actorTypes": list(self._actor_types),
                 "definition": to_text(definition) if definition else "",
                 "children": [kind_message(kind) for kind in children],
+                "optionalChildren": [kind_message(kind) for kind in optional],
+                "replacedChildren": [kind_message(kind) for kind in replace], "labelSelector": selector_text(labels),
                 "reads": [kind_message(kind) for kind in reads],
                 "writes": [kind_message(kind) for kind in writes]}})
 
@@ -147,7 +158,7 @@ class Controller:
         if not isinstance(result, (Desired, Plan)):
             raise TypeError(f"the reconcile function returned {type(result).__name__}; return shoal.Desired or shoal.Plan")
         return {"outcome": result._outcome(), "requeueAfterMs": context._requeue_after_ms, "events": context._events,
-                "actors": [self._actor_message(actor) for actor in result.actors]}
+                "metrics": context._metrics, "actors": [self._actor_message(actor) for actor in result.actors]}
 
     def _actor_message(self, actor: DesiredActor) -> dict[str, str]:
         type_name = actor.type.__name__

@@ -43,12 +43,16 @@ class Struct:
 
     @classmethod
     def from_json(cls, source: Object) -> Self:
-        """Absent fields get their defaults. Unknown fields are ignored."""
+        """Absent fields get their defaults. Unknown fields have no attributes, but an update keeps them."""
         values = {}
         for member in cls._members:
             if (value := source.get(member.key)) is not None:
                 values[member.attribute] = member.decode(value) if member.decode else value
-        return cls(**values)
+        made = cls(**values)
+        vars(made)["_source"] = source
+        if isinstance(made, Resource):  # dataclasses.replace() makes a new resource, but keeps its metadata.
+            vars(made.metadata)["_resource_source"] = source
+        return made
 
     def to_json(self) -> Object:
         result: Object = json.loads(to_text(self))

@@ -13,7 +13,7 @@ from . import wire
 from ._actor import ActorTable
 from ._channel import Channel
 from ._context import Context, ReadRefused, Request
-from ._objects import field
+from ._objects import Kind, field
 from ._workers import STALL_S, Workers
 
 SILENCE_S_MAX = 10.0
@@ -37,7 +37,8 @@ class OpenReconcile:
     def __init__(self, message: Any) -> None:
         actors = {actor.name: (actor.report, actor.failure) for actor in message.actors}
         self.request = Request(message.id, message.object, list(message.children), message.nowUnixMs, message.seed,
-                               actors, list(message.refusals))
+                               actors, list(message.refusals),
+                               [Kind(kind.apiVersion, kind.kind) for kind in message.missingKinds], message.deselected)
         self.answers: queue.SimpleQueue[list[str] | BaseException] = queue.SimpleQueue()
         self.reading = threading.Lock()  # The function may start threads, but only one read may be open.
         self.refusal: ReadRefused | None = None
