@@ -10,6 +10,7 @@
 #include "actors/api/writes/registry/metadata_rules.hpp"
 #include "actors/api/writes/registry/versions.hpp"
 #include "schema/apply/last_applied.hpp"
+#include "schema/base/json/member_index.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/kinds/common/behaviour.hpp"
 #include "schema/kinds/custom/custom_behaviour.hpp"
@@ -78,11 +79,19 @@ Status check_versions(const apply::Managed& live, std::string_view own,
   return {};
 }
 
+void restore_emptied(Value& applied, const Value& configuration) {
+  if (applied.is_null()) applied = configuration;
+  if (!applied.is_object()) return;
+  const json::MemberIndex configured(&configuration);
+  for (json::Member& member : applied.members())
+    if (const Value* wanted = configured.find(member.key)) restore_emptied(member.value, *wanted);
+}
+
 }  // namespace
 
 Result<schema::Box> applied_object(const WriteContext& context, const Call& call,
                                    const WriteOptions& options, const Value& whole,
-                                   const schema::Box* existing) {
+                                   const schema::Box* existing, Emptied emptied) {
   const schema::Kind& kind = *call.kind;
   apply::Request request;
   request.manager = {options.field_manager, std::string(kind.api_version),
@@ -111,12 +120,13 @@ Result<schema::Box> applied_object(const WriteContext& context, const Call& call
   }
   if (!applied) return explained(applied.status(), call, request.configuration);
   if (by_kubectl) apply::renew_last_applied(applied->object, whole);
+  if (emptied == Emptied::as_configured) restore_emptied(applied->object, whole);
   // The server sets this field. Kubernetes does not even parse it in a custom resource.
   if (Value* metadata = applied->object.find("metadata"); metadata && custom::as_custom(kind))
     metadata->erase("creationTimestamp");
   SHOAL_ASSIGN(auto body, read_tree({kind.structure, kind.api_version, kind.kind, &kind},
                                     applied->object, FieldValidation::ignore));
-  if (custom::as_custom(kind)) {
+  if (custom::as_custom(kind) && emptied == Emptied::null) {
     auto causes = custom::validate_applied(kind, std::move(applied->object), existing,
                                            context.manager.subresource == "status");
     if (!causes.empty()) return invalid(resource_name(kind), call.target.name, std::move(causes));

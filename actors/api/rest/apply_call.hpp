@@ -8,6 +8,10 @@
 
 namespace shoal::api {
 
+// The result if an apply removes the whole content of an object or a list. In Kubernetes it becomes
+// null, which the schema of a custom resource then refuses.
+enum class Emptied : uint8_t { null, as_configured };
+
 // Merges the configuration in the request's body into the object, or creates the object. The
 // configuration is applied to the part of the object that the path names.
 Result<PlannedWrite> plan_apply(const WriteContext& context, const objects::View& view,
@@ -17,7 +21,7 @@ Result<PlannedWrite> plan_apply(const WriteContext& context, const objects::View
 // configuration with its apiVersion and kind. `existing` is null for a new object.
 Result<schema::Box> applied_object(const WriteContext& context, const Call& call,
                                    const WriteOptions& options, const json::Value& whole,
-                                   const schema::Box* existing);
+                                   const schema::Box* existing, Emptied emptied = Emptied::null);
 
 // Like plan_apply(), for the subresource scale (apply_scale.cpp).
 Result<PlannedWrite> plan_apply_scale(const WriteContext& context, const objects::View& view,

@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "actors/api/rest/disk_space.hpp"
+#include "actors/controllers/decision/fights.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "storage/objects/codec.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::decision {
 namespace {
@@ -27,7 +29,7 @@ Result<api::PlannedWrite> plan_as_client(const api::WriteContext& context,
   api::RemoveOptions options;
   options.uid = operation.uid;
   if (operation.expected) options.resource_version = std::to_string(operation.expected.value);
-  options.propagation = objects::Propagation::background;
+  options.propagation = operation.propagation;
   return api::plan_remove(context, view, *target.kind, target.namespace_, target.name, options);
 }
 
@@ -93,7 +95,10 @@ Result<api::PlannedWrite> admit_draft(const Access& access, api::WriteContext co
   const bool removes = draft.operation.verb == Action::remove;
   context.options = json::Value::object();
   if (removes)
-    context.options.set("propagationPolicy", "Background");
+    context.options.set("propagationPolicy",
+                        draft.operation.propagation == objects::Propagation::foreground
+                            ? "Foreground"
+                            : "Background");
   else
     context.options.set("fieldManager", manager);
   SHOAL_ASSIGN(api::PlannedWrite planned,
@@ -103,6 +108,32 @@ Result<api::PlannedWrite> admit_draft(const Access& access, api::WriteContext co
                          primary_uid));
   SHOAL_TRY(check_space(access, draft, planned));
   return planned;
+}
+
+Result<Draft> draft_replacement(const Access& access, api::WriteContext context,
+                                const Draft& update) {
+  const RequestTarget& target = update.target;
+  const auto& stored = objects::metadata_of(*target.kind, *update.stored);
+  const auto& next = objects::metadata_of(*target.kind, update.operation.object);
+  Draft draft{target};
+  // The child has this configuration already, and admission has changed it, as it does with the
+  // tolerations of a Pod. The same would happen to each replacement.
+  if (stored.annotations == next.annotations &&
+      !taken_field(target, stored, next, access.scope().manager()))
+    return draft;
+  SHOAL_TRY(access.check(target.request("create")));
+  context.dry_run = true;
+  context.audit = nullptr;
+  draft.operation = objects::create_of(*target.kind, update.replacement.clone());
+  // The name is checked last.
+  const Status created = admit_draft(access, std::move(context), draft, "").status();
+  if (created.code() != Code::already_exists) SHOAL_TRY(created);
+  draft.wanted = target.request("delete");
+  draft.refused = access.check(draft.wanted);
+  draft.operation = objects::remove_unchanged(*target.kind, stored);
+  // The pods of the old and the new child must not run at the same time.
+  draft.operation.propagation = objects::Propagation::foreground;
+  return draft;
 }
 
 }  // namespace shoal::decision

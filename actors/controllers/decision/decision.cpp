@@ -36,6 +36,10 @@ bool is_prerequisite(const Accepted& write) {
          std::ranges::count(kinds, kind.kind) != 0;
 }
 
+bool begins_replacement(const Accepted& write) {
+  return write.draft->operation.propagation == objects::Propagation::foreground;
+}
+
 size_t bytes_of(const Accepted& write) {
   size_t bytes = 0;
   for (const auto& one : write.planned.transaction.writes) bytes += one.body ? one.body->size() : 0;
@@ -58,8 +62,7 @@ std::vector<controllers::PendingAudit> audits_of(std::span<const Accepted> write
 // Admits drafts and combines them into transactions.
 class Committer {
  public:
-  Committer(Access& access, const DraftBuilder& builder, api::WriteContext context,
-            Decided& decided)
+  Committer(Access& access, DraftBuilder& builder, api::WriteContext context, Decided& decided)
       : access_(access),
         builder_(builder),
         context_(std::move(context)),
@@ -68,38 +71,50 @@ class Committer {
     context_.caller = *access.caller();
   }
 
-  void unit(Batch& batch) {
+  // The status describes the result of all other writes, so it is stored with them or after them.
+  void commit(Drafts& drafts, const external::Decision& decision) {
     std::vector<Accepted> writes;
-    bool complete = true;
-    for (Draft& draft : batch.drafts)
-      complete &= admit(draft, batch.why.empty() ? draft.why() : batch.why, writes);
-    if (complete && std::ranges::none_of(writes, [&](const auto& one) { return must_wait(one); }))
-      propose(writes, batch.why, false);
+    if (drafts.finalizer == Drafts::Finalizer::added) {
+      const bool admitted = admit(*drafts.primary, drafts.primary->why(), writes);
+      // The next reconcile repeats the decision for its status, so these would count twice. Units
+      // must not be committed without the finalizer.
+      decided_.incomplete = !admitted || !drafts.units.empty() || !decision.events.empty() ||
+                            !decision.metrics.empty();
+      if (decided_.incomplete) return propose_desired(writes);
+    }
+    const bool has_children = admit_children(drafts, writes);
+    // A refused child must not keep an object from being deleted.
+    const bool releases = drafts.finalizer == Drafts::Finalizer::removed;
+    bool has_units = true;
+    if (has_children || releases)
+      for (Batch& batch : drafts.units) has_units &= unit(batch);
+    decided_.incomplete |= !has_children || !has_units;
+    drop_paused(writes);
+    const bool has_status =
+        drafts.finalizer == Drafts::Finalizer::unchanged && !decided_.incomplete;
+    if (has_status) drafts.primary = builder_.with_condition(std::move(drafts.primary), "", "");
+    const size_t others = writes.size();
+    if (drafts.primary && (has_status || (releases && has_units)))
+      decided_.incomplete |= !admit(*drafts.primary, drafts.primary->why(), writes);
+    decided_.last_proposal_waits = writes.size() > others;
+    propose_desired(writes);
   }
 
-  // If a child is refused, the others stay as they are. The status is still written, so that the
-  // program can report the refusal in it.
-  void desired(Drafts& drafts) {
-    std::vector<Accepted> writes;
+  // Sets the condition of the primary object. It leaves out conflicts, which a retry resolves.
+  void explain(const std::string& awaited) {
     const controllers::LastPlan before = decided_.admitted.settled;
-    bool complete = true;
-    for (Draft& draft : drafts.children.drafts) complete &= admit(draft, draft.why(), writes);
-    if (!complete) {
-      std::erase_if(writes, std::not_fn(is_prerequisite));
-      if (!writes.empty()) decided_.admitted.settled = before;  // the next reconcile decides
-    }
-    if (drafts.primary && admit(*drafts.primary, drafts.primary->why(), writes) &&
-        !drafts.primary->applied && !writes.empty())
-      std::rotate(writes.begin(), writes.end() - 1, writes.end());  // the finalizer comes first
-    std::erase_if(writes, [&](const Accepted& write) { return must_wait(write); });
-    for (std::span rest(writes); !rest.empty();) {
-      size_t count = 1, bytes = bytes_of(rest.front());
-      while (count < std::min(rest.size(), atomic_writes_max) &&
-             (bytes += bytes_of(rest[count])) <= atomic_bytes_max)
-        ++count;
-      propose(rest.first(count), "", true);
-      rest = rest.subspan(count);
-    }
+    const auto refused = std::ranges::find_if(
+        before.reasons, [](const auto& each) { return each.status.code() != Code::conflict; });
+    std::optional<Draft> draft;
+    if (refused != before.reasons.end())
+      draft = builder_.with_condition({}, reason_of_refusal(refused->status),
+                                      refused->why + ": " + refused->status.message());
+    else if (!awaited.empty())
+      draft = builder_.with_condition(
+          {}, "ReplacingChild", awaited + " is being deleted, and will then be created again");
+    std::vector<Accepted> writes;
+    if (draft && admit(*draft, "", writes)) propose(writes, "", true);
+    decided_.admitted.settled = before;  // the program has not asked for this write
   }
 
   // Events that are allowed are audited when they are written; see admit_events().
@@ -116,7 +131,51 @@ class Committer {
   }
 
  private:
-  // Returns false if the write is refused.
+  bool unit(Batch& batch) {
+    std::vector<Accepted> writes;
+    bool complete = true;
+    for (Draft& draft : batch.drafts)
+      complete &= admit(draft, batch.why.empty() ? draft.why() : batch.why, writes);
+    return complete &&
+           std::ranges::none_of(writes, [&](const auto& one) { return must_wait(one); }) &&
+           propose(writes, batch.why, false);
+  }
+
+  // Returns false if the children cannot become as desired now. If one is refused, the others stay
+  // as they are. They also do while one is replaced, because the program has seen the old one.
+  bool admit_children(Drafts& drafts, std::vector<Accepted>& writes) {
+    std::vector<Accepted> children;
+    bool complete = true;
+    for (Draft& draft : drafts.children.drafts) complete &= admit(draft, draft.why(), children);
+    if (!complete) {
+      std::erase_if(children, std::not_fn(is_prerequisite));
+      if (!children.empty()) decided_.admitted.settled = {};  // the next reconcile decides
+    } else if (!drafts.awaited.empty() || std::ranges::any_of(children, begins_replacement)) {
+      std::erase_if(children, std::not_fn(begins_replacement));
+      complete = false;
+    }
+    std::ranges::move(children, std::back_inserter(writes));
+    return complete;
+  }
+
+  void drop_paused(std::vector<Accepted>& writes) {
+    if (std::erase_if(writes, [&](const Accepted& write) { return must_wait(write); }) > 0)
+      decided_.incomplete = true;
+  }
+
+  void propose_desired(std::vector<Accepted>& writes) {
+    drop_paused(writes);
+    for (std::span rest(writes); !rest.empty();) {
+      size_t count = 1, bytes = bytes_of(rest.front());
+      while (count < std::min(rest.size(), atomic_writes_max) &&
+             (bytes += bytes_of(rest[count])) <= atomic_bytes_max)
+        ++count;
+      if (!propose(rest.first(count), "", true)) return;
+      rest = rest.subspan(count);
+    }
+  }
+
+  // Returns false if the write is refused. The update of a child may become its deletion.
   bool admit(Draft& draft, const std::string& why, std::vector<Accepted>& writes) {
     auto record = draft.wanted.verb.empty() ? nullptr : access_.record(draft.wanted, draft.body);
     context_.seed = random_.seed();
@@ -124,6 +183,14 @@ class Committer {
     auto planned = draft.refused.ok()
                        ? admit_draft(access_, context_, draft, builder_.primary_uid())
                        : Result<api::PlannedWrite>(draft.refused);
+    if (planned.status().code() == Code::invalid && draft.replacement) {
+      auto removal = draft_replacement(access_, context_, draft);
+      if (removal.ok()) {
+        draft = std::move(*removal);
+        return !matters(draft) || admit(draft, draft.why(), writes);
+      }
+      planned = removal.status();
+    }
     if (!planned.ok()) {
       if (record) ended_.emplace_back(std::move(record), planned.status());
       add_refusal(decided_.admitted.settled, why, planned.status());
@@ -160,8 +227,8 @@ class Committer {
            is_paused(decided_.memory, write.draft->target.key(), *write.taken, context_.now);
   }
 
-  void propose(std::span<Accepted> writes, std::string why, bool needs_primary) {
-    if (writes.empty()) return;
+  bool propose(std::span<Accepted> writes, std::string why, bool needs_primary) {
+    if (writes.empty()) return true;
     if (why.empty()) {
       why = writes.front().draft->why();
       if (writes.size() > 1) why += " and " + std::to_string(writes.size() - 1) + " more";
@@ -174,8 +241,10 @@ class Committer {
     for (Accepted& write : writes) {
       const Status merged =
           controllers::merge(proposal.transaction, std::move(write.planned.transaction));
-      if (!merged.ok())
-        return add_refusal(decided_.admitted.settled, why, api::bad_request(merged.message()));
+      if (merged.ok()) continue;
+      add_refusal(decided_.admitted.settled, why, api::bad_request(merged.message()));
+      decided_.incomplete = true;
+      return false;
     }
     proposal.audits = audits_of(writes);
     objects::Unit& unit = decided_.plan.units.emplace_back(objects::Unit{{}, why, {}});
@@ -188,10 +257,11 @@ class Committer {
       unit.operations.push_back(std::move(draft.operation));
     }
     decided_.admitted.proposals.push_back(std::move(proposal));
+    return true;
   }
 
   Access& access_;
-  const DraftBuilder& builder_;
+  DraftBuilder& builder_;
   api::WriteContext context_;
   Random random_;
   Decided& decided_;
@@ -211,9 +281,19 @@ bool updates_hosts(const Drafts& drafts) {
          (drafts.primary && of_draft(*drafts.primary));
 }
 
+// Such a plan would remove shoald's condition again.
+bool replaces_status(const Drafts& drafts, const RequestTarget& primary) {
+  for (const Batch& batch : drafts.units)
+    for (const Draft& draft : batch.drafts)
+      if (draft.operation.verb == Writing::update_status && draft.target.key() == primary.key())
+        return true;
+  return false;
+}
+
 Decided refused_decision(const Status& status, const Memory& memory) {
   Decided decided;
   decided.memory = memory;
+  decided.incomplete = true;
   controllers::add_refusal(decided.admitted.settled, "read the decision", status);
   return decided;
 }
@@ -232,6 +312,12 @@ void add_unit(Batch batch, objects::Plan& plan) {
 
 }  // namespace
 
+std::string reason_of_refusal(const Status& status) {
+  if (status.code() == Code::forbidden) return "Forbidden";
+  const bool is_malformed = status.code() == Code::bad_request || status.code() == Code::too_large;
+  return is_malformed ? "InvalidDecision" : "WriteRefused";
+}
+
 Decided decide(const Scope& scope, const objects::View& view, const Latest& latest,
                const std::string& namespace_, const std::string& name,
                const external::Decision& decision, api::WriteContext context,
@@ -241,18 +327,23 @@ Decided decide(const Scope& scope, const objects::View& view, const Latest& late
   Access access(scope, view, latest.view, context.seed.variant(2));
   DraftBuilder builder(access, context.now, memory.settled);
   auto drafts = builder.draft(namespace_, name, decision);
-  if (!drafts.ok()) return refused_decision(drafts.status(), memory);
+  if (!drafts.ok()) {
+    Decided refused = refused_decision(drafts.status(), memory);
+    if (access.caller().ok()) Committer(access, builder, context, refused).explain("");
+    return refused;
+  }
 
   Decided decided;
   decided.needs_current_view = !latest.is_current && updates_hosts(*drafts);
   if (decided.needs_current_view) return decided;
   decided.memory = {memory.histories, std::move(builder.settled())};
   decided.reads = std::move(builder.reads());
-  decided.plan.reports = std::move(drafts->reports);
   expire_histories(decided.memory, context.now);
   Committer committer(access, builder, context, decided);
-  for (Batch& batch : drafts->units) committer.unit(batch);
-  committer.desired(*drafts);
+  const bool explains = !replaces_status(*drafts, builder.primary());
+  if (!std::holds_alternative<std::string>(decision.outcome)) committer.commit(*drafts, decision);
+  if (explains && !decided.last_proposal_waits) committer.explain(drafts->awaited);
+  if (!decided.incomplete) decided.plan.reports = std::move(drafts->reports);
   if (drafts->events) committer.events(*drafts->events);
   if (!decoded.ok()) return refused_decision(decoded.status(), memory);
   if (context.webhook_calls && context.webhook_calls->is_waiting()) return decided;

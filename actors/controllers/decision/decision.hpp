@@ -15,10 +15,10 @@
 
 namespace shoal::decision {
 
-inline constexpr size_t operations_max = 1000;  // children, or operations of a plan
+inline constexpr size_t operations_max = 5000;  // children, or operations of a plan
 inline constexpr size_t object_bytes_max = 3u << 20;
 // Limits the size of the objects in a decision plus the stored objects that they are compared with.
-inline constexpr size_t work_bytes_max = 16u << 20;
+inline constexpr size_t work_bytes_max = 48u << 20;
 inline constexpr size_t events_max = 16;
 // The writes for Desired share one transaction up to these sizes.
 inline constexpr size_t atomic_writes_max = 256;
@@ -60,7 +60,14 @@ struct Decided {
   std::vector<Fight> fights;         // all current ones of this primary object
   Memory memory;                     // for the next reconcile
   bool needs_current_view = false;   // see Latest
+  // The last proposal has the status or removes the finalizer. It needs all others committed.
+  bool last_proposal_waits = false;
+  // Writes were refused, or left for a later reconcile. There is then no status, and no report.
+  bool incomplete = false;
 };
+
+// Returns Forbidden, InvalidDecision or WriteRefused.
+std::string reason_of_refusal(const Status& status);
 
 // A program can hold a decision back, so its writes are authorized and admitted on a newer view
 // than that of its reads. As for a client, an update of an object with hosts needs a view with all

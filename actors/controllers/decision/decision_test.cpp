@@ -110,8 +110,10 @@ external::Decision decision_of(const json::Value& tree) {
     for (const auto& one : unit.is_array() ? unit.elements() : json::Array{unit})
       operations.push_back({verbs.at(one.members()[0].key), sent(one.members()[0].value)});
   }
+  desired.units = plan.units;
   external::Decision decision;
-  decision.outcome = plan.units.empty() ? external::Outcome(desired) : external::Outcome(plan);
+  decision.outcome = plan.units.empty() || tree.find("children") ? external::Outcome(desired)
+                                                                 : external::Outcome(plan);
   for (const auto& event : list_at(tree, "events"))
     decision.events.push_back({false, event.text(), ""});
   return decision;
@@ -182,6 +184,11 @@ class Story {
         kind_of(spec.find("primary") ? at(spec, "primary") : json::Value("example.com/v1/Widget"));
     for (const auto& type : list_at(spec, "children")) scope.spec.children.push_back(kind_of(type));
     for (const auto& one : list_at(spec, "namespaces")) scope.spec.namespaces.push_back(one.text());
+    for (auto& child : scope.spec.children) {
+      child.optional = child.kind == text_at(spec, "optional");
+      child.replace = spec.find("replace") != nullptr;
+    }
+    scope.spec.labelSelector = text_at(spec, "selector");
     scope.spec.serviceAccount.namespace_ = "default";
     scope.spec.serviceAccount.name = "site";
     scope.account_uid = log.view().get<core::ServiceAccount>("default", "site")->metadata.uid;
@@ -374,13 +381,13 @@ TEST(Decision, is_one_transaction_if_it_is_small_and_is_refused_if_it_is_too_lar
   EXPECT_EQ(transactions(atomic_writes_max + 1, 1), "2");
   EXPECT_EQ(transactions(3, atomic_bytes_max * 2 / 5), "2");
   EXPECT_EQ(transactions(operations_max + 1, 1),
-            "read the decision: RequestEntityTooLarge: the decision has 1001 children, but at most "
-            "1000 are allowed\n");
+            "read the decision: RequestEntityTooLarge: the decision has 5001 children, but at most "
+            "5000 are allowed\n");
   EXPECT_EQ(transactions(1, object_bytes_max),
             "read the decision: RequestEntityTooLarge: an object has more than 3 MiB\n");
-  EXPECT_EQ(transactions(6, 3'000'000),
+  EXPECT_EQ(transactions(17, 3'000'000),
             "read the decision: RequestEntityTooLarge: the objects of the decision have more than "
-            "16 MiB in all\n");
+            "48 MiB in all\n");
 }
 
 TEST(Decision, remembers_the_configuration_of_an_object_that_it_writes) {

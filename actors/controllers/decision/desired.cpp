@@ -1,10 +1,14 @@
 // The writes that make the children, the status and the finalizer of an object as desired.
 
+#include <xxhash.h>
+
 #include <algorithm>
 
 #include "actors/controllers/decision/draft_builder.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "schema/apply/managers.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "schema/base/json/writer.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/operation.hpp"
 
@@ -47,6 +51,17 @@ void make_child(json::Value& child, const schema::Kind& kind, const RequestTarge
   reference.set("blockOwnerDeletion", true);
 }
 
+void annotate_with_hash(json::Value& child) {
+  json::Value& metadata = *child.find("metadata");
+  if (json::at(metadata, "annotations").is_null())
+    metadata.set("annotations", json::Value::object());
+  json::Value& annotations = *metadata.find("annotations");
+  if (!annotations.is_object()) return;  // the apply reports it
+  annotations.erase(configuration_annotation);
+  const std::string text = json::print(child);
+  annotations.set(configuration_annotation, std::to_string(XXH3_64bits(text.data(), text.size())));
+}
+
 // Several controllers may give children of the same kind to the same object.
 bool is_of_another_controller(const meta::ObjectMeta& child, const std::string& manager) {
   bool of_another = false;
@@ -65,32 +80,39 @@ Status DraftBuilder::desired(const external::Desired& desired, Drafts& drafts) {
                                  " children, but at most " + std::to_string(operations_max) +
                                  " are allowed"};
   for (const auto& named : access_.scope().spec.children) {
+    if (access_.scope().lacks(access_.view(), named.apiVersion, named.kind)) continue;
     SHOAL_ASSIGN(auto kind, find_kind(access_.view(), named.apiVersion, named.kind));
     child_kinds_.push_back(std::move(kind));
   }
   std::set<std::string> listed;
   for (const std::string& text : desired.children) {
     Draft draft;
-    draft.refused = child(draft, text, listed);
+    draft.refused = child(draft, text, listed, drafts);
     if (matters(draft)) drafts.children.drafts.push_back(std::move(draft));
   }
   if (!terminating_) SHOAL_TRY(prune(listed, drafts.children));
   // A transaction writes an object only once. The write causes another reconcile for the status.
   Draft own{primary_};
   own.refused = finalizer(own, desired.finalizer);
+  if (matters(own))
+    drafts.finalizer = desired.finalizer ? Drafts::Finalizer::added : Drafts::Finalizer::removed;
   if (!matters(own) && !desired.status.empty()) own.refused = status(own, desired.status);
   if (matters(own)) drafts.primary = std::move(own);
-  return {};
+  return plan(desired.units, drafts);
 }
 
-Status DraftBuilder::child(Draft& draft, std::string_view text, std::set<std::string>& listed) {
-  SHOAL_ASSIGN(Parsed parsed, parse(text));
+Status DraftBuilder::child(Draft& draft, std::string_view text, std::set<std::string>& listed,
+                           Drafts& drafts) {
+  SHOAL_ASSIGN(json::Value tree, parse_json(text));
+  if (access_.scope().lacks(access_.view(), json::text_at(tree, "apiVersion"),
+                            json::text_at(tree, "kind")))
+    return {};
+  SHOAL_ASSIGN(Parsed parsed, identify(std::move(tree)));
   const RequestTarget& target = draft.target = std::move(parsed.target);
   const schema::Kind& kind = *target.kind;
   draft.applied = true;
-  if (std::ranges::none_of(child_kinds_, [&](const schema::KindPtr& declared) {
-        return declared->api_version == kind.api_version && declared->kind == kind.kind;
-      }))
+  const auto* declared = access_.scope().child_kind(kind.api_version, kind.kind);
+  if (!declared)
     return api::bad_request(std::string(kind.kind) + " of " + std::string(kind.api_version) +
                             " is not in spec.children of the Controller; declare it as a child");
   if (primary_.kind->namespaced && target.namespace_ != primary_.namespace_)
@@ -108,9 +130,14 @@ Status DraftBuilder::child(Draft& draft, std::string_view text, std::set<std::st
     if (stored) reads_.get(kind, target.namespace_, target.name);
     if (stored) SHOAL_TRY(check_owner(draft));
   }
-  if (stored && controllers::is_terminating(*stored)) return {};  // it is created again afterwards
+  const bool may_replace = declared->replace && !terminating_;
+  if (stored && controllers::is_terminating(*stored)) {
+    if (may_replace) drafts.awaited = target.text();
+    return {};  // it is created again afterwards
+  }
   make_child(parsed.tree, kind, primary_, uid_);
-  return apply(draft, parsed.tree, text);
+  if (declared->replace) annotate_with_hash(parsed.tree);
+  return apply(draft, parsed.tree, text, may_replace);
 }
 
 // The author of a primary object often chooses the names of its children. This must not give the

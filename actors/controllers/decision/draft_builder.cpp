@@ -11,7 +11,9 @@
 #include "actors/api/writes/registry/write_steps.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "schema/apply/tree.hpp"
+#include "schema/base/base64.hpp"
 #include "schema/base/json/extent.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/member_index.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -79,7 +81,7 @@ bool is_in_force(const schema::Kind& kind, const schema::Box& stored,
 }
 
 Result<schema::Box> merged_object(const Draft& draft, const std::string& manager, WallTime now,
-                                  const json::Value& configuration) {
+                                  const json::Value& configuration, const schema::Box* stored) {
   api::Call call;
   call.kind = draft.target.kind;
   call.target.name = draft.target.name;
@@ -89,10 +91,26 @@ Result<schema::Box> merged_object(const Draft& draft, const std::string& manager
   context.manager = {manager, draft.wanted.subresource};
   context.now = now;
   const api::WriteOptions options{.field_manager = manager, .force = true};
-  auto merged = api::applied_object(context, call, options, configuration, draft.stored.get());
+  auto merged = api::applied_object(context, call, options, configuration, stored,
+                                    api::Emptied::as_configured);
   // Like Kubernetes, the API server reports a field that does not exist as its own error.
   if (merged.status().code() == Code::internal) return api::bad_request(merged.status().message());
   return merged;
+}
+
+// stringData is never stored. The controller must own the keys in data to remove them.
+void move_string_data(json::Value& secret) {
+  const json::Value &texts = json::at(secret, "stringData"), &data = json::at(secret, "data");
+  if (!texts.is_object() || !(data.is_object() || data.is_null())) return;
+  json::Members merged;
+  for (const auto& [key, value] : texts.members())
+    merged.push_back({key, value.is_text() ? json::Value(encode_base64(value.text())) : value});
+  const json::MemberIndex in_texts(&texts);
+  if (data.is_object())
+    for (const json::Member& member : data.members())
+      if (!in_texts.find(member.key)) merged.push_back(member);
+  secret.erase("stringData");
+  secret.set("data", std::move(merged));
 }
 
 }  // namespace
@@ -121,7 +139,7 @@ Result<Drafts> DraftBuilder::draft(const std::string& namespace_, const std::str
   }
   Drafts drafts;
   if (const auto* asked = std::get_if<external::Plan>(&decision.outcome))
-    SHOAL_TRY(plan(*asked, drafts));
+    SHOAL_TRY(plan(asked->units, drafts));
   if (const auto* asked = std::get_if<external::Desired>(&decision.outcome); asked && object_)
     SHOAL_TRY(desired(*asked, drafts));
   if (work_bytes_ > work_bytes_max) return too_much_work();
@@ -141,8 +159,7 @@ Result<json::Value> DraftBuilder::parse_json(std::string_view text) {
   return tree;
 }
 
-Result<DraftBuilder::Parsed> DraftBuilder::parse(std::string_view text) {
-  SHOAL_ASSIGN(json::Value tree, parse_json(text));
+Result<DraftBuilder::Parsed> DraftBuilder::identify(json::Value tree) {
   const auto api_version = text_in(&tree, "apiVersion"), kind_name = text_in(&tree, "kind");
   json::Value* metadata = tree.find("metadata");
   if (api_version.empty() || kind_name.empty() || !metadata || !metadata->is_object())
@@ -179,8 +196,10 @@ Status DraftBuilder::load(Draft& draft) {
 }
 
 // `text` determines the configuration. The draft is authorized and loaded.
-Status DraftBuilder::apply(Draft& draft, const json::Value& configuration, std::string_view text) {
+Status DraftBuilder::apply(Draft& draft, json::Value& configuration, std::string_view text,
+                           bool may_replace) {
   const schema::Kind& kind = *draft.target.kind;
+  if (kind.group.empty() && kind.kind == "Secret") move_string_data(configuration);
   const apply::FieldOwner manager{access_.scope().manager(), std::string(kind.api_version),
                                   draft.wanted.subresource};
   // The configuration of a child also contains the uid of its owner.
@@ -193,7 +212,12 @@ Status DraftBuilder::apply(Draft& draft, const json::Value& configuration, std::
     return {};
   }
   if (!draft.stored) SHOAL_TRY(access_.check(draft.target.request("create")));
-  SHOAL_ASSIGN(schema::Box merged, merged_object(draft, manager.name, now_, configuration));
+  SHOAL_ASSIGN(schema::Box merged,
+               merged_object(draft, manager.name, now_, configuration, draft.stored.get()));
+  if (may_replace && draft.stored) {
+    SHOAL_ASSIGN(draft.replacement,
+                 merged_object(draft, manager.name, now_, configuration, nullptr));
+  }
   auto& metadata = objects::metadata_of(kind, merged);
   if (!draft.stored) {
     if (!metadata.uid.empty()) return api::not_found(api::resource_name(kind), draft.target.name);
@@ -248,7 +272,8 @@ Status DraftBuilder::remove(Draft& draft, const json::Value& tree) {
 }
 
 Status DraftBuilder::operation(Draft& draft, const external::Operation& asked) {
-  SHOAL_ASSIGN(Parsed parsed, parse(asked.object));
+  SHOAL_ASSIGN(json::Value tree, parse_json(asked.object));
+  SHOAL_ASSIGN(Parsed parsed, identify(std::move(tree)));
   const RequestTarget& target = draft.target = std::move(parsed.target);
   switch (asked.verb) {
     case external::Verb::create:
@@ -278,13 +303,13 @@ Status DraftBuilder::operation(Draft& draft, const external::Operation& asked) {
   return api::bad_request("an operation has an unknown verb");
 }
 
-Status DraftBuilder::plan(const external::Plan& plan, Drafts& drafts) {
+Status DraftBuilder::plan(const std::vector<external::Unit>& units, Drafts& drafts) {
   size_t count = 0;
-  for (const auto& unit : plan.units) count += std::max<size_t>(1, unit.operations.size());
+  for (const auto& unit : units) count += std::max<size_t>(1, unit.operations.size());
   if (count > operations_max)
     return {Code::too_large, "the plan has " + std::to_string(count) + " operations, but at most " +
                                  std::to_string(operations_max) + " are allowed"};
-  for (const auto& unit : plan.units) {
+  for (const auto& unit : units) {
     Batch batch{{}, shortened(unit.why, why_bytes_max)};
     for (const auto& asked : unit.operations) {
       Draft draft;

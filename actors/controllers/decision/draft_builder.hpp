@@ -12,6 +12,9 @@
 
 namespace shoal::decision {
 
+// On a child that may be replaced: a hash of the configuration that was last applied.
+inline constexpr const char* configuration_annotation = "controllers.shoal.dev/configuration";
+
 struct Draft {
   RequestTarget target;
   api::Attributes wanted = {};  // empty if the write is too malformed to be a request
@@ -22,6 +25,8 @@ struct Draft {
   bool applied = false;  // the object has its managed fields already
   uint64_t hash = 0;     // of the configuration, if `applied`
   Bytes stored_body = {};
+  // For the update of a child that may be replaced: the child as it would be created.
+  schema::Box replacement = {};
 
   // Returns the entry of Memory::settled for this configuration and this body.
   uint64_t settled_with(const Bytes& encoded) const;
@@ -39,6 +44,8 @@ struct Drafts {
   // For Desired.
   Batch children;
   std::optional<Draft> primary;  // its finalizer, or else its status
+  enum class Finalizer : uint8_t { unchanged, added, removed } finalizer = Finalizer::unchanged;
+  std::string awaited;  // a child that is being replaced, and is still terminating
   // The result of the check of the decision's events.
   std::optional<Draft> events;
   std::vector<objects::Report> reports;
@@ -54,6 +61,12 @@ class DraftBuilder {
   Result<Drafts> draft(const std::string& namespace_, const std::string& name,
                        const external::Decision& decision);
 
+  // condition.cpp. Returns a write of the primary object's status, in which the condition
+  // NAME.shoal.dev/Applied has this reason, or is absent if the reason is empty. It extends
+  // `status`, and returns it as it is if there is nothing to change.
+  std::optional<Draft> with_condition(std::optional<Draft> status, const std::string& reason,
+                                      const std::string& message);
+
   const RequestTarget& primary() const { return primary_; }
   const std::string& primary_uid() const { return uid_; }  // empty: it does not exist
   std::set<uint64_t>& settled() { return settled_; }
@@ -66,18 +79,19 @@ class DraftBuilder {
   };
   // draft_builder.cpp. A function that fills a draft leaves it without a kind if there is no write.
   Result<json::Value> parse_json(std::string_view text);
-  Result<Parsed> parse(std::string_view text);
+  Result<Parsed> identify(json::Value tree);
   Status authorize(Draft& draft, api::Attributes wanted, std::string_view body);
   Status load(Draft& draft);
-  Status apply(Draft& draft, const json::Value& configuration, std::string_view text);
+  Status apply(Draft& draft, json::Value& configuration, std::string_view text,
+               bool may_replace = false);
   Status replace(Draft& draft, std::string_view text);
   Status remove(Draft& draft, const json::Value& tree);
   Status operation(Draft& draft, const external::Operation& asked);
-  Status plan(const external::Plan& plan, Drafts& drafts);
+  Status plan(const std::vector<external::Unit>& units, Drafts& drafts);
   void events(const std::vector<external::Event>& events, Drafts& drafts);
   // desired.cpp
   Status desired(const external::Desired& desired, Drafts& drafts);
-  Status child(Draft& draft, std::string_view text, std::set<std::string>& listed);
+  Status child(Draft& draft, std::string_view text, std::set<std::string>& listed, Drafts& drafts);
   Status check_owner(const Draft& draft) const;
   Status prune(const std::set<std::string>& listed, Batch& batch);
   Status finalizer(Draft& draft, bool wanted);
@@ -107,5 +121,10 @@ inline bool matters(const Draft& draft) {
 // `context` is the controller's.
 Result<api::PlannedWrite> admit_draft(const Access& access, api::WriteContext context,
                                       const Draft& draft, const std::string& primary_uid);
+
+// For a draft with a replacement whose update is invalid. Returns the deletion of the child, or a
+// draft that does not matter if the child can stay. Fails if the replacement would be refused too.
+Result<Draft> draft_replacement(const Access& access, api::WriteContext context,
+                                const Draft& update);
 
 }  // namespace shoal::decision

@@ -34,12 +34,17 @@ struct Reader::State {
   const ReadBounds bounds;
   controllers::RecordedReads recorded = {};
   size_t reads = 0, visited = 0, bytes = 0;
+  std::map<std::string, bool> returned = {};
 
   Status add(const schema::Kind& kind, const schema::Box& object, Items& items) {
     SHOAL_TRY(access.check_form(kind, object));
     if (bytes <= bounds.bytes_max) {
       items.push_back(api::print_object(kind, object, {}));
       bytes += items.back().size();
+      const auto& metadata = objects::metadata_of(kind, object);
+      if (!access.scope().built_in)
+        returned[RequestTarget{&kind, metadata.namespace_, metadata.name}.key()] =
+            controllers::controller_of(metadata) != nullptr;
     }
     return bytes > bounds.bytes_max ? beyond(bounds.bytes_max, "bytes of objects") : Status();
   }
@@ -137,6 +142,12 @@ Result<PrimaryObject> Reader::subject(const std::string& namespace_, const std::
   // a cluster-scoped object, whose key ignores the namespace.
   if (target.kind->namespaced == namespace_.empty()) return subject;
   if (!scope.covers(target.home()) || !view().snapshot().get(target.key())) return subject;
+  if (const auto box = view().get(*target.kind, namespace_, name)) {
+    const auto& stored = objects::metadata_of(*target.kind, *box);
+    subject.has_finalizer = std::ranges::count(stored.finalizers, scope.finalizer()) != 0;
+    subject.deselected = !scope.selects(stored);
+    if (subject.deselected && !subject.has_finalizer) return subject;
+  }
   Items items;
   const auto found = state_->get(target, items);
   // A failure would show the name of the object in the status of the Controller.
@@ -149,8 +160,11 @@ Result<PrimaryObject> Reader::subject(const std::string& namespace_, const std::
   subject.object = std::move(items.front());
   subject.uid = metadata.uid;
   subject.terminating = controllers::is_terminating(metadata);
-  subject.has_finalizer = std::ranges::count(metadata.finalizers, scope.finalizer()) != 0;
   for (const auto& named : scope.spec.children) {
+    if (scope.lacks(view(), named.apiVersion, named.kind)) {
+      subject.missing_kinds.push_back({named.apiVersion, named.kind});
+      continue;
+    }
     SHOAL_ASSIGN(const auto child_kind, find_kind(view(), named.apiVersion, named.kind));
     SHOAL_TRY(state_->children(child_kind, target, subject.uid, subject.children));
   }
@@ -163,6 +177,7 @@ Result<PrimaryObject> Reader::subject(const std::string& namespace_, const std::
 Result<std::vector<std::string>> Reader::read(const external::Read& query) {
   State& state = *state_;
   if (++state.reads > state.bounds.reads_max) return beyond(state.bounds.reads_max, "reads");
+  if (state.access.scope().lacks(view(), query.kind.api_version, query.kind.kind)) return Items();
   auto kind = find_kind(view(), query.kind.api_version, query.kind.kind);
   if (!kind.ok()) {
     // The program may decide without this kind, and must be asked again once it is defined.
@@ -197,6 +212,10 @@ Result<std::vector<std::string>> Reader::read(const external::Read& query) {
 
 const controllers::RecordedReads& Reader::recorded() const {
   return state_->recorded;
+}
+
+const std::map<std::string, bool>& Reader::returned() const {
+  return state_->returned;
 }
 
 const objects::View& Reader::view() const {

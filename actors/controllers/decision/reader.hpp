@@ -3,6 +3,7 @@
 // the controller's service account. Objects are JSON, as the API serves them. Pure, except that it
 // passes events to Scope::audit. Used by one thread at a time.
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -16,18 +17,20 @@ namespace shoal::decision {
 
 // For one reconcile, including the primary object and its children.
 struct ReadBounds {
-  size_t reads_max = 256;
-  size_t visited_max = 20'000;  // objects, including those that a selector rejects
-  size_t bytes_max = 8u << 20;  // of JSON
+  size_t reads_max = 10'000;
+  size_t visited_max = 20'000;   // objects, including those that a selector rejects
+  size_t bytes_max = 32u << 20;  // of JSON
 };
 
 struct PrimaryObject {
-  // Empty: it does not exist, or the controller may not get it. There is nothing to decide.
+  // Empty: it does not exist, is not selected, or the controller may not get it.
   std::string object;
   std::vector<std::string> children;
   std::string uid;
   bool terminating = false;
   bool has_finalizer = false;  // Scope::finalizer(); actors may start only once this is stored
+  bool deselected = false;     // it is reconciled only because of that finalizer
+  std::vector<external::Kind> missing_kinds;  // see Scope::lacks()
 };
 
 class Reader {
@@ -45,6 +48,8 @@ class Reader {
 
   // If the result of one of these reads changes, the reconcile must be repeated.
   const controllers::RecordedReads& recorded() const;
+  // The keys of all objects that were returned, and whether each has a controlling owner.
+  const std::map<std::string, bool>& returned() const;
   const objects::View& view() const;
 
  private:

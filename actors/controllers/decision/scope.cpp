@@ -10,6 +10,7 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "schema/kinds/kinds.hpp"
+#include "schema/model/walk/select.hpp"
 
 namespace shoal::decision {
 namespace {
@@ -44,6 +45,24 @@ uint64_t hash_of_rule(const rbac::PolicyRule& rule, uint64_t hash) {
 bool Scope::covers(std::string_view namespace_) const {
   return namespace_.empty() || spec.namespaces.empty() ||
          std::ranges::find(spec.namespaces, namespace_) != spec.namespaces.end();
+}
+
+bool Scope::selects(const meta::ObjectMeta& primary) const {
+  const auto selector = schema::LabelSelector::parse(spec.labelSelector);
+  return selector.ok() && selector->matches(primary.labels);
+}
+
+const external::ControllerKind* Scope::child_kind(std::string_view api_version,
+                                                  std::string_view kind) const {
+  for (const auto& named : spec.children)
+    if (named.apiVersion == api_version && named.kind == kind) return &named;
+  return nullptr;
+}
+
+bool Scope::lacks(const objects::View& view, std::string_view api_version,
+                  std::string_view kind) const {
+  const auto* named = child_kind(api_version, kind);
+  return named && named->optional && !served_kind(view, api_version, kind);
 }
 
 Result<schema::KindPtr> find_kind(const objects::View& view, std::string_view api_version,

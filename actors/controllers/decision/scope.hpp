@@ -44,6 +44,12 @@ struct Scope {
   std::string finalizer() const { return "controllers.shoal.dev/" + name; }
   // An empty namespace is that of cluster-scoped objects, and is always covered.
   bool covers(std::string_view namespace_) const;
+  bool selects(const meta::ObjectMeta& primary) const;  // by its labels
+  // Returns the entry of spec.children, or null.
+  const external::ControllerKind* child_kind(std::string_view api_version,
+                                             std::string_view kind) const;
+  // Whether this is an optional kind of children that is not defined.
+  bool lacks(const objects::View& view, std::string_view api_version, std::string_view kind) const;
 };
 
 // Returns a kind whose objects are stored. Code::not_found: the kind is not served.

@@ -5,6 +5,7 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/external/controller_conditions.hpp"
 #include "schema/model/walk/json_decode.hpp"
+#include "schema/model/walk/select.hpp"
 #include "tools/operations/advice/why_parts.hpp"
 
 namespace shoal::advice {
@@ -86,13 +87,14 @@ objects::Typed<core::Event> last_warning(const View& view, const meta::ObjectMet
   return last;
 }
 
-// The conditions that the program has written.
+// The conditions that the program or shoald has written.
 std::optional<Diagnosis> why_not_ready(const json::Value& object) {
   const auto* status = object.find("status");
   const auto* conditions = status ? status->find("conditions") : nullptr;
   if (!conditions || !conditions->is_array()) return std::nullopt;
   for (const auto& condition : conditions->elements())
-    if (json::text_at(condition, "type") == "Ready" &&
+    if (const auto type = json::text_at(condition, "type");
+        (type == "Ready" || type.ends_with(".shoal.dev/Applied")) &&
         json::text_at(condition, "status") == "False")
       return Diagnosis{"NotReady",
                        "its controller reports that it is not ready",
@@ -108,13 +110,18 @@ std::optional<Diagnosis> why_not_reconciled(const View& view, const json::Value&
   auto all =
       controllers_of(view, json::text_at(object, "apiVersion"), json::text_at(object, "kind"));
   std::erase_if(all, [&](const auto& each) {
+    const auto selector = schema::LabelSelector::parse(each->spec.labelSelector);
+    if (selector.ok() && !selector->matches(metadata.labels) &&
+        std::ranges::count(metadata.finalizers, "controllers.shoal.dev/" + each->metadata.name) ==
+            0)
+      return true;
     const auto& covered = each->spec.namespaces;
     return !covered.empty() && !metadata.namespace_.empty() &&
            std::ranges::count(covered, metadata.namespace_) == 0;
   });
   if (all.empty())
     return Diagnosis{"NoController",
-                     "no Controller reconciles this kind in its namespace",
+                     "no Controller reconciles this kind in its namespace and with its labels",
                      {"Register one, or ask the operator of this kind: kubectl get controllers"}};
   for (const auto& controller : all) {
     const auto* problem = external::main_problem(controller->status);

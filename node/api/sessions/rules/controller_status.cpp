@@ -168,9 +168,21 @@ std::string describe_mismatch(const external::ControllerSpec& spec,
   if (in_spec(spec.primary) != in_program(program.primary))
     return "the program reconciles " + in_program(program.primary) + ", but spec.primary is " +
            in_spec(spec.primary);
+  if (spec.labelSelector != program.label_selector)
+    return "the program selects \"" + program.label_selector + "\", but spec.labelSelector is \"" +
+           spec.labelSelector + '"';
   std::set<std::string> listed, described;
-  for (const auto& kind : spec.children) listed.insert(in_spec(kind));
-  for (const auto& kind : program.children) described.insert(in_program(kind));
+  const auto options = [](bool optional, bool replace) {
+    return std::string(optional ? "optional " : "") + (replace ? "replaced " : "");
+  };
+  for (const auto& kind : spec.children)
+    listed.insert(options(kind.optional, kind.replace) + in_spec(kind));
+  for (const auto& kind : program.children) {
+    const std::string name = in_program(kind);
+    described.insert(options(std::ranges::count(program.optional_children, name, in_program) > 0,
+                             std::ranges::count(program.replaced_children, name, in_program) > 0) +
+                     name);
+  }
   if (listed == described) return "";
   return "the children of the program are " + list_of(described) + ", but spec.children lists " +
          list_of(listed);

@@ -89,6 +89,54 @@ json::Value reference_to(const external::Kind& kind) {
   return object_of({{"apiVersion", kind.api_version}, {"kind", kind.kind}});
 }
 
+bool is_among(const std::vector<external::Kind>& kinds, const external::Kind& kind) {
+  return std::ranges::count(kinds, reference_to(kind), reference_to) > 0;
+}
+
+constexpr std::string_view conditions_schema = R"(
+type: array
+description: shoal adds a condition while it cannot carry out the controller's decision.
+x-kubernetes-list-type: map
+x-kubernetes-list-map-keys: [type]
+items:
+  type: object
+  required: [type, status]
+  properties:
+    type: {type: string}
+    status: {type: string}
+    reason: {type: string}
+    message: {type: string}
+    observedGeneration: {type: integer, format: int64}
+    lastTransitionTime: {type: string, format: date-time}
+)";
+
+json::Value& member_or(json::Value& object, std::string_view key,
+                       json::Value otherwise = json::Value::object()) {
+  json::Value* found = object.find(key);
+  return found ? *found : object.set(key, std::move(otherwise));
+}
+
+// Without status.conditions in the schema, shoald's own condition would be pruned.
+void add_conditions(json::Value& version) {
+  auto& fields =
+      member_or(member_or(member_or(version, "schema"), "openAPIV3Schema"), "properties");
+  if (!fields.find("status")) member_or(member_or(version, "subresources"), "status");
+  auto& status = member_or(fields, "status", object_of({{"type", "object"}}));
+  member_or(member_or(status, "properties"), "conditions", *yaml::parse(conditions_schema));
+}
+
+void make_room_for_conditions(json::Value& definition) {
+  if (json::list_at(definition, {"spec", "versions"}).empty()) return;
+  for (auto& version : definition.find("spec")->find("versions")->elements()) {
+    const auto& root = json::at(version, {"schema", "openAPIV3Schema"});
+    const auto& status = json::at(root, {"properties", "status"});
+    const auto& parent = status.is_null() ? root : status;
+    if (json::text_at(parent, "type") == "object" && !parent.find("additionalProperties") &&
+        !parent.find("x-kubernetes-preserve-unknown-fields"))
+      add_conditions(version);
+  }
+}
+
 // The verbs that the service account needs, by group and resource.
 using Rights = std::map<std::pair<std::string, std::string>, std::set<std::string_view>>;
 
@@ -143,6 +191,7 @@ class ManifestList {
         json::text_at(definition_, "apiVersion") != "apiextensions.k8s.io/v1" ||
         !schema::check_dns1123_subdomain(name).empty())
       return {Code::invalid, "the program's definition is not a CustomResourceDefinition"};
+    make_room_for_conditions(definition_);
     objects_.push_back(definition_);
     return {};
   }
@@ -159,7 +208,10 @@ class ManifestList {
       return Resource{json::text_at(names, "plural"), json::text_at(spec, "scope") != "Cluster"};
     if (const auto* known = built_in(kind.api_version, kind.kind))
       return Resource{std::string(known->plural), known->namespaced};
-    if (installation_.discover) return installation_.discover(kind);
+    if (installation_.discover) {
+      auto found = installation_.discover(kind);
+      if (found.ok() || !is_among(description_.optional_children, kind)) return found;
+    }
     return Resource{plural_of(kind.kind)};
   }
 
@@ -213,7 +265,13 @@ class ManifestList {
     auto spec = object_of({{"primary", reference_to(description_.primary)}});
     spec.set("serviceAccount", object_of({{"namespace", namespace_}, {"name", account_}}));
     json::Array children;
-    for (const auto& kind : description_.children) children.push_back(reference_to(kind));
+    for (const auto& kind : description_.children) {
+      auto& child = children.emplace_back(reference_to(kind));
+      if (is_among(description_.optional_children, kind)) child.set("optional", true);
+      if (is_among(description_.replaced_children, kind)) child.set("replace", true);
+    }
+    if (!description_.label_selector.empty())
+      spec.set("labelSelector", description_.label_selector);
     if (!children.empty()) spec.set("children", std::move(children));
     if (const auto names = watched(); !names.empty())
       spec.set("namespaces", json::Array(names.begin(), names.end()));
