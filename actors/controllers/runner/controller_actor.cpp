@@ -142,13 +142,14 @@ void ControllerActor::on(const Reconciled& m) {
   job.requeue_after = reconciliation.requeue_after;
   job.last = std::move(reconciliation.settled);
   for (auto& proposal : reconciliation.proposals) job.waiting.push_back(std::move(proposal));
-  if (!job.about.uid.empty()) {
+  if (job.program) job.reports.swap(reconciliation.reports);
+  if (!job.about.uid.empty())
     for (const auto& report : reconciliation.reports)
       events_.note(job.about, report, context().wall(), context().now());
-    write_events_later();
-  }
+  write_events_later();
   if (job.waiting.empty()) return finish(name, job.last.refused > 0);
-  proposing_.add(name, job.waiting.size());
+  if (job.program && job.program->last_proposal_waits) job.awaited_commits = job.waiting.size() - 1;
+  proposing_.add(name, job.awaited_commits > 0 ? job.awaited_commits : job.waiting.size());
   propose_waiting();
 }
 
@@ -237,7 +238,11 @@ void ControllerActor::note_outcome(Job& job, const Unit& unit,
 void ControllerActor::finish_if_done(const ObjectName& name) {
   auto found = jobs_.find(name);
   if (found == jobs_.end()) return;
-  const Job& job = found->second;
+  Job& job = found->second;
+  if (job.in_flight == 0 && job.waiting.size() == 1 && job.awaited_commits > 0) {
+    if (job.last.committed == std::exchange(job.awaited_commits, 0)) return proposing_.add(name, 1);
+    job.waiting.clear();
+  }
   if (job.in_flight == 0 && job.waiting.empty()) finish(name, job.last.refused > 0);
 }
 
@@ -251,10 +256,11 @@ void ControllerActor::finish(const ObjectName& name, bool failed) {
   WorkQueue::Done done{failed, progress, job.requeue_after, context().random().next()};
   if (external_) external_->end(name);
   if (job.program) {
-    const ExternalShard::Finished finished{job.about.uid, *job.program, job.last, bool(job.written),
-                                           !failed && !job.postponed};
-    if (const auto event = external_->finish(name, finished, done))
-      events_.note(job.about, *event, context().wall(), context().now());
+    const ExternalShard::Finished finished{job.about.uid, *job.program, job.last, job.written,
+                                           !failed && !job.postponed && !job.program->incomplete};
+    if (!finished.complete) job.reports.clear();
+    if (const auto event = external_->finish(name, finished, done)) job.reports.push_back(*event);
+    for (auto& each : job.reports) events_.note(job.about, each, context().wall(), context().now());
     write_events_later();
   }
   // Requeue the object, because the plan's changes may call for another step and may not have been

@@ -71,6 +71,8 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail>, pub
     Revision written;        // the last write of the job
     bool postponed = false;  // a unit was not proposed
     std::unique_ptr<ProgramResult> program;
+    std::vector<objects::Report> reports;  // of a program; they wait for all of its writes
+    size_t awaited_commits = 0;            // before the last proposal
   };
   // A unit that was proposed and has no outcome yet.
   struct Unit {

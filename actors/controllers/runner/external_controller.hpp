@@ -76,7 +76,7 @@ struct ExternalBounds {
   size_t decided_bytes_max = 32u << 20;     // of decisions that are not completely written yet
   size_t units_in_flight_max = 128;
   size_t bytes_in_flight_max = 4u << 20;  // of proposals without an outcome
-  // After this many reconciles with writes in quick succession, an object is slowed down.
+  // After this many repeated decisions, an object is slowed down; see LoopDetector.
   uint32_t write_burst_max = 32;
   size_t actors_per_object_max = 64, actors_max = 10'000;
   size_t actor_text_bytes_max = 64u << 10;  // of a config, a report or a message

@@ -375,24 +375,6 @@ TEST(ExternalController, bad_answers_hurt_only_their_objects) {
   EXPECT_EQ(program.link->report().failing_count, 3u);
 }
 
-TEST(ExternalController, a_circuit_breaker_slows_endless_writes_until_the_spec_changes) {
-  FakeProgram program;
-  bool settles = false;
-  program.behaviour = [&](const Call& call) {
-    return FakeProgram::wanting(call.name, settles ? "x" : std::to_string(call.request.id));
-  };
-  program.put_widget("a");
-  program.connect();
-  program.world.run_for(2min);
-  EXPECT_EQ(program.failing(), "a: WritesWithoutEnd");
-  EXPECT_LT(program.calls["a"], 50);
-  settles = true;
-  program.put_widget("a", 2);
-  program.world.run_for(200ms);
-  EXPECT_EQ(value_in(program, "a"), "x");
-  EXPECT_EQ(program.failing(), "");
-}
-
 TEST(ExternalController, an_object_that_crashes_the_program_lets_the_others_go_first) {
   FakeProgram program;
   bool crashed = false;

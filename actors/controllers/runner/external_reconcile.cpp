@@ -25,11 +25,16 @@ constexpr uint64_t requeue_after_ms_max = 365ull * 24 * 3600 * 1000;
 std::shared_ptr<const external::Decision> events_only(const external::Decision& failed,
                                                       const std::string& why) {
   auto made = std::make_shared<external::Decision>();
-  made->outcome = external::Plan();
+  made->outcome = why;
   made->events.push_back({true, "ReconcileFailed", why});
   for (const auto& event : failed.events)
     if (made->events.size() < decision::events_max) made->events.push_back(event);
   return made;
+}
+
+Status check_decision(const external::Decision& decision, const ExternalBounds& bounds) {
+  SHOAL_TRY(check_actors(decision.actors, bounds));
+  return check_metrics(decision.metrics);
 }
 
 size_t total_size(const std::vector<std::string>& texts) {
@@ -38,8 +43,8 @@ size_t total_size(const std::vector<std::string>& texts) {
   return bytes;
 }
 
-bool may_change_specs(const external::Plan& plan) {
-  for (const auto& unit : plan.units)
+bool may_change_specs(const std::vector<external::Unit>& units) {
+  for (const auto& unit : units)
     for (const auto& operation : unit.operations)
       if (operation.verb != external::Verb::update_status) return true;
   return false;
@@ -120,7 +125,10 @@ void ExternalReconcile::ask() {
   external::Reconcile message;
   message.object = std::move(subject->object);
   message.children = std::move(subject->children);
-  message.now_unix_ms = to_unix_ns(context_.wall()) / 1'000'000;
+  message.missing_kinds = std::move(subject->missing_kinds);
+  message.deselected = subject->deselected;
+  asked_at_ = context_.wall();
+  message.now_unix_ms = to_unix_ns(asked_at_) / 1'000'000;
   message.seed = XXH3_64bits(subject->uid.data(), subject->uid.size());
   if (request_.task->actors_owner == subject->uid) message.actors = request_.task->actors;
   for (const auto& [why, status] : request_.last.reasons)
@@ -182,23 +190,26 @@ void ExternalReconcile::accept() {
     program.failure_reason = "ProgramFailed";
     program.failure_message = error->empty() ? "the program gave no reason" : excerpt(*error);
     decision_ = events_only(decided, program.failure_message);
-  } else if (const Status valid = check_actors(decided.actors, external_state_.options.bounds);
+  } else if (const Status valid = check_decision(decided, external_state_.options.bounds);
              !valid.ok()) {
     add_refusal(result_->settled, "", valid);
     return fail("InvalidDecision", valid.message());
   } else {
     program.decided = true;
     program.actors = decided.actors;
+    program.metrics = decided.metrics;
     if (decided.requeue_after_ms > 0)
       result_->requeue_after =
           std::chrono::milliseconds(std::min(decided.requeue_after_ms, requeue_after_ms_max));
   }
-  if (const auto* desired = std::get_if<external::Desired>(&decided.outcome))
+  if (const auto* desired = std::get_if<external::Desired>(&decided.outcome)) {
     program.actors_start =
         desired->finalizer && !has_finalizer_ ? ActorsStart::later : ActorsStart::now;
+    program.edits_object = may_change_specs(desired->units);
+  }
   if (const auto* plan = std::get_if<external::Plan>(&decided.outcome)) {
     program.actors_start = ActorsStart::if_committed;
-    program.edits_object = may_change_specs(*plan);
+    program.edits_object = may_change_specs(plan->units);
   }
   write_ = write_context(*shard_.setup, context_.wall(), context_.random().seed());
   admit_decision();
@@ -243,6 +254,10 @@ void ExternalReconcile::on(const CaughtUp& message) {
 
 void ExternalReconcile::note_decided(decision::Decided decided) {
   ProgramResult& program = *result_->program;
+  program.step =
+      loop_step_of(*reader_, stored_key(name_), *request_.task, *decision_, decided, asked_at_);
+  program.last_proposal_waits = decided.last_proposal_waits;
+  program.incomplete = decided.incomplete;
   program.memory = std::make_shared<const decision::Memory>(std::move(decided.memory));
   reads_ = std::move(decided.reads);
   program.fights = std::move(decided.fights);

@@ -49,6 +49,7 @@ class ExternalReconcile {
   std::unique_ptr<decision::Reader> reader_;                       // it holds the view
   RecordedReads reads_;
   bool has_finalizer_ = false;
+  WallTime asked_at_;
   size_t unanswered_bytes_ = 0;  // its part of ExternalState::unanswered_bytes
   std::shared_ptr<const external::Decision> decision_;
   bool caught_up_ = false;  // after the decision has arrived

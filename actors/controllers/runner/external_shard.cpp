@@ -12,7 +12,7 @@
 namespace shoal::controllers {
 namespace {
 
-constexpr Duration publish_delay = 100ms, health_sweep_period = 10s;
+constexpr Duration publish_delay = 100ms;
 constexpr Duration proxy_start_deadline = 30s, proxy_start_retry = 10ms;
 constexpr std::string_view definitions_resource = "apiextensions.k8s.io/customresourcedefinitions/";
 
@@ -42,7 +42,8 @@ ExternalShard::ExternalShard(Context& context, WorkQueue& queue,
       to_program_(*external_state_->link),
       reconciles_(*external_state_->link, to_program_, external_state_->options.bounds),
       actors_(to_program_, external_state_->options.bounds),
-      health_(external_state_->options.bounds.write_burst_max),
+      loops_(external_state_->options.bounds.write_burst_max),
+      metrics_(external_state_->scope.name),
       report_(external_state_->link->report()),
       suspects_(report_.failing) {
   std::erase_if(suspects_, [](const FailingObject& each) { return each.crashes == 0; });
@@ -66,6 +67,7 @@ void ExternalShard::lead(ClusterEpoch cluster, ShardEpoch epoch) {
 void ExternalShard::stand_by() {
   to_program_.set_epoch(0, 0);
   reconciles_.clear();
+  metrics_.clear();
   stop_proxies(actors_.clear());
   publish();
 }
@@ -114,6 +116,7 @@ bool ExternalShard::follow_kinds(const objects::View& view) {
     const auto kind = decision::find_kind(view, name.apiVersion, name.kind);
     const bool is_primary = served_.empty();
     served_.push_back(kind.ok() ? *kind : nullptr);
+    if (!is_primary && external_state_->scope.lacks(view, name.apiVersion, name.kind)) continue;
     if (!kind.ok() && missing_kind_.empty()) missing_kind_ = kind.status().message();
     const auto stored =
         kind.ok() ? view.find_stored_kind((*kind)->group, (*kind)->plural) : nullptr;
@@ -158,9 +161,13 @@ std::vector<ObjectName> ExternalShard::keys_to_enqueue(const ObjectChange& chang
   if (!primary_) return names;
   if (change.kind == primary_) {
     const auto& metadata = change.metadata();
-    names.push_back({primary_, metadata.namespace_, metadata.name});
+    const ObjectName name{primary_, metadata.namespace_, metadata.name};
+    const decision::Scope& scope = external_state_->scope;
+    if (known_.contains(name) || scope.selects(metadata) ||
+        std::ranges::count(metadata.finalizers, scope.finalizer()) > 0)
+      names.push_back(name);
     if (has_new_spec(change) && health_.note_new_spec({metadata.namespace_, metadata.name}))
-      queue_.rest_until(names.back(), context_.now());
+      queue_.rest_until(name, context_.now());
   }
   if (change.kind != primary_ || child_prefixes_.contains(watched_.front().first))
     for (const auto& box : {change.before, change.after})
@@ -280,10 +287,7 @@ void ExternalShard::find_failure(const ObjectName& name, const Finished& finishe
   if (!out.reason.empty()) return;
   if (!finished.last.reasons.empty()) {
     const auto& [why, status] = finished.last.reasons.front();
-    out.reason = status.code() == Code::forbidden ? "Forbidden"
-                 : status.code() == Code::bad_request || status.code() == Code::too_large
-                     ? "InvalidDecision"
-                     : "WriteRefused";
+    out.reason = decision::reason_of_refusal(status);
     out.message = (why.empty() ? "" : why + ": ") + status.message();
     out.transient = status.code() == Code::conflict;
     return;
@@ -292,6 +296,15 @@ void ExternalShard::find_failure(const ObjectName& name, const Finished& finishe
   for (const auto& actor : actors_.states(name, finished.uid))
     if (!actor.failure.empty()) out.message = "the actor " + actor.name + ": " + actor.failure;
   if (!out.message.empty()) out.reason = "ActorFailed";
+}
+
+std::optional<Loop> ExternalShard::find_loop(const ObjectName& name, const Finished& finished,
+                                             bool changed_actors) {
+  if (finished.written || changed_actors)
+    return loops_.note(name, finished.result.step, finished.written, changed_actors);
+  if (!finished.result.step.written.empty()) return std::nullopt;
+  loops_.forget(name);
+  return Loop();
 }
 
 std::optional<objects::Report> ExternalShard::finish(const ObjectName& name,
@@ -308,6 +321,8 @@ std::optional<objects::Report> ExternalShard::finish(const ObjectName& name,
   if (result.gone) {
     known_.erase(name);
     health_.forget(key);
+    loops_.forget(name);
+    metrics_.set(name, {});
     return std::nullopt;
   }
   // A skipped reconcile says nothing about the object, so its health and its back-off stay.
@@ -317,18 +332,19 @@ std::optional<objects::Report> ExternalShard::finish(const ObjectName& name,
     return std::nullopt;
   }
   // The program's next decision depends on its writes and on the states of its actors.
-  done.progress =
-      finished.wrote || actors.configured || !actors.added.empty() || !actors.removed.empty();
+  const bool changed_actors = actors.configured || !actors.added.empty() || !actors.removed.empty();
+  done.progress = finished.written || changed_actors;
+  if (result.decided && finished.complete) metrics_.set(name, result.metrics);
   done.failed |= !result.failure_reason.empty() || !actors.refusal.ok();
   ObjectHealth::Reconciled reconciled{.answered = result.failure_reason != no_answer_reason,
-                                      .wrote = done.progress,
+                                      .loop = find_loop(name, finished, changed_actors),
                                       .edits_spec = result.edits_object};
   find_failure(name, finished, actors.refusal, reconciled);
   for (const auto& fight : result.fights)
     reconciled.fights.push_back({name.namespace_, name.name, excerpt(fight.object),
                                  excerpt(fight.field), excerpt(fight.manager)});
   const std::string reason_before = health_.trouble_of(key).reason;
-  done.rest = health_.note(key, std::move(reconciled), context_.now());
+  done.rest = health_.note(key, std::move(reconciled));
   ++report_.reconciles;
   report_.writes += finished.last.committed;
   report_.errors += done.failed;
@@ -359,6 +375,8 @@ void ExternalShard::publish() {
     report_.problem_message = reach_.message();
   }
   health_.describe(report_);
+  if (auto samples = metrics_.take_changed())
+    external_state_->link->metrics.publish(std::move(*samples));
   external_state_->link->publish(report_);
 }
 
@@ -369,7 +387,6 @@ void ExternalShard::publish_later() {
 void ExternalShard::on(const PublishReport&) {
   publishing_ = false;
   publish();
-  if (sweeps_.once_per(context_.now(), health_sweep_period)) health_.sweep(context_.now());
 }
 
 }  // namespace shoal::controllers

@@ -14,7 +14,6 @@
 #include "actors/controllers/runner/reviews.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "schema/actor/incarnation_ref.hpp"
-#include "schema/base/rate_limiter.hpp"
 #include "storage/objects/quarantine.hpp"
 
 namespace shoal::controllers {
@@ -50,7 +49,7 @@ class ExternalShard {
     const Uid& uid;
     const ProgramResult& result;
     const LastPlan& last;
-    bool wrote = false;
+    Revision written;       // its last write, if any
     bool complete = false;  // all units were committed
   };
   // Adjusts `done` for the work queue. Returns an Event if the object fails for a new reason.
@@ -97,6 +96,8 @@ class ExternalShard {
   void stop_proxies(const std::vector<std::string>& paths);
   void find_failure(const ObjectName& name, const Finished& finished, const Status& of_actors,
                     ObjectHealth::Reconciled& out) const;
+  std::optional<Loop> find_loop(const ObjectName& name, const Finished& finished,
+                                bool changed_actors);
   void publish();
   void publish_later();
 
@@ -122,10 +123,11 @@ class ExternalShard {
   bool quarantined_ = false;
   std::set<ObjectName> known_;  // the objects that may have actors or failures
   ObjectHealth health_;
+  LoopDetector loops_;
+  ProgramMetrics metrics_;
   ControllerReport report_;
   std::vector<FailingObject> suspects_;  // until the primary kind is known
   bool publishing_ = false;
-  RateLimiter sweeps_;
   std::unique_ptr<EventBatch> batch_;  // while it waits for webhooks
 };
 

@@ -3,13 +3,13 @@
 #include <algorithm>
 
 #include "schema/base/json/parse.hpp"
+#include "schema/base/rate_limiter.hpp"
 #include "schema/kinds/external/controller_conditions.hpp"
 
 namespace shoal::controllers {
 namespace {
 
 constexpr size_t excerpt_bytes_max = 512;
-constexpr Duration write_price = 1s;
 // Most suspects of a single crash did not cause it, so they are delayed only briefly.
 constexpr Duration first_crash_rest = 100ms;
 
@@ -38,10 +38,8 @@ void ObjectHealth::update_troubled(const Key& key, const State& state) {
     troubled_.erase(key);
 }
 
-Duration ObjectHealth::note(const Key& key, Reconciled reconciled, MonoTime now) {
+Duration ObjectHealth::note(const Key& key, Reconciled reconciled) {
   const bool failed = !reconciled.reason.empty();
-  if (!failed && !reconciled.wrote && reconciled.fights.empty() && !states_.contains(key))
-    return {};
   State& state = states_[key];
   state.failures = failed ? state.failures + 1 : 0;
   if (reconciled.transient && state.failures < 2) reconciled.reason = reconciled.message = {};
@@ -51,16 +49,11 @@ Duration ObjectHealth::note(const Key& key, Reconciled reconciled, MonoTime now)
   state.edits_spec |= reconciled.edits_spec;
   state.unanswered = reconciled.answered ? 0 : state.unanswered + 1;
   if (reconciled.answered) state.crashes = 0;
-  if (!reconciled.wrote) {
-    if (!failed) state.trips = 0;
-  } else if (state.trips > 0 || state.writes.used(now) >= write_burst_max_ * write_price) {
-    ++state.trips;
-  } else {
-    state.writes.charge(now, write_price);
-  }
+  if (reconciled.loop) state.loop = reconciled.loop->message;
   update_troubled(key, state);
-  return std::max(doubled_rest(state.unanswered, suspect_rest_max),
-                  doubled_rest(reconciled.wrote ? state.trips : 0, breaker_rest_max));
+  const Duration rest = doubled_rest(state.unanswered, suspect_rest_max);
+  if (!state.troubled() && !failed) forget(key);
+  return std::max(rest, reconciled.loop.value_or(Loop()).rest);
 }
 
 Duration ObjectHealth::suspect(const FailingObject& object) {
@@ -76,25 +69,12 @@ Duration ObjectHealth::suspect(const FailingObject& object) {
 // A controller that changes the spec could otherwise end its own rests, or fight over the spec.
 bool ObjectHealth::note_new_spec(const Key& key) {
   const auto found = states_.find(key);
-  if (found == states_.end() || found->second.edits_spec) return false;
-  State& state = found->second;
-  const bool rests = state.troubled();
-  state.writes = {};
-  state.trips = 0;
-  update_troubled(key, state);
-  return rests;
+  return found != states_.end() && !found->second.edits_spec && found->second.troubled();
 }
 
 void ObjectHealth::forget(const Key& key) {
   troubled_.erase(key);
   states_.erase(key);
-}
-
-void ObjectHealth::sweep(MonoTime now) {
-  std::erase_if(states_, [&](const auto& each) {
-    const State& state = each.second;
-    return !state.troubled() && state.failures == 0 && state.writes.used(now) == 0s;
-  });
 }
 
 FailingObject ObjectHealth::trouble_of(const Key& key) const {
@@ -105,9 +85,7 @@ FailingObject ObjectHealth::trouble_of(const Key& key) const {
   if (!object.reason.empty()) return object;
   if (state.fights.empty()) {
     object.reason = "WritesWithoutEnd";
-    object.message =
-        "every reconcile of this object writes something, so it is reconciled less often; the same "
-        "state must give the same decision, without timestamps, counters or random names";
+    object.message = state.loop;
   } else {
     const FieldFight& fight = state.fights.front();
     object.reason = "FieldFight";
@@ -125,7 +103,7 @@ void ObjectHealth::describe(ControllerReport& report) const {
       if ((state->crashes > 0) != crashed) continue;
       for (const auto& fight : state->fights)
         if (report.fights.size() < reported_objects_max) report.fights.push_back(fight);
-      if (state->reason.empty() && state->trips == 0) continue;
+      if (state->reason.empty() && state->loop.empty()) continue;
       if (++report.failing_count <= reported_objects_max) report.failing.push_back(trouble_of(key));
     }
 }

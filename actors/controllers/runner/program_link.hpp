@@ -6,6 +6,7 @@
 
 #include "actors/controllers/runner/controllers.capnp.hpp"
 #include "actors/controllers/runner/external_controller.hpp"
+#include "actors/controllers/runner/program_metrics.hpp"
 #include "schema/actor/ref.hpp"
 #include "schema/base/published.hpp"
 
@@ -40,6 +41,7 @@ class ProgramLink : public std::enable_shared_from_this<ProgramLink> {
   // The objects of the oldest open reconciles, by id. Most programs work in order, so these are the
   // likeliest causes of a crash.
   Published<std::map<uint64_t, ObjectName>> oldest_open;
+  Published<MetricSamples> metrics;
 
  private:
   const Ref<SessionMail> session_;

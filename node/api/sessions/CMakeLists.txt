@@ -2,6 +2,6 @@
 # active replica and writes the status of Controllers.
 shoal_module(external_sessions
              LINKS session_rules decision controller_protocol controller_runner controller_table apiserver http_server
-               replica supervision services mail logging
+               replica supervision services mail logging metrics
              MESSAGES sessions.capnp TEST_LINKS controllers_testing)
 add_subdirectory(rules)

@@ -174,6 +174,10 @@ void ControllerSessions::activate(const objects::View& view, const Controller& c
   };
   options.suspects = last_report_ ? last_report_->failing : suspects_in(controller->status);
   const auto link = std::make_shared<controllers::ProgramLink>(chosen->actor, options);
+  auto links = *setup_->totals->links.get();
+  std::erase_if(links, [](const auto& each) { return each.expired(); });
+  links.push_back(link);
+  setup_->totals->links.publish(std::move(links));
   active_ = Active{opened.id,
                    chosen->actor,
                    link,

@@ -6,6 +6,7 @@
 #include "actors/controllers/external/framing.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "node/api/sessions/leads_actor.hpp"
+#include "schema/base/metrics/metrics.hpp"
 
 namespace shoal::sessions {
 namespace {
@@ -24,6 +25,13 @@ class SessionEndpoint final : public api::Extensions {
   }
   void add_to_document(const api::Call& call, api::Answer& answer) const override {
     others_->add_to_document(call, answer);
+    if (answer.content_type != metrics::content_type) return;
+    controllers::MetricSamples all;
+    const auto links = setup_->totals->links.get();
+    for (const auto& each : *links)
+      if (const auto link = each.lock(); link && !link->closed())
+        std::ranges::copy(*link->metrics.get(), std::back_inserter(all));
+    answer.body += controllers::print_samples(std::move(all));
   }
 
  private:

@@ -34,15 +34,17 @@ struct SessionBounds {
   Duration ping_every = std::chrono::seconds(1);
   uint32_t silent_after_pings = 3;  // then a standby takes over
   uint32_t ends_after_pings = 10;
-  size_t open_reviews_max = 128;  // of one session
-  uint32_t review_pings = 10;     // for the answer to a review
+  size_t open_reviews_max = 128;                    // of one session
+  uint32_t review_pings = 10;                       // for the answer to a review
   Duration goodbye_time = std::chrono::seconds(2);  // for the program to read its last message
 };
 
-// Counters that all sessions of a node share.
+// Values that all sessions of a node share.
 struct SessionTotals {
   std::atomic<uint64_t> opened = 0;
   std::atomic<size_t> buffered_bytes = 0;
+  // The links of the active processes, for their metrics. Only the LeadsActor publishes them.
+  Published<std::vector<std::weak_ptr<const controllers::ProgramLink>>> links;
 };
 
 struct SessionsSetup {
