@@ -69,16 +69,19 @@ class BuiltInVersions final : public apply::Versions {
 };
 
 // Provides the versions of a custom resource. A conversion between them changes only apiVersion,
-// which is not part of the tree.
+// which is not part of the tree. If a webhook converts them, the paths that managers own in other
+// versions are read as paths of this one. Calling it instead would send it incomplete objects, and
+// would make writes in the storage version depend on it.
 class CustomVersions final : public apply::Versions {
  public:
-  explicit CustomVersions(const custom::CustomKind& kind) : versions_(*kind.versions) {}
+  explicit CustomVersions(const custom::CustomKind& kind)
+      : kind_(kind), versions_(*kind.versions) {}
 
   std::optional<apply::Rule> rule(std::string_view api_version) const override {
     const auto found =
         std::ranges::find(versions_, api_version, &custom::DefinedVersion::api_version);
     if (found == versions_.end()) return std::nullopt;
-    return apply::rule_of(*found->schema);
+    return apply::rule_of(kind_.conversion ? *kind_.schema : *found->schema);
   }
 
   Result<json::Value> convert(const json::Value& object, std::string_view from,
@@ -93,6 +96,7 @@ class CustomVersions final : public apply::Versions {
   }
 
  private:
+  const custom::CustomKind& kind_;
   const std::vector<custom::DefinedVersion>& versions_;
 };
 
@@ -152,7 +156,7 @@ void adapt_to_schema(const schema::Kind& kind, apply::Entries& entries) {
   if (!custom) return;
   for (auto& entry : entries) {
     const auto rule = CustomVersions(*custom).rule(entry.apiVersion);
-    if (!rule) continue;
+    if (!rule || (custom->conversion && entry.apiVersion != kind.api_version)) continue;
     const apply::FieldSet before = apply::fields_of(entry);
     if (const auto fields = without_parts_of_atomic(before, *rule); fields != before)
       entry.fieldsV1 = api::Json::trusted(apply::print_fields(fields));
