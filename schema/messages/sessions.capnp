@@ -5,6 +5,7 @@ using Mail = import "mail.capnp";
 using Api = import "apiserver.capnp";
 using Call = import "call.capnp";
 using External = import "external.capnp";
+using Peers = import "peers.capnp";
 $Mail.folder("node/api/sessions");
 $Mail.namespace("sessions");
 $Mail.includes(["node/api/sessions/rules/access.hpp"]);
@@ -14,7 +15,22 @@ struct LeadsMail $Mail.mailbox {
     changed @0 :Void;  # A Controller has changed. It may be lost.
     open @1 :OpenSession;  # A program has connected.
     report @2 :SessionReport;  # Sent at each change, and repeated with each ping.
+    ask @3 :Peers.AskController;  # From the ReviewsActor of any node.
   }
+}
+
+struct ReviewsMail $Mail.mailbox {
+  start @0 :StartReview;  # The API needs an answer of a controller's program.
+}
+
+struct StartReview {
+  url @0 :Text;  # Names the Controller and the task.
+  body @1 :Text $Mail.secret;  # A ConversionReview or an AdmissionReview.
+  reply @2 :Mail.Reply(ReviewResponse);  # The error names the controller.
+}
+
+struct ReviewResponse {
+  body @0 :Text $Mail.secret;  # As a webhook would send it.
 }
 
 struct OpenSession {

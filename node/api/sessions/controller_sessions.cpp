@@ -4,9 +4,12 @@
 
 #include <algorithm>
 
+#include "actors/controllers/external/session_reader.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
+#include "node/api/sessions/rules/reviews.hpp"
 #include "node/api/sessions/rules/shard_holder.hpp"
 #include "schema/base/log/logging.hpp"
+#include "schema/codec/mail/mail.hpp"
 
 namespace shoal::sessions {
 namespace {
@@ -26,6 +29,16 @@ std::vector<controllers::FailingObject> suspects_in(const external::ControllerSt
       suspects.push_back({each.namespace_, each.name, each.reason, each.message,
                           static_cast<uint32_t>(each.crashes)});
   return suspects;
+}
+
+// During an upgrade, the old program would misread the objects, and damage their children.
+std::optional<external::Goodbye> check_version(const external::Kind& described,
+                                               const external::ControllerKind& wanted) {
+  if (described.kind != wanted.kind || described.api_version == wanted.apiVersion) return {};
+  return external::Goodbye{"OtherVersion",
+                           "the program reconciles " + external::printable(described.api_version) +
+                               ", but spec.primary of the Controller is " + wanted.apiVersion,
+                           true};
 }
 
 }  // namespace
@@ -77,6 +90,20 @@ bool ControllerSessions::note(const SessionReport& report) {
   return has_begun || state.end.has_value();
 }
 
+void ControllerSessions::ask(const cluster::AskController& request) const {
+  if (!active_ || active_->uid != request.uid || active_->generation != request.generation)
+    return request.reply.answer(no_active_process());
+  auto message = mail::decode<external::ToProgram>(request.review);
+  auto* review = message.ok() ? std::get_if<external::Review>(&*message) : nullptr;
+  if (!review) return request.reply.answer(Status(Code::internal, "the review cannot be decoded"));
+  const auto forward = [reply = request.reply](Result<external::Reviewed> answer) {
+    if (!answer.ok()) return reply.answer(answer.status());
+    reply.answer(
+        cluster::ControllerAnswer{mail::encode(external::FromProgram(std::move(*answer))).bytes});
+  };
+  (void)active_->actor.send(SendReview{std::move(*review), Reply<external::Reviewed>(forward)});
+}
+
 void ControllerSessions::end_all(const external::Goodbye& why) {
   for (Program& program : programs_) program.end(why);
 }
@@ -87,7 +114,12 @@ bool ControllerSessions::has_candidate() const {
 
 void ControllerSessions::update(const objects::View& view) {
   const auto controller = view.get<external::Controller>("", name_);
-  for (Program& program : programs_) update_program(program, view, !controller);
+  for (Program& program : programs_) {
+    if (const auto& hello = program.state.hello; hello && controller)
+      if (auto why = check_version(hello->description.primary, controller->spec.primary))
+        program.end(std::move(*why));
+    update_program(program, view, !controller);
+  }
   if (active_) check_active(view, controller);
   std::erase_if(programs_, [](const Program& each) { return each.ended_at && each.closed_at; });
   if (!active_ && controller) activate(view, controller);

@@ -25,6 +25,8 @@ class ControllerSessions {
   bool has(uint64_t id) const;
   // Returns true if update() should be called at once, because the session has begun or ended.
   bool note(const SessionReport& report);
+  // Passes a review to the active program.
+  void ask(const cluster::AskController& request) const;
   void end_all(const external::Goodbye& why);
   // Checks the sessions, activates or deactivates a program, and writes the status.
   void update(const objects::View& view);

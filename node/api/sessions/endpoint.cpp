@@ -6,7 +6,9 @@
 #include "actors/controllers/external/framing.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "node/api/sessions/leads_actor.hpp"
+#include "node/api/sessions/reviews_actor.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "schema/kinds/external/reviews.hpp"
 
 namespace shoal::sessions {
 namespace {
@@ -58,10 +60,35 @@ class SessionEndpoint final : public api::Extensions {
   const Clock& clock_;
 };
 
+class ReviewDispatcher final : public webhook::WebhookDispatcher {
+ public:
+  ReviewDispatcher(std::shared_ptr<webhook::WebhookDispatcher> others, Ref<ReviewsMail> actor)
+      : others_(std::move(others)), actor_(std::move(actor)) {}
+
+  void ask(webhook::ReviewRequest request, std::function<void(webhook::Response)> done) override {
+    if (!external::is_review_url(request.address.url))
+      return others_->ask(std::move(request), std::move(done));
+    const Reply<ReviewResponse> reply([done](Result<ReviewResponse> response) {
+      if (!response.ok()) return done(response.status());
+      done(std::move(response->body));
+    });
+    if (actor_.send(StartReview{request.address.url, std::move(request.body), reply}) !=
+        Delivery::accepted)
+      reply.answer(Status(Code::too_many_requests, "too many requests wait for controllers"));
+  }
+
+ private:
+  const std::shared_ptr<webhook::WebhookDispatcher> others_;
+  const Ref<ReviewsMail> actor_;
+};
+
 }  // namespace
 
 ActorSpec sessions_tree(const std::shared_ptr<const SessionsSetup>& setup) {
-  return supervisor("external", {}, {worker<LeadsActor>("leads", setup->leads_actor, setup)},
+  auto reviews = worker<ReviewsActor>("reviews", setup->reviews_actor, setup);
+  reviews.on(Scheduler::requests);
+  return supervisor("external", {},
+                    {worker<LeadsActor>("leads", setup->leads_actor, setup), reviews},
                     setup->supervisor);
 }
 
@@ -69,6 +96,11 @@ std::shared_ptr<api::Extensions> with_sessions(std::shared_ptr<api::Extensions> 
                                                std::shared_ptr<const SessionsSetup> setup,
                                                const Clock& clock) {
   return std::make_shared<SessionEndpoint>(std::move(others), std::move(setup), clock);
+}
+
+std::shared_ptr<webhook::WebhookDispatcher> with_reviews(
+    std::shared_ptr<webhook::WebhookDispatcher> others, const SessionsSetup& setup) {
+  return std::make_shared<ReviewDispatcher>(std::move(others), setup.reviews_actor);
 }
 
 void notify_sessions(const SessionsSetup& setup, const store::ResourceFilter& changed) {

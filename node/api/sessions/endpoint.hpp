@@ -1,6 +1,7 @@
 #pragma once
 // The entry points of this folder for the node's services. The branch of the supervision tree is:
 //   n1/external/leads       the LeadsActor
+//   n1/external/reviews     the ReviewsActor
 //   n1/external/website/7   the SessionActor of one connection
 
 #include "actors/api/server/extensions.hpp"
@@ -15,6 +16,10 @@ ActorSpec sessions_tree(const std::shared_ptr<const SessionsSetup>& setup);
 std::shared_ptr<api::Extensions> with_sessions(std::shared_ptr<api::Extensions> others,
                                                std::shared_ptr<const SessionsSetup> setup,
                                                const Clock& clock);
+
+// Sends the reviews for controllers to the ReviewsActor, and other reviews to `others`.
+std::shared_ptr<webhook::WebhookDispatcher> with_reviews(
+    std::shared_ptr<webhook::WebhookDispatcher> others, const SessionsSetup& setup);
 
 // Call this when the local replica has applied changes of these kinds.
 void notify_sessions(const SessionsSetup& setup, const store::ResourceFilter& changed);

@@ -2,6 +2,7 @@
 
 #include "actors/api/server/answer.hpp"
 #include "actors/controllers/table/controllers.hpp"
+#include "node/api/sessions/rules/reviews.hpp"
 #include "node/api/sessions/rules/shard_holder.hpp"
 #include "node/api/sessions/session_actor.hpp"
 
@@ -88,6 +89,12 @@ void LeadsActor::on(const OpenSession& m) {
 void LeadsActor::on(const SessionReport& m) {
   const auto known = controllers_.find(m.controller);
   if (known != controllers_.end() && known->second.note(m)) update();
+}
+
+void LeadsActor::on(const cluster::AskController& m) {
+  const auto known = controllers_.find(m.controller);
+  if (known == controllers_.end()) return m.reply.answer(no_active_process());
+  known->second.ask(m);
 }
 
 void LeadsActor::update() {

@@ -19,6 +19,7 @@ class LeadsActor final : public Actor<LeadsActor, LeadsMail> {
   void on(const Changed&);
   void on(const OpenSession& m);
   void on(const SessionReport& m);
+  void on(const cluster::AskController& m);
 
  private:
   void update();

@@ -54,9 +54,12 @@ struct SessionsSetup {
   std::function<bool()> is_raft_leader;
   decision::Audit audit;
   std::function<std::string()> shortage;  // see decision::Scope
+  // See Cluster::ask_controller().
+  std::function<void(const NodeName&, const cluster::AskController&, Duration)> ask_node;
   SessionBounds bounds;
   SupervisorRef supervisor = make_supervisor_ref();  // of the LeadsActor and the SessionActors
   Ref<LeadsMail> leads_actor{std::make_shared<Mailbox>()};
+  Ref<ReviewsMail> reviews_actor{std::make_shared<Mailbox>()};
   std::shared_ptr<SessionTotals> totals = std::make_shared<SessionTotals>();
 
   const NodeName& node() const { return controllers->node; }

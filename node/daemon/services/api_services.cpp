@@ -15,6 +15,7 @@
 #include "node/api/inspection/inspection_resources.hpp"
 #include "node/api/inspection/timeline_actor.hpp"
 #include "node/api/live_resources.hpp"
+#include "node/api/sessions/endpoint.hpp"
 #include "node/daemon/services/services.hpp"
 #include "node/network/api_address/api_address.hpp"
 #include "schema/base/log/logging.hpp"
@@ -85,8 +86,10 @@ Status open_webhooks(Parts& node) {
   };
   node.webhook_loop = std::make_shared<IoLoop>();
   node.webhooks.hooks = std::make_shared<webhook::HookTable>();
-  node.webhooks.webhook_dispatcher =
-      std::make_shared<webhook::WebhookClient>(node.view(), log_failure, node.webhook_loop);
+  node.sessions = std::make_shared<sessions::SessionsSetup>();
+  node.webhooks.webhook_dispatcher = sessions::with_reviews(
+      std::make_shared<webhook::WebhookClient>(node.view(), log_failure, node.webhook_loop),
+      *node.sessions);
   return {};
 }
 

@@ -34,6 +34,9 @@ class ClusterImages;
 namespace shoal::network {
 struct ApiAddress;
 }
+namespace shoal::sessions {
+struct SessionsSetup;
+}
 
 namespace shoal::daemon {
 
@@ -87,6 +90,7 @@ struct Parts {
   std::unique_ptr<identity::NodeCertificates> certificates;
   std::shared_ptr<IoLoop> webhook_loop;
   webhook::Webhooks webhooks;
+  std::shared_ptr<sessions::SessionsSetup> sessions;
   std::shared_ptr<chaos::FaultInjector> faults;
   std::unique_ptr<cluster::Cluster> cluster;
   std::unique_ptr<ControlPlane> control_plane;

@@ -9,6 +9,7 @@
 #include "actors/runtime/services/skewed_clock.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/api/health.hpp"
+#include "node/api/sessions/setup.hpp"
 #include "node/base/state/cache_actor.hpp"
 #include "node/daemon/services/crash_history.hpp"
 #include "node/daemon/services/exits.hpp"
@@ -119,6 +120,10 @@ Status open_links(Parts& node) {
   if (!node.options.witness) connect_to_state(node, setup);
   if (node.control_plane) connect_to_control_plane(node, setup);
   if (node.keys) connect_to_keys(node, setup);
+  if (node.sessions)
+    setup.serve_review = [leads = node.sessions->leads_actor](const cluster::AskController& m) {
+      (void)leads.send(m);
+    };
   if (node.faults) {
     setup.serve_faults = std::bind_front(&chaos::FaultInjector::serve, node.faults);
     setup.describe_faults = [faults = node.faults,

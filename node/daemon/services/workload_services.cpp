@@ -137,7 +137,8 @@ Status add_controllers(Parts& node) {
 
 // The programs of external controllers connect to these.
 Status add_controller_sessions(Parts& node) {
-  const auto setup = std::make_shared<sessions::SessionsSetup>();
+  const auto setup = node.sessions;
+  setup->ask_node = std::bind_front(&cluster::Cluster::ask_controller, node.cluster.get());
   setup->controllers = node.control_plane->controller_actors().setup;
   setup->controllers_supervisor = node.control_plane->controller_actors().supervisor;
   setup->catch_up = node.catch_up();

@@ -2,12 +2,14 @@
 #include <set>
 
 #include "actors/api/access/authorization/escalation.hpp"
+#include "actors/api/writes/admission/plugins.hpp"
 #include "actors/api/writes/admission/quota_usage.hpp"
 #include "actors/api/writes/registry/managed_fields.hpp"
 #include "actors/api/writes/registry/metadata_rules.hpp"
 #include "actors/api/writes/registry/service_ip.hpp"
 #include "actors/api/writes/registry/versions.hpp"
 #include "actors/api/writes/registry/write_steps.hpp"
+#include "actors/api/writes/webhook/admit.hpp"
 #include "schema/custom/schema.hpp"
 #include "schema/kinds/common/addresses.hpp"
 #include "schema/kinds/common/rules.hpp"
@@ -235,6 +237,14 @@ void add_write(const objects::View& view, const schema::Kind& kind, schema::Box&
   }
 }
 
+// The admission plugins see only a Scale, but the rules of a controller concern the whole object.
+Status validate_scaled(const AdmissionRequest& request) {
+  if (!request.context.webhook_calls) return {};
+  auto attributes = admission_attributes(request);
+  attributes.subresource = {};
+  return webhook::validate_by_controller(*request.context.webhook_calls, attributes);
+}
+
 }  // namespace
 
 Result<PlannedWrite> plan_update(const WriteContext& context, const objects::View& view,
@@ -282,7 +292,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   const bool main_part_changed = main_part_differs(kind, next, old);
   SHOAL_TRY(
       validate_change(kind, next, {old, main_part_changed, own, context.by_client && of_status}));
-  if (part != Part::scale) SHOAL_TRY(validate(request));
+  SHOAL_TRY(part == Part::scale ? validate_scaled(request) : validate(request));
   // The plugin ResourceQuota does not do this: without the plugin, the controller would wait
   // forever for the counters to become correct.
   if (part == Part::status && next.is<core::ResourceQuota>())

@@ -4,9 +4,12 @@
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/writes/webhook/review.hpp"
 #include "actors/api/writes/webhook/select.hpp"
-#include "schema/base/json/parse.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "schema/kinds/apiextensions/apiextensions.hpp"
+#include "schema/kinds/apiextensions/custom.hpp"
 #include "schema/kinds/common/behaviour.hpp"
 #include "schema/kinds/common/rules.hpp"
+#include "schema/kinds/external/reviews.hpp"
 #include "schema/model/descriptor/copy.hpp"
 #include "schema/model/patch/patch.hpp"
 #include "schema/model/walk/defaults.hpp"
@@ -65,14 +68,20 @@ HookResult ask(WebhookCalls& webhook_calls, const Hook& hook, const AdmissionAtt
     result.refused = answer->status();
     return result;
   }
+  const bool is_controller = hook.id.empty();
+  if (is_controller && !answer->ok()) {
+    result.refused = answer->status();
+    return result;
+  }
   if (!answer->ok()) return fail("failed to call webhook: " + answer->status().message());
   auto admission = read_admission_response(**answer, hook, review_request, may_patch);
   if (!admission.ok()) return fail(admission.status().message());
   result.admission = std::move(*admission);
   for (const auto& [key, value] : result.admission.audit_annotations)
     if (attributes.audit) attributes.audit->annotate(hook.name + "/" + key, value);
-  if (!result.admission.allowed)
-    result.refused = refuse(webhook_calls, hook.name, result.admission);
+  const std::string refuser =
+      (is_controller ? "controller \"" : "admission webhook \"") + hook.name + '"';
+  if (!result.admission.allowed) result.refused = refuse(webhook_calls, refuser, result.admission);
   return result;
 }
 
@@ -96,7 +105,61 @@ void require_again(ReinvocationState& reinvocation) {
   reinvocation.called.clear();
 }
 
+// Finalizers, owners and the status can change while the program is down, so that deletions finish.
+bool changes_content(const AdmissionAttributes& attributes) {
+  if (!attributes.object || !attributes.subresource.empty()) return false;
+  if (!attributes.old) return true;
+  const auto& next = attributes.object->as<custom::CustomResource>();
+  const auto& old = attributes.old->as<custom::CustomResource>();
+  const auto differs = [](const api::Json& a, const api::Json& b) {
+    return a != b && json::parse_or_null(a.text()) != json::parse_or_null(b.text());
+  };
+  return differs(next.spec, old.spec) || differs(next.otherMembers, old.otherMembers) ||
+         next.metadata.labels != old.metadata.labels ||
+         next.metadata.annotations != old.metadata.annotations;
+}
+
+struct ControllerHook {
+  Hook hook;                // it has no id
+  schema::KindPtr version;  // the storage version; null: no controller is asked
+};
+
+ControllerHook controller_hook(const AdmissionAttributes& attributes, std::string_view annotation,
+                               std::string_view task) {
+  const auto* kind = custom::as_custom(attributes.kind);
+  if (!kind) return {};
+  const auto definition =
+      attributes.view.get<apiextensions::CustomResourceDefinition>("", kind->definition);
+  const auto* controller = definition ? definition->metadata.annotations.get(annotation) : nullptr;
+  if (!controller || !changes_content(attributes)) return {};
+  ControllerHook found;
+  found.hook.name = *controller;
+  found.hook.address.url = external::review_url(*controller, task);
+  found.hook.review = "v1";
+  found.version = attributes.view.find_stored_kind(kind->group, kind->plural);
+  if (!found.version || found.version->version == kind->version) found.version = kind;
+  return found;
+}
+
+Status default_by_controller(WebhookCalls& webhook_calls, const AdmissionAttributes& attributes,
+                             schema::Box* object, ReinvocationState& reinvocation) {
+  const auto [hook, version] = controller_hook(attributes, external::defaulted_by, "default");
+  if (!version || reinvocation.is_second_pass) return {};
+  const HookResult result = ask(webhook_calls, hook, attributes, *version, true);
+  if (result.is_missing) return waiting();
+  if (!result.refused.ok() || result.admission.patch.empty()) return result.refused;
+  reinvocation.changed = true;
+  return apply_patch(hook, attributes, *version, result.admission.patch, object);
+}
+
 }  // namespace
+
+Status validate_by_controller(WebhookCalls& webhook_calls, const AdmissionAttributes& attributes) {
+  const auto [hook, version] = controller_hook(attributes, external::validated_by, "validate");
+  if (!version) return {};
+  const HookResult result = ask(webhook_calls, hook, attributes, *version, false);
+  return result.is_missing ? waiting() : result.refused;
+}
 
 Status replace_object(const AdmissionAttributes& attributes, const schema::Kind& version,
                       const json::Value& tree, schema::Box& object) {
@@ -122,6 +185,7 @@ Status replace_object(const AdmissionAttributes& attributes, const schema::Kind&
 Status mutate(WebhookCalls& webhook_calls, const AdmissionAttributes& attributes,
               schema::Box* object, ReinvocationState& reinvocation,
               std::vector<std::string>& warnings) {
+  SHOAL_TRY(default_by_controller(webhook_calls, attributes, object, reinvocation));
   const auto hooks = webhook_calls.hooks().at(attributes.view);
   if (hooks->mutating.empty() || is_exempt(attributes.kind)) return {};
   const auto text = [&] { return object_json(attributes, attributes.kind, object); };
@@ -152,6 +216,7 @@ Status mutate(WebhookCalls& webhook_calls, const AdmissionAttributes& attributes
 
 Status validate(WebhookCalls& webhook_calls, const AdmissionAttributes& attributes,
                 std::vector<std::string>& warnings) {
+  SHOAL_TRY(validate_by_controller(webhook_calls, attributes));
   const auto hooks = webhook_calls.hooks().at(attributes.view);
   if (hooks->validating.empty() || is_exempt(attributes.kind)) return {};
   Selection selection(attributes);

@@ -22,6 +22,10 @@ Status mutate(WebhookCalls& webhook_calls, const AdmissionAttributes& attributes
 Status validate(WebhookCalls& webhook_calls, const AdmissionAttributes& attributes,
                 std::vector<std::string>& warnings);
 
+// Asks the controller that the definition of a custom resource names, if any. validate() does this
+// too, but does not see the whole object in a request for the subresource scale.
+Status validate_by_controller(WebhookCalls& webhook_calls, const AdmissionAttributes& attributes);
+
 // Replaces the object of the request by a changed one, which has the form of `version`, and sets
 // defaults. References to members of the object remain valid.
 Status replace_object(const AdmissionAttributes& attributes, const schema::Kind& version,

@@ -7,6 +7,7 @@
 #include "schema/kinds/common/behaviour.hpp"
 #include "schema/kinds/common/meta.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
+#include "schema/kinds/external/reviews.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "schema/model/walk/json_encode.hpp"
 #include "storage/objects/codec.hpp"
@@ -18,6 +19,10 @@ constexpr int32_t conversion_timeout_s = 30;
 
 const apiextensions::WebhookConversion& webhook_of(const schema::Kind& kind) {
   return *custom::as_custom(kind)->conversion;
+}
+
+bool is_converted_by_controller(const schema::Kind& kind) {
+  return external::is_review_url(webhook_of(kind).clientConfig->url.value_or(""));
 }
 
 // The kinds of requests refer to their converter, so this object must not keep them.
@@ -96,6 +101,8 @@ Result<schema::Box> read_object(const json::Value& tree, const std::string& orig
   metadata = std::move(kept);
   std::vector<std::string> unknown;
   behaviour_of(to).prune(to, box, unknown);
+  // A program may omit the fields that have their default.
+  if (is_converted_by_controller(to)) behaviour_of(to).apply_defaults(to, box);
   return box;
 }
 
@@ -157,7 +164,10 @@ std::vector<ReviewRequest> Conversions::take_reviews() {
 Status Conversions::take(const std::vector<Missing>& batch, const std::string& id,
                          const Response& response) {
   const auto& versions = webhook_of(*batch.front().to).conversionReviewVersions;
-  const std::string prefix = "conversion webhook for " + go_name(*batch.front().from);
+  const schema::Kind& from = *batch.front().from;
+  const std::string prefix =
+      (is_converted_by_controller(from) ? "conversion of " : "conversion webhook for ") +
+      go_name(from);
   const auto converted = objects_in(response, id, known_version(versions) == "v1");
   if (!converted.ok()) return {Code::internal, prefix + " failed: " + converted.status().message()};
   if (converted->size() != batch.size())

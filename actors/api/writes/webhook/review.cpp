@@ -230,7 +230,7 @@ Code code_of(int http, std::string_view reason) {
 
 }  // namespace
 
-Status refuse(WebhookCalls& webhook_calls, const std::string& hook,
+Status refuse(WebhookCalls& webhook_calls, const std::string& refuser,
               const AdmissionResponse& admission) {
   const json::Value& reported = admission.status;
   constexpr int http_error_min = 400;
@@ -238,7 +238,7 @@ Status refuse(WebhookCalls& webhook_calls, const std::string& hook,
   int http = code && code->is_integer() ? static_cast<int>(code->integer()) : 0;
   if (http < http_error_min) http = http_error_min;
   const std::string_view reason = review_text(reported, "reason");
-  std::string why = "admission webhook \"" + hook + "\" denied the request";
+  std::string why = refuser + " denied the request";
   if (const auto message = review_text(reported, "message"); !message.empty())
     why.append(": ").append(message);
   else if (!reason.empty())

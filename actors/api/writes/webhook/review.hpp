@@ -35,8 +35,8 @@ Result<AdmissionResponse> read_admission_response(std::string_view answer, const
                                                   bool may_patch);
 
 // Returns the error for a request that the webhook refuses, and stores the webhook's original
-// Status in `webhook_calls`.
-Status refuse(WebhookCalls& webhook_calls, const std::string& hook,
+// Status in `webhook_calls`. `refuser` is the subject of the message.
+Status refuse(WebhookCalls& webhook_calls, const std::string& refuser,
               const AdmissionResponse& admission);
 
 }  // namespace shoal::webhook
