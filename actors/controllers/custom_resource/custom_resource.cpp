@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/controllers/framework/ownership.hpp"
 #include "schema/kinds/apiextensions/custom_definition.hpp"
+#include "schema/kinds/external/reviews.hpp"
+#include "schema/kinds/storage/storage_migration.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/operation.hpp"
@@ -99,6 +102,35 @@ void establish(const CustomResourceController::Observed& observed, const Inputs&
   plan.units.push_back(objects::unit_of(objects::update_status_of(std::move(next)), why));
 }
 
+// A migration runs once, so each generation of the definition has its own.
+storagemigration::StorageVersionMigration migration_of(const CustomResourceDefinition& definition) {
+  const auto& owner = definition.metadata;
+  storagemigration::StorageVersionMigration migration;
+  migration.metadata.name = definition.spec.names.plural + "-" + owner.uid.substr(0, 8) + "-" +
+                            std::to_string(owner.generation);
+  migration.metadata.ownerReferences.push_back(
+      controller_reference(objects::View::kind_of<CustomResourceDefinition>(), owner));
+  migration.spec.resource.group = definition.spec.group;
+  migration.spec.resource.resource = definition.spec.names.plural;
+  return migration;
+}
+
+bool lacks_migration(const objects::View& view, const CustomResourceDefinition& definition) {
+  const auto& conversion = definition.spec.conversion;
+  return definition.status.storedVersions.size() > 1 && conversion && conversion->webhook &&
+         conversion->webhook->clientConfig &&
+         external::is_review_url(conversion->webhook->clientConfig->url.value_or("")) &&
+         !view.get<storagemigration::StorageVersionMigration>(
+             "", migration_of(definition).metadata.name);
+}
+
+// The definition needs another migration if this one was deleted before it had finished.
+void enqueue_migrated(const ObjectChange& seen, const objects::View&,
+                      std::vector<ObjectName>& out) {
+  if (const auto* owner = controller_of(seen.metadata()); owner && !seen.after)
+    out.push_back({&objects::View::kind_of<CustomResourceDefinition>(), "", owner->name});
+}
+
 // The index has the uids of owners, but not their kinds. So this decodes one dependent of each
 // owner, and all dependents of owners that are of the kind.
 GarbageCollector::Observed garbage_of(const objects::View& view, const schema::Kind& kind) {
@@ -173,7 +205,8 @@ std::vector<const schema::Kind*> CustomResourceController::primaries() {
 
 std::vector<Watch> CustomResourceController::watches() {
   return {watch<CustomResourceDefinition>(enqueue_refused),
-          watch<CustomResourceDefinition>(enqueue_api_services)};
+          watch<CustomResourceDefinition>(enqueue_api_services),
+          watch<storagemigration::StorageVersionMigration>(enqueue_migrated)};
 }
 
 CustomResourceController::Observed CustomResourceController::observe(const objects::View& view,
@@ -186,6 +219,7 @@ CustomResourceController::Observed CustomResourceController::observe(const objec
   const auto& definition = *observed.definition;
   if (definition.metadata.deletionTimestamp.is_zero()) {
     observed.in_use = names_in_use(view, observed.definition);
+    observed.lacks_migration = lacks_migration(view, definition);
     return observed;
   }
   observed.kind = view.find_stored_kind(definition.spec.group, definition.spec.names.plural);
@@ -208,6 +242,9 @@ objects::Plan CustomResourceController::reconcile(const Observed& observed, cons
   }
   plan_api_services(observed.api_services, plan);
   if (observed.definition) establish(observed, inputs, plan);
+  if (observed.lacks_migration)
+    plan.units.push_back(objects::unit_of(objects::create_of(migration_of(*observed.definition)),
+                                          "the storage version has changed"));
   return plan;
 }
 

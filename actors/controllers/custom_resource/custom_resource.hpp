@@ -4,7 +4,7 @@
 // its names; from then on each node serves the kind. When a definition is deleted, the controller
 // first deletes all objects of the kind. No objects can be created meanwhile, because such
 // transactions are refused when they are applied. The controller also keeps the APIServices of the
-// definitions. Pure.
+// definitions, and starts the migration of objects that an external controller converts. Pure.
 
 #include <vector>
 
@@ -43,6 +43,7 @@ struct CustomResourceController {
     ApiServiceChanges api_services;
     objects::Typed<apiextensions::CustomResourceDefinition> definition;
     NamesInUse in_use;
+    bool lacks_migration = false;
     // Only if the definition is being deleted:
     schema::KindPtr kind;  // null if it was never established, so that there are no objects
     std::vector<objects::BoxPtr> to_delete;  // not being deleted yet, at most instances_at_once_max
