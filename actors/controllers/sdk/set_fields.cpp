@@ -24,6 +24,12 @@ bool zero_is_a_value(const Field& field) {
           field.type == Type::float64 || field.type == Type::text);
 }
 
+// The API refuses a custom resource without such a field, even if it is an empty struct or list.
+bool is_required_by_own_schema(const Field& field) {
+  const bool has_parts = field.type == Type::structure || field.shape != Shape::single;
+  return field.required && (zero_is_a_value(field) || (has_parts && field.proto == 0));
+}
+
 bool is_set(const Field& field, const void* held) {
   if (field.shape == Shape::single && field.type == Type::structure)
     return std::ranges::any_of(field.structure->fields, [held](const Field& inner) {
@@ -62,7 +68,7 @@ void write_members(const schema::Struct& type, const void* value, json::Writer& 
     if (field.other_members) {
       const std::string_view object = schema::element_as<api::Json>(held).text();
       if (object.size() > 2) out.raw(object.substr(1, object.size() - 2));
-    } else if (is_set(field, held) || (zero_is_a_value(field) && field.required)) {
+    } else if (is_set(field, held) || is_required_by_own_schema(field)) {
       out.key(field.name);
       write_content(field, held, out);
     }

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
 #include "tools/sdk/cpp/generator/schema.hpp"
 
@@ -61,6 +62,7 @@ Value element_schema(const Field& field, const Schema& schema) {
     case Type::json:
       return Members{{"x-kubernetes-preserve-unknown-fields", true}};
     case Type::structure:
+      if (!field.built_in.empty()) return typed("object", field.built_in.c_str());
       return field.structure ? struct_schema(schema.structs[*field.structure], schema)
                              : condition_schema();
     default:
@@ -77,7 +79,9 @@ bool needs_empty_default(const Field& field, const Schema& schema) {
   if (!field.is_single_struct() || !field.structure || field.required) return false;
   const auto& inner = schema.structs[*field.structure].fields;
   return std::ranges::none_of(inner, &Field::required) &&
-         std::ranges::any_of(inner, [](const Field& each) { return !each.initial.is_null(); });
+         std::ranges::any_of(inner, [&](const Field& each) {
+           return !each.initial.is_null() || needs_empty_default(each, schema);
+         });
 }
 
 Value field_schema(const Field& field, const Schema& schema) {
@@ -90,7 +94,8 @@ Value field_schema(const Field& field, const Schema& schema) {
     out = Members{{"type", "array"}, {"items", out}};
     bound = "Items";
     auto keys = field.list_keys;
-    if (field.type == Type::structure && !field.structure) keys.assign(1, "type");
+    if (field.type == Type::structure && !field.structure && field.built_in.empty())
+      keys.assign(1, "type");
     if (!keys.empty()) {
       out.set("x-kubernetes-list-type", "map");
       out.set("x-kubernetes-list-map-keys", texts(keys));
@@ -100,10 +105,11 @@ Value field_schema(const Field& field, const Schema& schema) {
   if (!field.initial.is_null()) out.set("default", field.initial);
   if (field.min) out.set("min" + bound, *field.min);
   if (field.max) out.set("max" + bound, *field.max);
-  if (field.immutable) {
-    const Value rule = Members{{"rule", "self == oldSelf"}, {"message", "field is immutable"}};
-    out.set("x-kubernetes-validations", Array(1, rule));
-  }
+  Array rules = json::list_at(out, "x-kubernetes-validations");
+  rules.insert(rules.end(), field.rules.begin(), field.rules.end());
+  if (field.immutable)
+    rules.push_back(Members{{"rule", "self == oldSelf"}, {"message", "field is immutable"}});
+  if (!rules.empty()) out.set("x-kubernetes-validations", std::move(rules));
   return out;
 }
 
@@ -123,6 +129,7 @@ Value struct_schema(const Struct& type, const Schema& schema) {
   }
   if (!required.empty()) out.set("required", texts(required));
   out.set("properties", std::move(properties));
+  if (!type.rules.empty()) out.set("x-kubernetes-validations", type.rules);
   return out;
 }
 
@@ -141,10 +148,11 @@ void add_columns(const Struct& type, const Schema& schema, const std::string& pa
   }
 }
 
-Value version_of(const Struct& type, const Schema& schema) {
-  Value out = Members{{"name", type.resource->version}, {"served", true}, {"storage", true}};
+Value version_of(const Struct& type, const Schema& schema, bool is_stored) {
+  Value out = Members{{"name", type.resource->version}, {"served", true}, {"storage", is_stored}};
   if (std::ranges::count(type.fields, "status", &Field::name) > 0)
     out.set("subresources", Members{{"status", Value::object()}});
+  if (!type.resource->scale.empty()) out.find("subresources")->set("scale", type.resource->scale);
   Array columns;
   add_columns(type, schema, "", columns);
   if (!columns.empty()) {
@@ -159,16 +167,20 @@ Value version_of(const Struct& type, const Schema& schema) {
 
 json::Value definition_of(const Struct& type, const Schema& schema) {
   const Resource& resource = *type.resource;
-  Value names = Members{{"kind", type.alias},
-                        {"listKind", type.alias + "List"},
+  Value names = Members{{"kind", resource.kind},
+                        {"listKind", resource.kind + "List"},
                         {"plural", resource.plural},
-                        {"singular", to_lower(type.alias)}};
+                        {"singular", to_lower(resource.kind)}};
   if (!resource.short_names.empty()) names.set("shortNames", texts(resource.short_names));
   if (!resource.categories.empty()) names.set("categories", texts(resource.categories));
+  Array versions;
+  for (const Struct& each : schema.structs)
+    if (each.is_version_of(resource))
+      versions.push_back(version_of(each, schema, each.name == type.name));
   const Members spec = {{"group", resource.group},
                         {"scope", resource.namespaced ? "Namespaced" : "Cluster"},
                         {"names", names},
-                        {"versions", Array(1, version_of(type, schema))}};
+                        {"versions", versions}};
   return Members{{"apiVersion", "apiextensions.k8s.io/v1"},
                  {"kind", "CustomResourceDefinition"},
                  {"metadata", Members{{"name", resource.plural + "." + resource.group}}},

@@ -18,6 +18,7 @@ constexpr std::string_view beginning = R"(#pragma once
 #include <cstddef>
 
 #include "schema/kinds/common/meta.hpp"
+#include "schema/kinds/core/pod.hpp"
 #include "schema/model/descriptor/access.hpp"
 #include "schema/model/api/boolean.hpp"
 #include "schema/model/api/int_or_string.hpp"
@@ -57,6 +58,7 @@ std::string element_type(const Field& field, const Schema& schema) {
       {Type::quantity, "shoal::api::Quantity"},
       {Type::int_or_string, "shoal::api::IntOrString"},
       {Type::structure, "shoal::meta::Condition"}};
+  if (!field.built_in.empty()) return "shoal::core::" + field.built_in;
   if (field.structure) return "::" + schema.structs[*field.structure].name;
   if (field.type == Type::boolean && field.shape == Shape::list) return "shoal::api::Boolean";
   return names.at(field.type);
@@ -133,7 +135,7 @@ std::string kind_text(const Struct& type) {
       "  return {{.group = \"{1}\", .version = \"{2}\", .kind = \"{3}\", .plural = \"{4}\",\n"
       "          .namespaced = {5}, .structure = &descriptor(),\n"
       "          .metadata_offset = offsetof({0}, metadata), .api_version = \"{1}/{2}\"}};\n}}\n",
-      type.name, resource.group, resource.version, type.alias, resource.plural,
+      type.name, resource.group, resource.version, resource.kind, resource.plural,
       resource.namespaced);
 }
 

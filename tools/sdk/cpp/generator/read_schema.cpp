@@ -34,12 +34,21 @@ std::string plural_of(std::string name) {
 
 Resource resource_of(::Resource::Reader given, const std::string& kind) {
   Resource out{given.getGroup().cStr(), given.getVersion().cStr(), given.getPlural().cStr()};
-  if (out.plural.empty()) out.plural = plural_of(to_lower(kind));
+  out.kind = given.getKind().size() > 0 ? given.getKind().cStr() : kind;
+  if (out.plural.empty()) out.plural = plural_of(to_lower(out.kind));
   for (auto name : given.getShortNames()) out.short_names.emplace_back(name.cStr());
   for (auto name : given.getCategories()) out.categories.emplace_back(name.cStr());
   out.namespaced = !given.getClusterScoped();
   out.foreign = given.getForeign();
   return out;
+}
+
+json::Members scale_of(::Scale::Reader given) {
+  json::Members paths = {{"specReplicasPath", given.getSpec().cStr()},
+                         {"statusReplicasPath", given.getStatus().cStr()}};
+  if (given.getSelector().size() > 0)
+    paths.push_back({"labelSelectorPath", given.getSelector().cStr()});
+  return paths;
 }
 
 class SchemaReader {
@@ -68,6 +77,21 @@ class SchemaReader {
     return (outer.empty() ? "" : outer + separator) + compiler::short_name(node);
   }
 
+  Result<json::Array> read_rules(compiler::Annotations::List annotations,
+                                 const std::string& where) const {
+    json::Array rules;
+    for (auto each : annotations) {
+      const auto name = index_.names.find(each.getId());
+      if (name == index_.names.end() || name->second != "rule") continue;
+      const auto given = each.getValue().getStruct().getAs<::Rule>();
+      if (given.getCel().size() == 0)
+        return refusal(where, "$Shoal.rule needs an expression in `cel`");
+      auto& rule = rules.emplace_back(json::Members{{"rule", given.getCel().cStr()}});
+      if (given.getMessage().size() > 0) rule.set("message", given.getMessage().cStr());
+    }
+    return rules;
+  }
+
   Result<size_t> read_struct(uint64_t id) {
     if (const auto known = places_.find(id); known != places_.end()) return known->second;
     const auto node = index_.nodes.at(id);
@@ -77,15 +101,21 @@ class SchemaReader {
     open_.insert(id);
     Struct made{full_name(id, '_'), compiler::short_name(node), full_name(node.getScopeId(), '_'),
                 index_.doc(id)};
-    if (const auto annotations = index_.annotations(id); annotations.has("resource"))
+    const auto annotations = index_.annotations(id);
+    if (annotations.has("resource"))
       made.resource = resource_of(annotations.structure<::Resource>("resource"), made.alias);
+    if (annotations.has("scale")) {
+      if (!made.resource) return refusal(where, "$Shoal.scale is for a resource");
+      made.resource->scale = scale_of(annotations.structure<::Scale>("scale"));
+    }
+    SHOAL_ASSIGN(made.rules, read_rules(node.getAnnotations(), where));
     const auto fields = node.getStruct().getFields();
     for (uint32_t i = 0; i < fields.size(); ++i) {
       Field& field = made.fields.emplace_back();
       field.doc = trim(index_.member_doc(id, i));
       SHOAL_TRY(read_field(fields[i], where + "." + fields[i].getName().cStr(), field));
     }
-    SHOAL_TRY(check_struct(made, where));
+    SHOAL_TRY(check_struct(made, schema_, where));
     open_.erase(id);
     schema_.structs.push_back(std::move(made));
     return places_[id] = schema_.structs.size() - 1;
@@ -112,6 +142,7 @@ class SchemaReader {
     field.list_keys = annotations.texts("listMap");
     field.pattern = annotations.text("pattern");
     field.column = annotations.text("column");
+    SHOAL_ASSIGN(field.rules, read_rules(source.getAnnotations(), where));
     return check_field(field, schema_, where);
   }
 
@@ -178,6 +209,12 @@ class SchemaReader {
     const std::string name = compiler::short_name(index_.nodes.at(type.getTypeId()));
     if (const auto value = values.find(name); value != values.end()) {
       field.type = value->second;
+      return {};
+    }
+    if (name == "PodSpec" || name == "PodTemplateSpec" || name == "Container" ||
+        name == "ResourceRequirements") {
+      field.type = Type::structure;
+      field.built_in = name;
       return {};
     }
     if (name != "Map") return refusal(where, "Shoal." + name + " is not a type for fields");

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/base/text.hpp"
+
 namespace shoal::sdk::generator {
 namespace {
 
@@ -83,11 +85,54 @@ Status check_column(const Field& field, const Schema& schema, const std::string&
   return {};
 }
 
+// `path` is like .spec.replicas. Returns null unless it leads to a single value.
+const Field* field_at(const Struct* type, const Schema& schema, std::string_view path) {
+  const Field* field = nullptr;
+  for (const auto name : split_at(path.substr(1), '.')) {
+    if (!type) return nullptr;
+    const auto found = std::ranges::find(type->fields, name, &Field::name);
+    if (found == type->fields.end() || found->shape != Shape::single) return nullptr;
+    field = &*found;
+    type = field->structure ? &schema.structs[*field->structure] : nullptr;
+  }
+  return field;
+}
+
+Status check_scale(const Struct& type, const Schema& schema, const std::string& where) {
+  for (const auto& [key, path] : type.resource->scale) {
+    const std::string part = key == "specReplicasPath" ? ".spec" : ".status";
+    const bool is_selector = key == "labelSelectorPath";
+    const Field* field =
+        path.text().starts_with(part + ".") ? field_at(&type, schema, path.text()) : nullptr;
+    if (!field || field->type != (is_selector ? Type::text : Type::int32))
+      return refusal(where, "$Shoal.scale needs a field of the type " +
+                                std::string(is_selector ? "Text" : "Int32") + " below " + part +
+                                ", and " + path.text() + " is not one");
+  }
+  return {};
+}
+
+Status check_versions(const Resource& own, const Schema& schema, const std::string& where) {
+  for (const Struct& type : schema.structs) {
+    if (!type.is_version_of(own)) continue;
+    const Resource& other = *type.resource;
+    if (other.version == own.version)
+      return refusal(where, type.name + " has the same kind and version");
+    if (other.plural != own.plural || other.namespaced != own.namespaced ||
+        other.foreign != own.foreign)
+      return refusal(where,
+                     "plural, clusterScoped and foreign must be the same as in " + type.name);
+  }
+  return {};
+}
+
 Status check_resource(const Struct& type, const std::string& where) {
   const Resource& resource = *type.resource;
   const std::string label = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
   if (!RE2::FullMatch(resource.group, label + "(\\." + label + ")+"))
     return refusal(where, "the group must be a domain with a dot, such as example.com");
+  if (!RE2::FullMatch(resource.kind, "[A-Z][A-Za-z0-9]*"))
+    return refusal(where, "the kind must be a name in CamelCase");
   std::vector<std::string> names = {resource.version, resource.plural};
   names.insert(names.end(), resource.short_names.begin(), resource.short_names.end());
   names.insert(names.end(), resource.categories.begin(), resource.categories.end());
@@ -124,12 +169,15 @@ Status check_field(const Field& field, const Schema& schema, const std::string& 
   return {};
 }
 
-Status check_struct(const Struct& type, const std::string& where) {
+Status check_struct(const Struct& type, const Schema& schema, const std::string& where) {
   std::set<std::string> names;
   for (const Field& field : type.fields)
     if (!names.insert(field.name).second)
       return refusal(where, "two fields have the name " + field.name + " in JSON");
-  return type.resource ? check_resource(type, where) : Status();
+  if (!type.resource) return {};
+  SHOAL_TRY(check_resource(type, where));
+  SHOAL_TRY(check_scale(type, schema, where));
+  return check_versions(*type.resource, schema, where);
 }
 
 }  // namespace shoal::sdk::generator

@@ -20,9 +20,11 @@ struct Field {
   std::string doc;
   schema::Type type = schema::Type::text;
   schema::Shape shape = schema::Shape::single;  // never `optional`
-  // For Type::structure: the position in Schema::structs. Unset: Kubernetes' condition.
+  // For Type::structure: the position in Schema::structs. Unset: `built_in`, or a condition.
   std::optional<size_t> structure;
-  json::Value initial;  // null: it has no default
+  std::string built_in;  // a struct of the core API, such as PodSpec
+  json::Array rules;     // as in x-kubernetes-validations
+  json::Value initial;   // null: it has no default
   bool required = false, immutable = false;
   std::optional<int64_t> min, max;
   std::vector<std::string> enumeration, list_keys;
@@ -38,9 +40,10 @@ struct Field {
 };
 
 struct Resource {
-  std::string group, version, plural;
+  std::string group, version, plural, kind;
   std::vector<std::string> short_names, categories;
   bool namespaced = true, foreign = false;
+  json::Members scale;  // the paths, as in a CustomResourceDefinition
 };
 
 struct Struct {
@@ -50,6 +53,11 @@ struct Struct {
   std::string doc;
   std::vector<Field> fields;
   std::optional<Resource> resource;
+  json::Array rules;
+
+  bool is_version_of(const Resource& other) const {
+    return resource && resource->group == other.group && resource->kind == other.kind;
+  }
 };
 
 struct Schema {
@@ -67,12 +75,13 @@ Status refusal(const std::string& where, const std::string& why);
 
 // `schema` must already have the struct of the field.
 Status check_field(const Field& field, const Schema& schema, const std::string& where);
-Status check_struct(const Struct& type, const std::string& where);
+Status check_struct(const Struct& type, const Schema& schema, const std::string& where);
 
 // The following functions generate the CustomResourceDefinition and the C++ header of a
 // controller's schema. Pure.
 
-// `type` must be a resource of `schema`.
+// `type` must be a resource of `schema`. It is the storage version. sdk::complete_definition() adds
+// the parts that depend on the program, and the schemas of built-in structs.
 json::Value definition_of(const Struct& type, const Schema& schema);
 
 // The header has an aggregate in the global namespace for each struct, with the descriptor that the

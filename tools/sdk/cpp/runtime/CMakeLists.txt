@@ -4,3 +4,4 @@ shoal_module(sdk_runtime LINKS base json values mail controller_protocol control
 target_compile_definitions(libsdk_runtime PRIVATE SHOAL_SDK_VERSION="${PROJECT_VERSION}")
 shoal_add_schema(${SHOAL_TESTS} runtime_test.capnp)
 shoal_add_schema(${SHOAL_TESTS} ../../testdata/everything.capnp)
+shoal_add_schema(${SHOAL_TESTS} ../../testdata/versions.capnp)

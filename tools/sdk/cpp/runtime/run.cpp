@@ -11,6 +11,9 @@
 #include <set>
 #include <thread>
 
+#include "actors/controllers/sdk/call.hpp"
+#include "actors/controllers/sdk/definition.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "tools/sdk/cpp/runtime/session.hpp"
 
@@ -116,7 +119,7 @@ void handle_signals() {
   }
 }
 
-int answer_flag(std::string_view flag, const Controller& controller) {
+int answer_flag(std::string_view flag, const Program& program) {
   if (flag == "--help" || flag == "-h") {
     std::fputs(usage, stdout);
     return 0;
@@ -125,18 +128,23 @@ int answer_flag(std::string_view flag, const Controller& controller) {
     std::fputs(usage, stderr);
     return 2;
   }
-  if (controller.definition.empty()) {
+  if (program.controller.definition.empty()) {
     std::fputs("This controller does not define its kind.\n", stderr);
     return 1;
   }
-  std::puts(std::string(controller.definition).c_str());
+  const auto description = program.reviews.added_to(describe(program.controller));
+  std::puts(json::print(complete_definition(description)).c_str());
   return 0;
 }
 
 }  // namespace
 
 int run(int argc, char** argv, Program program) {
-  if (argc > 1) return answer_flag(argc == 2 ? argv[1] : "", program.controller);
+  if (argc > 1) return answer_flag(argc == 2 ? argv[1] : "", program);
+  if (const auto why = program.reviews.mismatch(program.controller); !why.empty()) {
+    print_line(program.controller.name + ": " + why);
+    return 2;
+  }
   const auto& types = program.controller.actor_types;
   if (std::set(types.begin(), types.end()).size() != types.size()) {
     std::fputs("Two actors in sdk::Runs<...> have the same `type`.\n", stderr);

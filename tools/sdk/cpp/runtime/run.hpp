@@ -6,6 +6,7 @@
 
 #include "actors/controllers/sdk/context.hpp"
 #include "tools/sdk/cpp/runtime/actor.hpp"
+#include "tools/sdk/cpp/runtime/reviews.hpp"
 
 namespace shoal::sdk {
 
@@ -14,6 +15,7 @@ using MakeActor = std::unique_ptr<UntypedActor> (*)();
 struct Program {
   Controller controller;
   std::vector<MakeActor> actors;  // in the order of controller.actor_types
+  Reviews reviews = {};
 };
 
 template <class Use>
@@ -39,9 +41,7 @@ int run(int argc, char** argv, Program program);
 // `name` is that of the Controller object.
 template <class Function>
 int run(int argc, char** argv, std::string_view name, Function reconcile) {
-  constexpr bool fits = requires {
-    program(name, +reconcile);
-  };
+  constexpr bool fits = requires { program(name, +reconcile); };
   static_assert(fits,
                 "the controller must be a function "
                 "void reconcile(const Kind& object, sdk::Context<Kind, ...>& context)");

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <system_error>
+#include <thread>
 
 #include "actors/controllers/sdk/call.hpp"
 #include "schema/codec/mail/mail.hpp"
@@ -12,6 +13,7 @@ namespace shoal::sdk {
 namespace {
 
 constexpr Duration silence_max = 10s;
+constexpr long review_threads_max = 256;
 constexpr size_t received_bytes_max = 64 << 20;  // of a message from shoald
 
 }  // namespace
@@ -32,7 +34,7 @@ Session::~Session() {
 
 SessionEnd Session::run(const std::string& replica) {
   send_queue_->answer(external::Hello{external::protocol_version, replica, "c++/" SHOAL_SDK_VERSION,
-                                      describe(program_.controller)});
+                                      reviews_->added_to(describe(program_.controller))});
   while (end_.why.empty()) {
     // A goodbye may still be unread when a write fails.
     const Status flushed = flush();
@@ -118,6 +120,23 @@ void Session::on(external::Objects& objects) {
 
 void Session::on(uint64_t& ping) {
   send_queue_->answer(ping);
+}
+
+// A request of the API waits for the answer, so a review does not queue behind reconciles.
+void Session::on(external::Review& review) {
+  const auto fail = [id = review.id, queue = send_queue_](const std::string& why) {
+    queue->answer(external::Reviewed{.id = id, .error = why});
+  };
+  if (reviews_.use_count() > review_threads_max) return fail("too many reviews have not returned");
+  try {
+    std::thread([reviews = reviews_, queue = send_queue_, asked = std::move(review), fail] {
+      const external::Reviewed answer = reviews->answer(asked);
+      if (!answer.error.empty()) print_line("a review failed: " + answer.error);
+      if (!queue->send(answer)) fail("the answer is larger than shoald accepts in a message");
+    }).detach();
+  } catch (const std::system_error& error) {
+    fail(std::string("cannot start a thread: ") + error.what());
+  }
 }
 
 void Session::on(external::Goodbye& goodbye) {

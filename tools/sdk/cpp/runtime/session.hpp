@@ -37,7 +37,7 @@ class Session {
   void on(external::Reconcile& reconcile);
   void on(external::Objects& objects);
   void on(uint64_t& ping);
-  void on(external::Review&) {}
+  void on(external::Review& review);
   void on(external::Goodbye& goodbye);
   void on(external::StartActor& start);
   void on(external::ConfigureActor& config);
@@ -58,6 +58,8 @@ class Session {
   std::shared_ptr<ActivePeriod> period_;
   std::map<uint64_t, std::weak_ptr<ActorThread>> actors_;
   size_t actors_swept_ = 0;  // the size of actors_ after the ended ones were last removed
+  // The thread of each review has a copy of this pointer.
+  const std::shared_ptr<const Reviews> reviews_ = std::make_shared<Reviews>(program_.reviews);
   SessionEnd end_;
 };
 

@@ -6,11 +6,13 @@
 #include <map>
 #include <set>
 
+#include "actors/controllers/sdk/definition.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/kinds/external/reserved_names.hpp"
+#include "schema/kinds/external/reviews.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "schema/model/walk/names.hpp"
 
@@ -166,6 +168,7 @@ class ManifestList {
     }
     add("v1", "ServiceAccount", namespace_, account_);
     SHOAL_TRY(collect_rights());
+    SHOAL_TRY(grant_reviews());
     add_roles();
     add_controller();
     if (!installation_.image.empty()) SHOAL_TRY(add_deployment());
@@ -185,7 +188,7 @@ class ManifestList {
 
   Status add_definition() {
     if (description_.definition.empty()) return {};
-    definition_ = json::parse_or_null(description_.definition);
+    definition_ = sdk::complete_definition(description_);
     const auto name = json::text_at(json::at(definition_, "metadata"), "name");
     if (json::text_at(definition_, "kind") != "CustomResourceDefinition" ||
         json::text_at(definition_, "apiVersion") != "apiextensions.k8s.io/v1" ||
@@ -235,6 +238,18 @@ class ManifestList {
       SHOAL_TRY(grant(kind, "", {"get", "list", "create", "update", "patch", "delete"}));
       SHOAL_TRY(grant(kind, "/status", {"update"}));
     }
+    return {};
+  }
+
+  // The definition sends the objects of all namespaces to the program.
+  Status grant_reviews() {
+    if (!sdk::has_reviews(description_)) return {};
+    if (definition_.is_null())
+      return {Code::invalid,
+              "defaults and validation are only for a kind that the program defines"};
+    SHOAL_ASSIGN(const auto resource, resource_of(description_.primary));
+    const auto name = fmt::format("{}/{}", resource.plural, external::review_subresource);
+    everywhere_[{group_of(description_.primary.api_version), name}].insert("create");
     return {};
   }
 

@@ -40,7 +40,9 @@ bool has_all_of(const json::Value& live, const json::Value& wanted) {
 
 Status check_unchanged(const WantedObject& object, const std::string& manager) {
   json::Value wanted = object.manifest;
-  wanted.erase("metadata");
+  wanted.set("metadata", json::Value::object());
+  if (const auto* annotations = json::at(object.manifest, "metadata").find("annotations"))
+    wanted.find("metadata")->set("annotations", *annotations);
   if (has_all_of(object.live, wanted)) return {};
   return {Code::conflict,
           fmt::format("{} was written by {} and differs from what the program needs, so nothing "

@@ -10,6 +10,7 @@ import unittest
 
 import shoal
 from fake_shoald import SDK
+from shoal._reviews import Reviews
 from shoal._schema.definition import plural_of
 from shoal._schema.importer import read
 
@@ -38,6 +39,9 @@ REFUSED = {
     f"struct A {RESOURCE} {{ metadata @0 :Text; }}": "A: a resource gets the field metadata",
     f"struct A {RESOURCE} {{ status @0 :Text; }}": "A: the field status must be a struct",
     f"struct A {RESOURCE} {{}} struct B {{ a @0 :A; }}": "B.a: A is a resource",
+    f"struct A {RESOURCE} $Shoal.scale() {{}}": "A: $Shoal.scale needs a field of the type Int32 below .spec",
+    f'struct A {RESOURCE} {{}} struct B $Shoal.resource(group = "a.b", kind = "A") {{}}': "A: B has the same kind",
+    'struct A { b @0 :Text $Shoal.rule(message = "m"); }': "A.b: $Shoal.rule needs",
 }
 
 
@@ -59,7 +63,7 @@ class SchemaTest(unittest.TestCase):
             self.assertEqual(getattr(module, expected["spec"]["names"]["kind"]).DEFINITION, expected)
 
     def test_the_copied_schemas_are_up_to_date(self):
-        subprocess.run([sys.executable, SDK / "update_schemas", "--check"], check=True)
+        subprocess.run([sys.executable, "-B", SDK / "update_schemas", "--kinds", "--check"], check=True)
 
     def test_an_object_has_typed_fields_and_survives_a_round_trip(self):
         source = {
@@ -87,6 +91,28 @@ class SchemaTest(unittest.TestCase):
         self.assertEqual([field.comment for field in struct.fields], ['""" {; second', "", ""])
         odd = self.load(self.folder, "odd_names_schema").Any.from_json({"podIPAddress": {"a": {"int": 1}}})
         self.assertEqual((odd.list, odd.str, odd.pod_ip_address["a"].int, odd.DEFINITION), ([], "; # }", 1, None))
+
+    def test_built_in_kinds_write_only_the_fields_that_are_set(self):
+        pod = {"containers": [{"name": "c", "ports": [{"containerPort": 80, "hostIP": "::"}]}],
+               "volumes": [{"name": "v", "emptyDir": {}}], "automountServiceAccountToken": False}
+        source = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "a"},
+                  "spec": {"replicas": 0, "template": {"metadata": {"labels": {"a": "b"}}, "spec": pod}}}
+        typed = shoal.api.Deployment.from_json(source)
+        self.assertEqual((typed.status.ready_replicas, typed.spec.template.spec.containers[0].ports[0].host_ip), (0, "::"))
+        self.assertEqual(typed.to_json(), source)
+        self.assertEqual(shoal.api.Secret(data={"k": b"v"}).to_json(), {"apiVersion": "v1", "kind": "Secret", "data": {"k": "dg=="}})
+        for name in dir(shoal.api):
+            self.assertLessEqual(set(getattr(shoal.api, name)().to_json()), {"apiVersion", "kind"}, name)
+
+    def test_each_version_needs_a_conversion_and_passes_through_the_primary(self):
+        fleet = self.load(SHARED, "fleet")
+        both = [shoal.Conversion(version, fleet.to_v1, fleet.from_v1) for version in (fleet.AlphaFleet, fleet.BetaFleet)]
+        with self.assertRaisesRegex(ValueError, "v1beta1 has no conversion"):
+            Reviews(fleet.Fleet, both[:1], None, None)
+        source = {"apiVersion": "test.shoal.dev/v1alpha1", "kind": "Fleet", "spec": {"size": 0, "owner": ""},
+                  "metadata": {"name": "a", "annotations": {"contact": "c"}}}
+        answer = Reviews(fleet.Fleet, both, None, None).answer("convert", "test.shoal.dev/v1beta1", [json.dumps(source)])
+        self.assertEqual(json.loads(answer["objects"][0]), {**source, "apiVersion": "test.shoal.dev/v1beta1"})
 
     def test_plurals(self):
         self.assertEqual([plural_of(kind) for kind in ("Box", "Policy", "Key", "Mesh", "Site")],

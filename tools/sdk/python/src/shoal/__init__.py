@@ -9,17 +9,18 @@ _program = os.path.realpath(getattr(sys.modules["__main__"], "__file__", None) o
 if os.path.basename(_program).removesuffix(".py") in sys.stdlib_module_names and sys.path[0] == os.path.dirname(_program):
     sys.path.append(sys.path.pop(0))
 
-from . import kinds
+from . import api, kinds
 from ._actor import Actor, ActorState, DesiredActor, Duration, Timer
 from ._context import Context, ReadRefused
 from ._controller import Controller
 from ._decision import Desired, Plan, Unit
 from ._objects import Condition, Kind, Metadata, Object, Resource, Struct, field
+from ._reviews import Conversion
 from ._schema.importer import SchemaFinder
 from ._schema.model import SchemaError
 
 __all__ = ["Actor", "ActorState", "Condition", "Context", "Controller", "Desired", "DesiredActor", "Duration", "Kind",
            "Metadata", "Object", "Plan", "ReadRefused", "Resource", "SchemaError", "Struct", "Timer", "Unit", "field",
-           "kinds"]
+           "Conversion", "api", "kinds"]
 
 sys.meta_path.append(SchemaFinder())

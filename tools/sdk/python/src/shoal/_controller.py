@@ -18,6 +18,7 @@ from ._connect import Settings, connect, read_settings
 from ._context import Context, kind_message, selector_text
 from ._decision import Desired, Plan
 from ._objects import Kind, Object, Resource, to_text
+from ._reviews import Conversion, Defaults, Reviews, Validate
 from ._session import Goodbye, Session
 
 VERSION = "0.1.0"  # that of shoal; tools/dev/site/site_test.py compares them
@@ -48,6 +49,8 @@ class Controller:
     def __init__(self, name: str, primary: type[R], reconcile: Callable[[R, Context], Desired | Plan], *,
                  children: Kinds = (), reads: Kinds = (), writes: Kinds = (),
                  optional: Kinds = (), replace: Kinds = (), labels: Mapping[str, str] | str = "",
+                 conversions: Sequence[Conversion[Any, R]] = (), defaults: Defaults[R] | None = None,
+                 validate: Validate[R] | None = None,
                  actors: Sequence[type[Actor]] = ()) -> None: ...
     @overload
     def __init__(self, name: str, primary: Kind, reconcile: Callable[[Object, Context], Desired | Plan], *,
@@ -58,6 +61,8 @@ class Controller:
     def __init__(self, name: str, primary: Kind | type[Resource], reconcile: Callable[[Any, Context], Desired | Plan],
                  *, children: Kinds = (), reads: Kinds = (), writes: Kinds = (),
                  optional: Kinds = (), replace: Kinds = (), labels: Mapping[str, str] | str = "",
+                 conversions: Sequence[Conversion[Any, Any]] = (), defaults: Defaults[Any] | None = None,
+                 validate: Validate[Any] | None = None,
                  actors: Sequence[type[Actor]] = ()) -> None:
         if not re.fullmatch(r"[a-z0-9]([-a-z0-9]{0,50}[a-z0-9])?", name):
             raise ValueError(f'"{name}" cannot name a controller; use at most 52 lower-case letters, digits and hyphens')
@@ -66,6 +71,7 @@ class Controller:
                 raise ValueError(f"{kind['kind']} is in optional or replace, so it must also be in children")
         self.name = name
         self._primary = primary
+        self._reviews = Reviews(primary, conversions, defaults, validate)
         self._reconcile = reconcile
         self._actor_types = {actor.__name__: actor for actor in actors}
         self._actors = ActorTable(self._actor_types)
@@ -76,6 +82,7 @@ class Controller:
             "description": {
                 "name": name, "primary": kind_message(primary), "actorTypes": list(self._actor_types),
                 "definition": to_text(definition) if definition else "",
+                "setsDefaults": bool(defaults), "validates": bool(validate),
                 "children": [kind_message(kind) for kind in children],
                 "optionalChildren": [kind_message(kind) for kind in optional],
                 "replacedChildren": [kind_message(kind) for kind in replace], "labelSelector": selector_text(labels),
@@ -115,7 +122,7 @@ class Controller:
             sys.exit(f"{self.name}: SHOAL_CONTROLLER_FD does not name a socket: {error}")
         connection.set_inheritable(False)
         try:
-            Session(connection, self._decide, self._actors).run(self._hello, silence_s_max=math.inf)
+            Session(connection, self._decide, self._actors, self._reviews).run(self._hello, silence_s_max=math.inf)
         except (EOFError, OSError):
             pass
         except wire.SessionError as error:
@@ -145,7 +152,7 @@ class Controller:
         """Runs one session. Returns why it ended, and the servers that it learned, or None if it never opened."""
         session = None
         try:
-            session = Session(connect(settings, url, self.name), self._decide, self._actors)
+            session = Session(connect(settings, url, self.name), self._decide, self._actors, self._reviews)
             session.run(self._hello)
         except (EOFError, OSError, ValueError, wire.SessionError) as error:
             if isinstance(error, Goodbye) and not error.retry:

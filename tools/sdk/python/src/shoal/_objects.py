@@ -34,6 +34,7 @@ class Member:
     key: str
     decode: Callable[[Any], Any] | None = None  # None: the JSON value is used as it is.
     omit_empty: bool = True
+    omit_zero: bool = False  # In most fields of the built-in kinds, 0 and false mean "unset".
 
 
 class Struct:
@@ -62,6 +63,8 @@ class Struct:
         fields = {}
         for member in self._members:
             value = getattr(self, member.attribute)
+            if member.omit_zero and not value:
+                continue
             if isinstance(value, Struct):
                 value = value._fields()
             if value is not None and not (member.omit_empty and value in ("", [], {}, b"")):

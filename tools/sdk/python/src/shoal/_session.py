@@ -14,6 +14,7 @@ from ._actor import ActorTable
 from ._channel import Channel
 from ._context import Context, ReadRefused, Request
 from ._objects import Kind, field
+from ._reviews import Reviews
 from ._workers import STALL_S, Workers
 
 SILENCE_S_MAX = 10.0
@@ -53,20 +54,22 @@ class Session:
     """run() handles all input on the calling thread. The code of the controller runs on other threads."""
 
     def __init__(self, connection: socket.socket, decide: Callable[[Context], dict[str, Any]],
-                 actors: ActorTable) -> None:
+                 actors: ActorTable, reviews: Reviews) -> None:
         """Takes over the socket. `decide` returns the fields of the message Decision."""
         self.servers: list[str] = []  # of other nodes
         self._channel = Channel(connection)
         self._decide = decide
         self._actors = actors
         self._workers = Workers(self._channel.flush)
+        self._reviews = reviews
+        self._reviewers = Workers(self._channel.flush)  # A request of the API must not queue behind reconciles.
         self._open: dict[int, OpenReconcile] = {}
         self._message_bytes_max = wire.MESSAGE_BYTES_MAX
         self._decisions = 0
         self._on_message: dict[str, Callable[[Any], None]] = {
             "welcome": self._welcome, "lead": self._lead, "standBy": self._stand_by, "reconcile": self._reconcile,
             "objects": self._objects, "ping": self._ping, "goodbye": self._goodbye, "startActor": self._start_actor,
-            "configureActor": self._configure_actor, "actorMessage": self._actor_message,
+            "review": self._review, "configureActor": self._configure_actor, "actorMessage": self._actor_message,
             "stopActor": self._stop_actor}
 
     def run(self, hello: bytes, silence_s_max: float = SILENCE_S_MAX) -> NoReturn:
@@ -76,7 +79,7 @@ class Session:
         heard_at = tidied_at = time.monotonic()
         try:
             while True:
-                received = self._channel.exchange(STALL_S if self._workers.dispatch() else TICK_S)
+                received = self._channel.exchange(STALL_S if self._workers.dispatch() | self._reviewers.dispatch() else TICK_S)
                 now = time.monotonic()
                 if received:
                     heard_at = now
@@ -89,6 +92,7 @@ class Session:
         finally:
             self._drop_all()
             self._workers.close()
+            self._reviewers.close()
             self._channel.close()
 
     def _handle(self, frames: wire.FrameReader, received: bytes) -> None:
@@ -128,6 +132,10 @@ class Session:
     def _reconcile(self, message: Any) -> None:
         reconcile = self._open[message.id] = OpenReconcile(message)
         self._workers.add(functools.partial(self._answer, reconcile))
+
+    def _review(self, review: Any) -> None:
+        self._reviewers.add(functools.partial(
+            self._answer_review, review.id, str(review.task), review.apiVersion, list(review.objects)))
 
     def _objects(self, objects: Any) -> None:
         if reconcile := self._open.get(objects.reconcile):
@@ -181,6 +189,13 @@ class Session:
         self._decisions += 1
         if self._decisions % BATCH_DECISIONS == 0:
             self._channel.flush()
+
+    def _answer_review(self, id: int, task: str, api_version: str, objects: list[str]) -> None:
+        try:
+            self._transmit(wire.encode(reviewed={"id": id, **self._reviews.answer(task, api_version, objects)}))
+        except BaseException as error:
+            log.exception("the review (%s) failed", task)
+            self._transmit(wire.encode(reviewed={"id": id, "error": wire.describe_failure(error)}))
 
     def _read(self, reconcile: OpenReconcile, read: dict[str, Any]) -> Sequence[str]:
         with reconcile.reading:

@@ -20,6 +20,24 @@ struct Resource {
   categories @4 :List(Text);
   clusterScoped @5 :Bool;
   foreign @6 :Bool;            # somebody else installs its definition
+  kind @7 :Text;               # empty: the struct's name. Structs of one kind are its versions.
+}
+
+annotation scale(struct) :Scale;
+# The resource has the scale subresource, for `kubectl scale` and the HorizontalPodAutoscaler.
+
+struct Scale {
+  spec @0 :Text = ".spec.replicas";      # the desired number
+  status @1 :Text = ".status.replicas";  # the observed number
+  selector @2 :Text;                     # the label selector of the pods, for an autoscaler
+}
+
+annotation rule(struct, field) :Rule;
+# The API refuses a value for which the expression is false. It may be repeated.
+
+struct Rule {
+  cel @0 :Text;  # `self` is the value, and `oldSelf` the value before an update
+  message @1 :Text;
 }
 
 # ---- Fields. A default is written as usual: `replicas @0 :Int32 = 1;`.
@@ -65,6 +83,12 @@ struct Json {}
 
 struct Condition {}
 # Kubernetes' standard condition. Use it as `conditions @0 :List(Shoal.Condition);`.
+
+struct PodSpec {}
+struct PodTemplateSpec {}
+struct Container {}
+struct ResourceRequirements {}
+# These four are the types of Kubernetes' core API.
 
 struct Map(Value) {}
 # A JSON object with any keys. Value is Text, Data or a struct: `labels @0 :Shoal.Map(Text);`.

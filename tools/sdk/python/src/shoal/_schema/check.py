@@ -1,8 +1,10 @@
 """Refuses a schema that gives no valid CustomResourceDefinition."""
 import math
+import re
 from collections.abc import Iterator
+from typing import Any
 
-from .model import Field, SchemaError, Struct, flatten
+from .model import Field, SchemaError, Struct, Type, flatten, versions_of
 
 NUMBERS = ("int32", "int64", "float64")
 BOUNDED = (*NUMBERS, "text", "list", "Map")
@@ -13,7 +15,7 @@ FITTING_TYPES = {
 
 def check(structs: list[Struct]) -> None:
     for struct in flatten(structs):
-        for problem in _struct_problems(struct):
+        for problem in (*_struct_problems(struct), *_scale_problems(struct), *_version_problems(struct, structs)):
             raise SchemaError(f"{struct.path}: {problem}")
         for field in struct.fields:
             for problem in _field_problems(field):
@@ -21,7 +23,38 @@ def check(structs: list[Struct]) -> None:
         _check_contents(struct, [struct.path], False)
 
 
+def _rule_problems(annotations: dict[str, Any]) -> Iterator[str]:
+    if not all(rule["cel"] for rule in annotations.get("rule", [])):
+        yield "$Shoal.rule needs an expression in `cel`"
+
+
+def _scale_problems(struct: Struct) -> Iterator[str]:
+    for name, path in struct.annotations.get("scale", {}).items():
+        if struct.resource is None:
+            yield "$Shoal.scale is for a resource"
+        part, wanted = ".spec" if name == "spec" else ".status", "text" if name == "selector" else "int32"
+        found = Type("struct", struct=struct)
+        for key in path.split(".")[1:]:
+            fields = found.struct.fields if found.struct else []
+            found = next((field.type for field in fields if field.key == key), Type(""))
+        if (path or name != "selector") and not (path.startswith(part + ".") and found.name == wanted):
+            yield f"$Shoal.scale needs a field of the type {wanted.title()} below {part}, and {path} is not one"
+
+
+def _version_problems(struct: Struct, structs: list[Struct]) -> Iterator[str]:
+    if (own := struct.resource) is None:
+        return
+    if not re.fullmatch("[A-Z][A-Za-z0-9]*", own["kind"]):
+        yield "the kind must be a name in CamelCase"
+    for other, resource in versions_of(own, structs):
+        if other is not struct and resource["version"] == own["version"]:
+            yield f"{other.path} has the same kind and version"
+        if any(resource[key] != own[key] for key in ("plural", "clusterScoped", "foreign")):
+            yield f"plural, clusterScoped and foreign must be the same as in {other.path}"
+
+
 def _struct_problems(struct: Struct) -> Iterator[str]:
+    yield from _rule_problems(struct.annotations)
     keys = [field.key for field in struct.fields]
     for key in keys:
         if keys.count(key) > 1:
@@ -39,6 +72,7 @@ def _struct_problems(struct: Struct) -> Iterator[str]:
 
 def _field_problems(field: Field) -> Iterator[str]:
     annotations = field.annotations
+    yield from _rule_problems(annotations)
     for name in annotations:
         if name in FITTING_TYPES and field.type.name not in FITTING_TYPES[name]:
             yield f"$Shoal.{name} does not fit the type of this field; remove it"

@@ -3,7 +3,7 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from .model import Field, Struct, Type
+from .model import BUILT_IN, Field, Struct, Type, versions_of
 
 Json = dict[str, Any]
 
@@ -25,7 +25,9 @@ LEAVES: dict[str, Json] = {
     "Condition": {"type": "object", "required": ["type", "status"], "properties": {
         "type": STRING, "status": {"type": "string", "enum": ["True", "False", "Unknown"]},
         "observedGeneration": INT64, "lastTransitionTime": TIME, "reason": STRING, "message": STRING}},
+    **{name: {"type": "object", "format": name} for name in BUILT_IN},
 }
+SCALE_PATHS = {"spec": "specReplicasPath", "status": "statusReplicasPath", "selector": "labelSelectorPath"}
 BOUND_SUFFIXES = {"text": "Length", "list": "Items", "Map": "Properties"}
 
 
@@ -36,23 +38,37 @@ def plural_of(kind: str) -> str:
     return name + ("es" if name.endswith(("s", "x", "z", "ch", "sh")) else "s")
 
 
-def definition(struct: Struct, resource: Json) -> Json:
-    plural = resource["plural"] or plural_of(struct.name)
-    names = {"kind": struct.name, "listKind": struct.name + "List", "plural": plural, "singular": struct.name.lower(),
+def definition(resource: Json, structs: list[Struct]) -> Json:
+    """`resource` is the storage version. `shoal controller` adds the conversion and the schemas of built-in structs."""
+    kind, plural = resource["kind"], resource["plural"]
+    names = {"kind": kind, "listKind": kind + "List", "plural": plural, "singular": kind.lower(),
              **{key: resource[key] for key in ("shortNames", "categories") if resource[key]}}
-    version: Json = {"name": resource["version"], "served": True, "storage": True}
+    versions = [_version(struct, each["version"], each is resource) for struct, each in versions_of(resource, structs)]
+    return {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
+            "metadata": {"name": f"{plural}.{resource['group']}"},
+            "spec": {"group": resource["group"], "scope": "Cluster" if resource["clusterScoped"] else "Namespaced",
+                     "names": names, "versions": versions}}
+
+
+def _version(struct: Struct, name: str, is_stored: bool) -> Json:
+    version: Json = {"name": name, "served": True, "storage": is_stored}
     if any(field.key == "status" for field in struct.fields):
         version["subresources"] = {"status": {}}
+    if scale := struct.annotations.get("scale"):
+        version["subresources"]["scale"] = {SCALE_PATHS[key]: path for key, path in scale.items() if path}
     if columns := list(_columns(struct, "")):
         age = {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"}
         version["additionalPrinterColumns"] = [*columns, age]
     root = _struct_schema(struct)
     root["properties"] = {"apiVersion": STRING, "kind": STRING, "metadata": {"type": "object"}, **root["properties"]}
     version["schema"] = {"openAPIV3Schema": root}
-    return {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
-            "metadata": {"name": f"{plural}.{resource['group']}"},
-            "spec": {"group": resource["group"], "scope": "Cluster" if resource["clusterScoped"] else "Namespaced",
-                     "names": names, "versions": [version]}}
+    return version
+
+
+def _add_rules(schema: Json, rules: list[Json]) -> None:
+    for rule in rules:
+        message = {"message": rule["message"]} if rule["message"] else {}
+        schema.setdefault("x-kubernetes-validations", []).append({"rule": rule["cel"], **message})
 
 
 def _columns(struct: Struct, prefix: str) -> Iterator[Json]:
@@ -73,6 +89,7 @@ def _struct_schema(struct: Struct) -> Json:
         schema["required"] = [field.key for field in struct.fields if field.required]
     schema["properties"] = {field.key: _field_schema(field, struct.resource is not None and field.key == "status")
                             for field in struct.fields}
+    _add_rules(schema, struct.annotations.get("rule", []))
     return schema
 
 
@@ -113,6 +130,7 @@ def _field_schema(field: Field, is_status: bool) -> Json:
     schema.update({name: annotations[name] for name in ("enum", "pattern") if name in annotations})
     if "listMap" in annotations:
         schema.update(_merged_by(annotations["listMap"]))
+    _add_rules(schema, annotations.get("rule", []))
     if "immutable" in annotations:
-        schema["x-kubernetes-validations"] = [{"rule": "self == oldSelf", "message": "field is immutable"}]
+        _add_rules(schema, [{"cel": "self == oldSelf", "message": "field is immutable"}])
     return schema

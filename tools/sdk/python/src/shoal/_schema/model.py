@@ -3,6 +3,8 @@ import dataclasses
 from collections.abc import Iterator
 from typing import Any
 
+BUILT_IN = ("PodSpec", "PodTemplateSpec", "Container", "ResourceRequirements")  # their classes are in shoal.api
+
 
 class SchemaError(Exception):
     """A schema file is invalid. The message names the file and the field."""
@@ -40,6 +42,7 @@ class Struct:
     resource: dict[str, Any] | None  # the arguments of $Shoal.resource
     fields: list[Field] = dataclasses.field(default_factory=list)
     nested: list["Struct"] = dataclasses.field(default_factory=list)
+    annotations: dict[str, Any] = dataclasses.field(default_factory=dict)
 
     @property
     def name(self) -> str:
@@ -48,6 +51,12 @@ class Struct:
     @property
     def has_required_field(self) -> bool:
         return any(field.required for field in self.fields)
+
+
+def versions_of(resource: dict[str, Any], structs: list[Struct]) -> list[tuple[Struct, dict[str, Any]]]:
+    """Returns the structs of a kind, each with its arguments of $Shoal.resource."""
+    return [(struct, struct.resource) for struct in flatten(structs)
+            if struct.resource and all(struct.resource[key] == resource[key] for key in ("group", "kind"))]
 
 
 def flatten(structs: list[Struct]) -> Iterator[Struct]:

@@ -8,6 +8,7 @@ from typing import Any
 import capnp  # type: ignore[import-untyped]
 
 from ..wire import PACKAGE_FOLDER
+from .definition import plural_of
 from .model import Field, SchemaError, Struct, Type
 
 SCALARS = ("bool", "int32", "int64", "float64", "text", "data")
@@ -90,19 +91,27 @@ class Reader:
             if node.which() == "enum":
                 self._enums[node.id] = [enumerant.name for enumerant in node.enum.enumerants]
             elif node.which() == "struct":
-                struct = Struct(path, self._comments.get(path, ""), self._annotations(node).get("resource"))
+                annotations = self._annotations(node)
+                if names := annotations.get("resource"):
+                    names["kind"] = names["kind"] or entry.name
+                    names["plural"] = names["plural"] or plural_of(names["kind"])
+                struct = Struct(path, self._comments.get(path, ""), names, annotations=annotations)
                 self._structs[node.id] = (struct, node)
                 struct.nested = self._declare(nested, path + ".")
                 structs.append(struct)
         return structs
 
     def _annotations(self, declaration: Any) -> dict[str, Any]:
-        return {self._shoal_names[annotation.id]: self._annotation_value(annotation.value)
-                for annotation in declaration.annotations if annotation.id in self._shoal_names}
+        found: dict[str, Any] = {}
+        for annotation in declaration.annotations:
+            if name := self._shoal_names.get(annotation.id):
+                value = self._annotation_value(name, annotation.value)
+                found[name] = [*found.get(name, []), value] if name == "rule" else value
+        return found
 
-    def _annotation_value(self, value: Any) -> Any:
+    def _annotation_value(self, name: str, value: Any) -> Any:
         if value.which() == "struct":
-            return value.struct.as_struct(self._shoal.Resource).to_dict(verbose=True)
+            return value.struct.as_struct(getattr(self._shoal, name.title())).to_dict(verbose=True)
         if value.which() == "list":
             return list(value.list.as_list(capnp._ListSchema(capnp.types.Text)))
         return getattr(value, str(value.which()))
@@ -135,7 +144,7 @@ class Reader:
         if type_id in self._structs:
             return Type(name, struct=self._structs[type_id][0])
         name = self._shoal_names.get(type_id, "Resource")
-        if name == "Resource":
+        if name in ("Resource", "Rule", "Scale"):
             raise SchemaError(f"{path}: its type is declared in another file; move the type into this file")
         if name != "Map":
             return Type(name)

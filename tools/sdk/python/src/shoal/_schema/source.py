@@ -4,7 +4,7 @@ import re
 import textwrap
 
 from .definition import definition
-from .model import Field, Struct, Type, flatten
+from .model import BUILT_IN, Field, Struct, Type, flatten
 
 # The aliases keep a field named `list` or `datetime` from hiding these names.
 HEADER = """# Generated from {file} when the controller starts, for editors and type checkers. Do not edit.
@@ -17,14 +17,15 @@ import datetime as _datetime
 import typing as _typing
 
 import shoal._objects as _shoal
+import shoal.api as _api
 """
 HINTS = {
     "bool": "_builtins.bool", "int32": "_builtins.int", "int64": "_builtins.int", "float64": "_builtins.float",
     "text": "_builtins.str", "data": "_builtins.bytes", "Time": "_datetime.datetime", "Json": "_typing.Any",
     "IntOrString": "_builtins.int | _builtins.str", "Quantity": "_builtins.int | _builtins.str",
-    "Condition": "_shoal.Condition"}
+    "Condition": "_shoal.Condition", "Metadata": "_shoal.Metadata", **{name: f"_api.{name}" for name in BUILT_IN}}
 DECODERS = {"float64": "_builtins.float", "data": "_base64.b64decode", "Time": "_datetime.datetime.fromisoformat",
-            "Condition": "_shoal.Condition.from_json"}
+            **{name: HINTS[name] + ".from_json" for name in ("Condition", "Metadata", *BUILT_IN)}}
 EMPTY = {"text": '""', "enum": '""', "data": 'b""'}
 ZERO = {"bool": "False", "int32": "0", "int64": "0", "float64": "0.0", "IntOrString": "0", "Quantity": "0"}
 
@@ -37,13 +38,13 @@ def tables(structs: list[Struct]) -> str:
     """Returns the statements that give the classes of stub() their behaviour."""
     lines = []
     for struct in flatten(structs):
-        members = [f"_shoal.Member({_attribute(field)!r}, {field.key!r}, {_decoder(field.type)}, {_omit_empty(field)})"
-                   for field in struct.fields]
+        members = [f"_shoal.Member({_attribute(field)!r}, {field.key!r}, {_decoder(field.type)}, {_omit_empty(field)}, "
+                   f"{'omitZero' in field.annotations})" for field in struct.fields]
         if (resource := struct.resource) is not None:
             members.insert(0, "_shoal.Member('metadata', 'metadata', _shoal.Metadata.from_json)")
-            api_version = f"{resource['group']}/{resource['version']}"
-            lines.append(f"{struct.path}.KIND = _shoal.Kind({api_version!r}, {struct.name!r})")
-            lines.append(f"{struct.path}.DEFINITION = {None if resource['foreign'] else definition(struct, resource)!r}")
+            api_version = f"{resource['group']}/{resource['version']}".lstrip("/")
+            lines.append(f"{struct.path}.KIND = _shoal.Kind({api_version!r}, {resource['kind']!r})")
+            lines.append(f"{struct.path}.DEFINITION = {None if resource['foreign'] else definition(resource, structs)!r}")
         lines.append(f"{struct.path}._members = tuple([{', '.join(members)}])")
     return "\n".join(lines)
 
@@ -67,20 +68,25 @@ def _attribute(field: Field) -> str:
 def _declaration(field: Field) -> tuple[str, str]:
     """Returns the type hint and the default."""
     source, hint = field.type, _hint(field.type)
+    if "nullable" in field.annotations:
+        return f"{hint} | None", "None"
     if field.default is not None:
         return hint, repr(field.default)
     if source.element:
         return hint, f"_dataclasses.field(default_factory=_builtins.{'list' if source.name == 'list' else 'dict'})"
-    if source.struct and (field.required or not source.struct.has_required_field):
+    always_present = source.name == "Metadata" or (source.name in BUILT_IN and field.required)
+    if always_present or (source.struct and (field.required or not source.struct.has_required_field)):
         return hint, f"_dataclasses.field(default_factory=lambda: {hint}())"
     if source.name in EMPTY:
         return hint + (' | _typing.Literal[""]' if source.name == "enum" else ""), EMPTY[source.name]
-    if field.required and source.name in ZERO:
+    if (field.required or "omitZero" in field.annotations) and source.name in ZERO:
         return hint, ZERO[source.name]
     return f"{hint} | None", "None"
 
 
 def _omit_empty(field: Field) -> bool:
+    if "nullable" in field.annotations:
+        return False
     return not field.required and field.default is None and field.type.name not in ("Json", "IntOrString")
 
 
