@@ -22,6 +22,7 @@ std::vector<Option> with_installation_options(std::vector<Option> own) {
   own.push_back({"namespace,n", "NAME", "where its service account is (default: NAME-system)"});
   own.push_back(
       {"watch-namespace", "NAME", "work only in this namespace; may be repeated", "", true});
+  own.push_back({"allow-breaking-change", "", "do not check the schema against stored objects"});
   return own;
 }
 

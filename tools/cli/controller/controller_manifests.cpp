@@ -8,6 +8,7 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "tools/cli/controller/controller_commands.hpp"
+#include "tools/cli/controller/stored_objects.hpp"
 #include "tools/sdk/project/describe.hpp"
 
 namespace shoal::cli {
@@ -23,6 +24,18 @@ Result<project::Installation> deployment_choices(const Arguments& arguments) {
   SHOAL_ASSIGN(installation.replicas, arguments.number("replicas"));
   if (installation.replicas < 0) return Status(Code::bad_request, "--replicas is negative");
   return installation;
+}
+
+// Only a cluster that the user has named must be reachable.
+Status check_against_cluster(const Arguments& arguments, const json::Value& definition) {
+  auto api = ApiSession::open(arguments.without("output"));
+  if (api.ok()) api->set_timeout(10s);
+  const Status status = api.ok() ? check_stored_objects(*api, definition) : api.status();
+  if (status.ok() || (api.ok() && status.code() == Code::invalid)) return status;
+  for (const char* flag : {"kubeconfig", "context", "data-dir", "config", "at", "name"})
+    if (arguments.has(flag)) return status;
+  say("the schema was not checked against stored objects: " + status.message());
+  return {};
 }
 
 Status run_controller_manifests(const Arguments& arguments) {
@@ -42,6 +55,8 @@ Status run_controller_manifests(const Arguments& arguments) {
     return guess;
   };
   SHOAL_ASSIGN(auto objects, project::manifests_of(description, installation));
+  if (!description.definition.empty() && !arguments.has("allow-breaking-change"))
+    SHOAL_TRY(check_against_cluster(arguments, objects.front()));
   std::string text;
   if (arguments.json()) {
     json::print_pretty(json::Members{{"apiVersion", "v1"}, {"kind", "List"}, {"items", objects}},
@@ -64,13 +79,15 @@ Command controller_manifests_command() {
       "The objects are the CustomResourceDefinition, a service account with the permissions\n"
       "that the program needs, the Controller, and a Deployment. Its pods run the entry point\n"
       "of the image, without root and with a read-only file system. One process is active; the\n"
-      "others take over when it ends. The command needs no cluster.\n\n"
+      "others take over when it ends. The command needs no cluster. If it finds one, it refuses\n"
+      "a schema that would break the objects there.\n\n"
       "PROGRAM is the program or its folder. The default is the current folder, or the only\n"
       "controller in it.\n\n"
       "  shoal controller manifests --image registry.example.com/website:1 | kubectl apply -f -\n",
-      with_installation_options({{"image", "IMAGE", "the image that contains the program"},
-                                 {"replicas", "N", "the number of pods", "2"},
-                                 {"output,o", "FORMAT", "output format: json (default: YAML)"}}),
+      with_cluster_options(with_installation_options(
+          {{"image", "IMAGE", "the image that contains the program"},
+           {"replicas", "N", "the number of pods", "2"},
+           {"output,o", "FORMAT", "output format: json (default: YAML)"}})),
       run_controller_manifests};
 }
 

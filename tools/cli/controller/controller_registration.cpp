@@ -12,6 +12,7 @@
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/controller/controller_commands.hpp"
+#include "tools/cli/controller/stored_objects.hpp"
 #include "tools/sdk/project/manifests/ownership.hpp"
 
 namespace shoal::cli {
@@ -66,6 +67,7 @@ Result<std::unique_ptr<ControllerRegistration>> ControllerRegistration::open(
   std::unique_ptr<ControllerRegistration> made(new ControllerRegistration(std::move(api)));
   made->installation_ = installation_of(arguments);
   made->force_ = arguments.has("force");
+  made->allows_breaking_change_ = arguments.has("allow-breaking-change");
   std::error_code error;
   std::string folder = std::filesystem::temp_directory_path(error) / "shoal-controller-XXXXXX";
   if (!mkdtemp(folder.data())) return local::errno_status("cannot create " + folder);
@@ -106,7 +108,9 @@ Result<std::vector<json::Value>> ControllerRegistration::manifests(
   SHOAL_ASSIGN(const auto live, get_or_null(std::string(controllers_path) + description.name));
   if (installation.namespace_.empty())
     installation.namespace_ = json::text_at(account_of(live), "namespace");
-  return project::manifests_of(description, installation);
+  SHOAL_ASSIGN(auto all, project::manifests_of(description, installation));
+  if (!allows_breaking_change_) SHOAL_TRY(check_stored_objects(api_, all.front()));
+  return all;
 }
 
 Result<std::vector<std::string>> ControllerRegistration::install(

@@ -41,6 +41,7 @@ class ControllerRegistration {
   ApiSession api_;
   project::Installation installation_;
   bool force_ = false;
+  bool allows_breaking_change_ = false;
   std::string folder_;
   std::vector<std::string> environment_;
   std::string controller_path_;
