@@ -1,6 +1,6 @@
 """Follows docs/tutorials/controller.md in an empty folder, with the extracted packages of tools/package.
 
-    python3 tutorial_test.py PATH_OF_SHOAL cpp|python
+    python3 tutorial_test.py PATH_OF_SHOAL cpp|python [NAME_OF_ANOTHER_TUTORIAL]
 
 It runs each block of the type sh. A comment `<!-- test: WORD -->` before a block changes that: cpp and python restrict
 it to that language, background leaves it running, and interrupt first sends Ctrl-C to the one in the background.
@@ -33,12 +33,12 @@ def extract_packages(shoal, scratch):
     return scratch / "root"
 
 
-def follow(language, scratch, root, environment):
+def follow(page, language, scratch, root, environment):
     variables, running = scratch / "variables", None
     variables.touch()
     options = {"cwd": scratch / "empty", "env": environment}
     try:
-        for word, text in BLOCK.findall((ROOT / "docs/tutorials/controller.md").read_text()):
+        for word, text in BLOCK.findall((ROOT / f"docs/tutorials/{page}.md").read_text()):
             if word not in ("", language, "background", "interrupt"):
                 continue
             print(text, end="", flush=True)
@@ -62,7 +62,7 @@ def follow(language, scratch, root, environment):
             print("The output of `shoal controller run`:\n" + running.output())
 
 
-def main(shoal, language):
+def main(shoal, language, page="controller"):
     with tempfile.TemporaryDirectory() as folder:
         scratch = pathlib.Path(folder)
         (scratch / "empty").mkdir()
@@ -70,7 +70,7 @@ def main(shoal, language):
         environment = {**os.environ, "PATH": f"{root}/usr/bin:{os.environ['PATH']}",
                        "SHOAL_LOCAL_STATE": str(scratch / "clusters")}
         try:
-            follow(language, scratch, root, environment)
+            follow(page, language, scratch, root, environment)
         finally:
             run(root / "usr/bin/shoal", "down", "--name", "tutorial", env=environment)
 
