@@ -19,6 +19,10 @@ ${kinds}#include \"schema/model/descriptor/access.hpp\"
 #include \"schema/model/walk/select.hpp\"
 #include \"tools/sdk/cpp/runtime/run.hpp\"
 ")
+file(CONFIGURE OUTPUT include/shoal/testing.hpp CONTENT "#pragma once
+
+#include \"tools/sdk/cpp/runtime/testing.hpp\"
+")
 add_library(sdk INTERFACE)
 target_include_directories(sdk INTERFACE ${CMAKE_CURRENT_BINARY_DIR}/include)
 target_link_libraries(sdk INTERFACE sdk_runtime)

@@ -13,6 +13,17 @@ function(shoal_add_controller NAME)
   endif()
 endfunction()
 
+# shoal_add_controller_test(NAME SOURCES file... [SCHEMA file.capnp])
+# Adds a GoogleTest program, and registers it with CTest. A test may include the .cpp file of the controller: its main()
+# gets another name.
+function(shoal_add_controller_test NAME)
+  find_package(GTest REQUIRED)
+  shoal_add_controller(${ARGV})
+  target_compile_definitions(${NAME} PRIVATE main=controller_main)
+  target_link_libraries(${NAME} PRIVATE GTest::gtest_main)
+  add_test(NAME ${NAME} COMMAND ${NAME})
+endfunction()
+
 # Generates the header of a schema for a target. It finds shoal.capnp in the folder above this file.
 function(shoal_add_schema TARGET SCHEMA)
   find_program(SHOAL_CAPNP capnp)
