@@ -375,6 +375,22 @@ TEST(ExternalController, bad_answers_hurt_only_their_objects) {
   EXPECT_EQ(program.link->report().failing_count, 3u);
 }
 
+TEST(ExternalController, a_reconcile_may_stop_in_a_debugger_for_ten_minutes) {
+  FakeProgram program;
+  program.behaviour = [](const Call&) {};
+  program.put_widget("a");
+  program.put_widget("b");
+  program.connect();
+  program.world.run_for(1s);
+  program.send(external::Debugging{});
+  program.world.run_for(9min);
+  EXPECT_EQ(program.failing(), "");
+  program.decide(Call(program.open.begin()->second), FakeProgram::wanting("a", "late"));
+  program.world.run_for(90s);
+  EXPECT_EQ(value_in(program, "a"), "late");
+  EXPECT_EQ(program.calls["b"], 2);
+}
+
 TEST(ExternalController, a_circuit_breaker_slows_endless_writes_until_the_spec_changes) {
   FakeProgram program;
   bool settles = false;

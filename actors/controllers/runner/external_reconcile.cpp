@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "actors/controllers/decision/fights.hpp"
+#include "actors/controllers/external/framing.hpp"
 #include "actors/controllers/runner/actor_table.hpp"
 #include "actors/controllers/runner/external_state.hpp"
 #include "actors/controllers/runner/object_health.hpp"
@@ -137,7 +138,7 @@ void ExternalReconcile::ask_program(external::ToProgram message, size_t bytes) {
   external_state_.link->shard.send_unbounded(
       AskProgram{name_, number_, std::move(message),
                  self_.reply_as(ProgramAnswered{number_},
-                                bounds.answer_deadline_max + bounds.answer_deadline)});
+                                external::debugging_deadline + bounds.answer_deadline)});
 }
 
 void ExternalReconcile::set_unanswered(size_t bytes) {

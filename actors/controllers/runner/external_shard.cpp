@@ -218,6 +218,8 @@ void ExternalShard::on(const ProgramSent& m) {
       actors_.deliver(*sent);
     } else if (const auto* ended = std::get_if<external::ActorEnded>(&message)) {
       actors_.deliver(*ended);
+    } else if (std::holds_alternative<external::Debugging>(message)) {
+      reconciles_.wait_for_debugger();
     }
   }
   m.reply.answer(Done{});

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "actors/controllers/external/framing.hpp"
 #include "schema/codec/mail/mail.hpp"
 
 namespace shoal::controllers {
@@ -59,6 +60,7 @@ void OpenReconciles::ask(const AskProgram& request, MonoTime now) {
 bool OpenReconciles::check_deadlines(MonoTime now) {
   for (auto& [name, task] : tasks_) {
     if (!open_.contains(task.id)) continue;
+    if (debugged_ && now - task.asked_at < external::debugging_deadline) continue;
     const bool is_silent = task.reply && ++task.idle_checks > deadline_checks;
     if (!is_silent && now - task.asked_at < bounds_.answer_deadline_max) continue;
     close(task, Status(Code::timeout,

@@ -25,6 +25,7 @@ class OpenReconciles {
   void ask(const AskProgram& request, MonoTime now);
   // Abandons the reconciles that are overdue. Returns true if others are still open.
   bool check_deadlines(MonoTime now);
+  void wait_for_debugger() { debugged_ = true; }
 
   // Counts the memory of an object's decision, and later of its proposals, until end(). Fails, and
   // counts nothing, if other objects hold some and the total would exceed the bound.
@@ -54,6 +55,7 @@ class OpenReconciles {
   std::map<ObjectName, Task> tasks_;
   std::map<uint64_t, ObjectName> open_;  // the tasks that wait for a decision, by id
   uint64_t last_number_ = 0, last_id_ = 0;
+  bool debugged_ = false;
 };
 
 }  // namespace shoal::controllers

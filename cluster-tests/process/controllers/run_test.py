@@ -1,16 +1,20 @@
 """shoal controller new, run and manifests."""
 import os
 import pathlib
+import pty
 import re
 import signal
 import stat
 import subprocess
+import time
 
 import suite
-from harness.controllers import CONTROLLERS, Background, run
+from harness.controllers import CONTROLLERS, Background, new_website, run
 from harness.processes import process_runs
 from harness.programs import ROOT
 from harness.waiting import PATIENCE_S, until
+
+BEYOND_DEADLINES_S = 13  # Without a debugger, shoald abandons a reconcile and a silent session after 10 s.
 
 
 class Run(suite.ControllerCase):
@@ -34,6 +38,18 @@ class Run(suite.ControllerCase):
         self.addCleanup(started.end, signal.SIGTERM)
         return started
 
+    def start_in_terminal(self, *words):
+        """Returns the command, and a function that types a line."""
+        keyboard, terminal = (self.enterContext(open(end, "r+b", buffering=0)) for end in pty.openpty())
+        started = Background(["setsid", "--ctty", self.cluster.program, "controller", "run", *words],
+                             self.folder / ".terminal", stdin=terminal, env=self.environment)
+        self.addCleanup(started.end, signal.SIGTERM)
+        return started, lambda line: keyboard.write(line.encode() + b"\n")
+
+    def create(self, kind, name):
+        self.api.call("POST", f"/apis/example.com/v1/namespaces/{self.name}/{kind.lower()}s",
+                      {"apiVersion": "example.com/v1", "kind": kind, "metadata": {"name": name}, "spec": {"html": "hello"}})
+
     def edit(self, old, new):
         self.source.write_text(self.source.read_text().replace(old, new))
 
@@ -54,8 +70,7 @@ class Run(suite.ControllerCase):
             return int(re.findall(r"\(pid (\d+)\)", running.output())[-1])
 
         running.wait_for("is active on n1")
-        self.api.call("POST", self.objects, {"apiVersion": "example.com/v1", "kind": self.kind,
-                                             "metadata": {"name": "blog"}, "spec": {"html": "hello"}})
+        self.create(self.kind, "blog")
         self.expect_page("hello")
         variables = pathlib.Path(f"/proc/{pid()}/environ").read_text()
         token = pathlib.Path(re.search("SHOAL_TOKEN_FILE=([^\0]*)", variables).group(1))
@@ -79,6 +94,37 @@ class Run(suite.ControllerCase):
         for command in re.findall(r"^  kubectl ([^#\n]*)", running.output(), re.MULTILINE):
             self.kubectl(*command.split(), "--wait=false")
         self.assertNotIn(self.name, self.kubectl("get", "controllers,clusterroles,clusterrolebindings", "-o", "name"))
+
+    def test_a_reconcile_continues_after_a_breakpoint(self):
+        self.edit("    name, labels =", "    breakpoint()\n    name, labels =")
+        running, enter = self.start_in_terminal(self.source)
+        running.wait_for("is active on n1")
+        self.create(self.kind, "blog")
+        running.wait_for("(Pdb)")
+        self.create(self.kind, "other")
+        time.sleep(BEYOND_DEADLINES_S)
+        self.assertEqual(running.output().count("(Pdb)"), 1)
+        enter("site.spec.html = f'{len(context.list(kinds.Service))} services'")
+        enter("continue")
+        self.expect_page("0 services")
+        running.wait_for("(Pdb)", 3)
+        enter("\x03")
+        self.assertEqual(running.process.wait(PATIENCE_S), 0)
+
+    def test_a_reconcile_continues_after_gdb_has_stopped_the_program(self):
+        (self.folder / "cpp").mkdir()
+        running, enter = self.start_in_terminal(new_website(self.cluster.program, self.folder / "cpp", "cpp"), "--gdb")
+        running.wait_for("(gdb)")
+        enter("break -qualified reconcile\nrun")
+        running.wait_for("is active on n1")
+        self.create("Website", "blog")
+        running.wait_for("hit Breakpoint")
+        time.sleep(BEYOND_DEADLINES_S)
+        enter("continue")
+        self.expect_page("hello")  # A repeated reconcile would stop again before it writes.
+        running.wait_for("hit Breakpoint", 2)
+        enter("set confirm off\nquit")
+        self.assertEqual(running.process.wait(PATIENCE_S), 0)
 
     def test_run_respects_a_deployed_controller(self):
         self.kubectl("apply", "-f", "-", input=self.shoal("manifests", "--image", "example.com/site:1", "-n", self.name))

@@ -163,7 +163,9 @@ void SessionActor::ping() {
   if (state_.end) return report();
   expire_reviews();
   if (waits_for_shard()) unanswered_ = 0;  // its pongs are not read
-  if (unanswered_ >= bounds.ends_after_pings) {
+  const auto pings_max =
+      debugged_ ? external::debugging_deadline / bounds.ping_every : bounds.ends_after_pings;
+  if (unanswered_ >= pings_max) {
     const auto seconds = std::to_string(unanswered_ * bounds.ping_every / std::chrono::seconds(1));
     return end({"Silent", "the program has sent nothing for " + seconds + " s", true});
   }
@@ -215,6 +217,7 @@ void SessionActor::handle(external::FromProgram message) {
   ++period_messages_;
   unanswered_ = 0;
   if (std::exchange(state_.silent, false)) report();
+  debugged_ |= std::holds_alternative<external::Debugging>(message);
   if (auto* hello = std::get_if<external::Hello>(&message)) {
     send(external::Welcome{external::protocol_version, setup_->node(),
                            other_servers(setup_->controllers->view().snapshot(), setup_->node()),

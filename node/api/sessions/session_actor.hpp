@@ -64,6 +64,7 @@ class SessionActor final : public Actor<SessionActor, SessionMail> {
   size_t period_bytes_ = 0, period_messages_ = 0;
   bool paused_ = false;  // until the period ends
   uint64_t pings_ = 0;
+  bool debugged_ = false;
   uint32_t unanswered_ = 0;  // pings since the last message
   bool said_goodbye_ = false;
   std::map<uint64_t, OpenReview> reviews_;  // by id

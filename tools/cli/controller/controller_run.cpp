@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <signal.h>
+#include <termios.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -33,11 +34,21 @@ sigset_t block_end_signals() {
   return signals;
 }
 
+bool has_terminal() {
+  return tcgetpgrp(STDIN_FILENO) == getpgrp();
+}
+
 // Keeps one process of the program running, and reports what happens to it.
 class ControllerRun {
  public:
-  ControllerRun(project::Program program, ControllerRegistration& registration, bool as_json)
-      : program_(std::move(program)), registration_(registration), as_json_(as_json) {}
+  ControllerRun(project::Program program, ControllerRegistration& registration,
+                const Arguments& arguments)
+      : program_(std::move(program)),
+        registration_(registration),
+        as_json_(arguments.json()),
+        in_gdb_(arguments.has("gdb")) {
+    if (has_terminal()) tcgetattr(STDIN_FILENO, &terminal_.emplace());
+  }
 
   // Registers the program as it is now, and replaces the process. After an error, the old process
   // keeps running.
@@ -46,6 +57,7 @@ class ControllerRun {
     SHOAL_ASSIGN(const auto description, project::describe(program_));
     SHOAL_ASSIGN(const auto lines, registration_.install(description));
     for (const auto& line : lines) report("installed", line);
+    if (process_ && in_gdb_) return {};  // its command `run` starts the new version
     if (process_)
       process_->stop(stop_grace);
     else
@@ -54,14 +66,18 @@ class ControllerRun {
     return start();
   }
 
-  void tick() {
+  // Returns false when the user has left gdb.
+  bool tick() {
+    if (in_gdb_ && process_->ended()) return false;
     follow_files();
-    follow_process();
+    if (!in_gdb_) follow_process();
     if (system_clock().mono() >= status_at_) follow_status();
+    return true;
   }
 
   void finish() {
     if (process_) process_->stop(stop_grace);
+    restore_terminal();
     if (const auto text = registration_.leftovers(); !text.empty()) report("stopped", text);
   }
 
@@ -79,12 +95,21 @@ class ControllerRun {
     last = status.message();
   }
 
+  // A program that ends at a debugger's prompt leaves the terminal without echo.
+  void restore_terminal() const {
+    if (terminal_ && has_terminal()) tcsetattr(STDIN_FILENO, TCSANOW, &*terminal_);
+  }
+
   Status start() {
     process_.reset();
+    restore_terminal();
+    project::Program started = program_;
+    if (in_gdb_) started.command.insert(started.command.begin(), {"gdb", "--quiet", "--args"});
     started_at_ = system_clock().mono();
     SHOAL_ASSIGN(process_, project::Process::start(
-                               program_, {.environment = registration_.environment(),
-                                          .stdout_fd = as_json_ ? STDERR_FILENO : STDOUT_FILENO}));
+                               started, {.environment = registration_.environment(),
+                                         .stdout_fd = as_json_ ? STDERR_FILENO : STDOUT_FILENO,
+                                         .interactive = true}));
     report("started", fmt::format("started {} (pid {})", program_.file, process_->pid()));
     return {};
   }
@@ -134,7 +159,8 @@ class ControllerRun {
 
   const project::Program program_;
   ControllerRegistration& registration_;
-  const bool as_json_;
+  const bool as_json_, in_gdb_;
+  std::optional<termios> terminal_;
   std::unique_ptr<project::Process> process_;  // null while a restart is due
   std::string loaded_, seen_;                  // fingerprints of the program
   std::optional<MonoTime> retry_at_;           // of a load() that failed
@@ -147,13 +173,14 @@ class ControllerRun {
 Status run_controller(const Arguments& arguments) {
   SHOAL_ASSIGN(auto program, program_named_by(arguments));
   program.command.insert(program.command.end(), arguments.rest().begin(), arguments.rest().end());
-  const sigset_t end_signals = block_end_signals();
+  sigset_t end_signals = block_end_signals();
+  if (arguments.has("gdb")) sigdelset(&end_signals, SIGINT);  // Ctrl-C is for gdb
   SHOAL_ASSIGN(const auto registration, ControllerRegistration::open(arguments));
-  ControllerRun run(std::move(program), *registration, arguments.json());
+  ControllerRun run(std::move(program), *registration, arguments);
   const Status loaded = run.load();
   for (const timespec tick = {0, run_tick_ns};
        loaded.ok() && sigtimedwait(&end_signals, nullptr, &tick) < 0;)
-    run.tick();
+    if (!run.tick()) break;
   run.finish();
   return loaded;
 }
@@ -161,22 +188,26 @@ Status run_controller(const Arguments& arguments) {
 }  // namespace
 
 Command controller_run_command() {
-  return {"controller run",
-          "[PROGRAM] [--name CLUSTER | --kubeconfig FILE] [--force] [-- ARGUMENTS]",
-          "Runs a controller on this machine, against any cluster",
-          "The command applies the program's CustomResourceDefinition, a service account with the\n"
-          "permissions that it needs, and its Controller. The program then runs as that account.\n"
-          "You see its output, and each object that fails. It is restarted when you rebuild or\n"
-          "edit it, and when it crashes. Ctrl-C stops it; the objects stay in the cluster.\n\n"
-          "If somebody else has deployed the controller, the command changes none of its objects,\n"
-          "and runs only while no process is active. --force overrides both.\n\n"
-          "PROGRAM is the program or its folder. The default is the current folder, or the only\n"
-          "controller in it. With -o json, each event is a line on stdout.\n\n"
-          "  shoal controller run ./website\n"
-          "  shoal controller run ./website --kubeconfig staging.yaml --watch-namespace sandbox\n",
-          with_cluster_options(with_installation_options(
-              {{"force", "", "overwrite and join a controller that somebody else has deployed"}})),
-          run_controller};
+  return {
+      "controller run",
+      "[PROGRAM] [--name CLUSTER | --kubeconfig FILE] [--gdb] [--force] [-- ARGUMENTS]",
+      "Runs a controller on this machine, against any cluster",
+      "The command applies the program's CustomResourceDefinition, a service account with the\n"
+      "permissions that it needs, and its Controller. The program then runs as that account.\n"
+      "You see its output, and each object that fails. It is restarted when you rebuild or\n"
+      "edit it, and when it crashes. Ctrl-C stops it; the objects stay in the cluster.\n\n"
+      "Python's breakpoint() opens its prompt in this terminal, and so does --gdb. The cluster\n"
+      "waits up to 10 minutes for a reconcile that a debugger has stopped.\n\n"
+      "If somebody else has deployed the controller, the command changes none of its objects,\n"
+      "and runs only while no process is active. --force overrides both.\n\n"
+      "PROGRAM is the program or its folder. The default is the current folder, or the only\n"
+      "controller in it. With -o json, each event is a line on stdout.\n\n"
+      "  shoal controller run ./website\n"
+      "  shoal controller run ./website --kubeconfig staging.yaml --watch-namespace sandbox\n",
+      with_cluster_options(with_installation_options(
+          {{"gdb", "", "load the program into gdb; set breakpoints there, and type run"},
+           {"force", "", "overwrite and join a controller that somebody else has deployed"}})),
+      run_controller};
 }
 
 }  // namespace shoal::cli

@@ -48,7 +48,7 @@ std::vector<char*> c_strings(const std::vector<std::string>& words) {
 // Runs between fork and exec, so it must not allocate. Returns only if the program cannot start.
 void become_program(char** command, char** environment, const ProcessOptions& options, int session,
                     pid_t parent) {
-  setpgid(0, 0);
+  if (!options.interactive || !isatty(STDIN_FILENO)) setpgid(0, 0);
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) return;
   sigset_t none;
@@ -57,7 +57,7 @@ void become_program(char** command, char** environment, const ProcessOptions& op
   signal(SIGPIPE, SIG_DFL);
   signal(SIGTTOU,
          SIG_IGN);  // It may write to the terminal, although its group is in the background.
-  dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);
+  if (!options.interactive) dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);
   const int errors = dup(options.stderr_fd);
   dup2(options.stdout_fd, STDOUT_FILENO);
   dup2(errors, STDERR_FILENO);
@@ -154,6 +154,7 @@ std::optional<std::string> Process::ended(Duration timeout) {
       if (result == 0)
         kill(-pid_, SIGKILL);  // its children; the zombie keeps the group's ID in use
       waitpid(pid_, nullptr, WNOHANG);
+      succeeded_ = facts.si_code == CLD_EXITED && facts.si_status == 0;
       const char* name = sigabbrev_np(facts.si_status);
       end_ = result != 0 || facts.si_code == CLD_EXITED
                  ? fmt::format("exited with code {}", facts.si_status)

@@ -1,7 +1,6 @@
 #pragma once
-// Process owns a running program of a controller. The program has its own process group, reads
-// from /dev/null, and is killed when the Process is destroyed or the thread that started it ends.
-// Not thread safe.
+// Process owns a running program of a controller. The program is killed when the Process is
+// destroyed or the thread that started it ends. Not thread safe.
 
 #include <sys/types.h>
 
@@ -20,6 +19,9 @@ struct ProcessOptions {
   std::vector<std::string> environment = {};  // "NAME=value"; added to that of this process
   int stdout_fd = 1;                          // not owned
   int stderr_fd = 2;                          // not owned
+  // Whether the program reads this process's standard input instead of /dev/null. Unless that is a
+  // terminal, the program has its own process group, and its children end with it.
+  bool interactive = false;
 };
 
 class Process {
@@ -41,6 +43,7 @@ class Process {
   // Waits at most `timeout` for the end of the program, and returns it in words: "exited with code
   // 1", "was killed by SIGSEGV". Empty: it still runs.
   std::optional<std::string> ended(Duration timeout = {});
+  bool succeeded() const { return succeeded_; }  // ended() has seen the exit code 0
   // Sends SIGTERM, and SIGKILL after `grace`. Returns when the program has ended.
   void stop(Duration grace);
 
@@ -48,6 +51,7 @@ class Process {
   Process() = default;
 
   pid_t pid_ = 0;
+  bool succeeded_ = false;
   int session_fd_ = -1;
   external::MessageSplitter received_;
   std::optional<std::string> end_;

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "schema/base/text.hpp"
+#include "tools/sdk/cpp/runtime/probes.hpp"
 #include "tools/sdk/cpp/runtime/session.hpp"
 
 namespace shoal::sdk {
@@ -25,6 +26,7 @@ constexpr const char* usage = R"(This program is a controller for shoal. To use 
 
   shoal controller test PROGRAM                     test it, without a cluster
   shoal controller run PROGRAM                      run it against the current cluster
+  shoal controller deploy PROGRAM                   run it in pods of that cluster
   shoal controller manifests PROGRAM --image IMAGE  print the objects that run it in a pod
 
 Its own flags are --help, and --definition, which prints its CustomResourceDefinition.
@@ -84,12 +86,18 @@ void handle_signals() {
 [[noreturn]] void serve_cluster(const Program& program, ReconcilePool& pool,
                                 const std::vector<std::string>& configured) {
   const std::string& name = program.controller.name;
+  const std::string port = variable("SHOAL_PROBE_PORT");
+  if (const Status served = port.empty() ? Status() : serve_probes(port); !served.ok()) {
+    print_line(name + ": cannot listen on SHOAL_PROBE_PORT=" + port + ": " + served.message());
+    exit_now(1);
+  }
   const Credentials credentials = configured_credentials();
   std::vector<std::string> servers = configured;
   std::set<std::string> reported;  // since the last session
   Duration backoff = backoff_min;
   for (size_t attempt = 0;; ++attempt) {
     const std::string url = servers[attempt % servers.size()];
+    note_progress(false);
     const auto began = std::chrono::steady_clock::now();
     if (auto channel = Channel::open(url, name, credentials); channel.ok()) {
       const SessionEnd end = Session(program, pool, **channel, false).run(replica_name());

@@ -6,7 +6,9 @@
 #include <system_error>
 
 #include "actors/controllers/sdk/call.hpp"
+#include "schema/base/files.hpp"
 #include "schema/codec/mail/mail.hpp"
+#include "tools/sdk/cpp/runtime/probes.hpp"
 
 namespace shoal::sdk {
 namespace {
@@ -26,6 +28,7 @@ Session::Session(const Program& program, ReconcilePool& pool, Channel& channel, 
       period_(std::make_shared<ActivePeriod>(send_queue_)) {}
 
 Session::~Session() {
+  note_progress(false);
   send_queue_->close();
   stand_by();
 }
@@ -34,6 +37,7 @@ SessionEnd Session::run(const std::string& replica) {
   send_queue_->answer(external::Hello{external::protocol_version, replica, "c++/" SHOAL_SDK_VERSION,
                                       describe(program_.controller)});
   while (end_.why.empty()) {
+    note_progress(welcomed_);
     // A goodbye may still be unread when a write fails.
     const Status flushed = flush();
     const bool blocked = !unsent_.empty();
@@ -89,8 +93,17 @@ void Session::tell(const std::string& text) const {
   if (!local_) print_line(program_.controller.name + ": " + text);
 }
 
+// A breakpoint also stops this thread, so the message must leave before the next reconcile starts.
+void Session::report_debugger() {
+  const std::string status = local_ ? "" : read_file("/proc/self/status");
+  if (status.empty() || status.find("\nTracerPid:\t0\n") != status.npos) return;
+  send_queue_->answer(external::Debugging{});
+  (void)flush();  // run() sees a failure again
+}
+
 void Session::on(external::Welcome& welcome) {
   if (welcome.message_bytes_max > 0) send_queue_->limit_messages(welcome.message_bytes_max);
+  welcomed_ = true;
   end_.servers = std::move(welcome.servers);
   tell("connected to the node " + welcome.node);
 }
@@ -98,6 +111,7 @@ void Session::on(external::Welcome& welcome) {
 void Session::on(external::Lead& lead) {
   stand_by();
   period_ = std::make_shared<ActivePeriod>(send_queue_);
+  report_debugger();
   tell("active in epoch " + std::to_string(lead.epoch));
 }
 
@@ -118,6 +132,7 @@ void Session::on(external::Objects& objects) {
 
 void Session::on(uint64_t& ping) {
   send_queue_->answer(ping);
+  report_debugger();
 }
 
 void Session::on(external::Goodbye& goodbye) {

@@ -30,6 +30,7 @@ class Session {
   Status receive();
   Status flush();
   void stand_by();
+  void report_debugger();
   void tell(const std::string& text) const;
   void on(external::Welcome& welcome);
   void on(external::Lead& lead);
@@ -55,6 +56,7 @@ class Session {
   std::string unsent_;
   size_t sent_ = 0;  // bytes of unsent_
   MonoTime heard_;
+  bool welcomed_ = false;
   std::shared_ptr<ActivePeriod> period_;
   std::map<uint64_t, std::weak_ptr<ActorThread>> actors_;
   size_t actors_swept_ = 0;  // the size of actors_ after the ended ones were last removed

@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable, Sequence
 from typing import Any, NoReturn, TypeVar, overload
 
-from . import wire
+from . import _debugger, _probes, wire
 from ._actor import Actor, ActorTable, DesiredActor
 from ._connect import Settings, connect, read_settings
 from ._context import Context, kind_message
@@ -27,6 +27,7 @@ STOP_ACTORS_S = 1.0
 USAGE = """This program is the controller "{name}". It needs a cluster or a test to connect to:
   shoal controller test {program}    tests it without a cluster
   shoal controller run {program}     runs it against the cluster of your kubeconfig
+  shoal controller deploy {program}  runs it in pods of that cluster
 To connect it yourself, set SHOAL_SERVERS, SHOAL_TOKEN_FILE and SHOAL_CA_FILE."""
 
 R = TypeVar("R", bound=Resource)
@@ -67,7 +68,7 @@ class Controller:
             "description": {
                 "name": name, "primary": kind_message(primary), "actorTypes": list(self._actor_types),
                 "definition": to_text(definition) if definition else "",
-                "children": [kind_message(kind) for kind in children],
+                "children": [kind_message(kind) for kind in children], "probes": True,
                 "reads": [kind_message(kind) for kind in reads],
                 "writes": [kind_message(kind) for kind in writes]}})
 
@@ -112,6 +113,12 @@ class Controller:
         sys.exit(0)
 
     def _serve_cluster(self, settings: Settings) -> NoReturn:
+        _debugger.watch()
+        if port := os.environ.get("SHOAL_PROBE_PORT"):
+            try:
+                _probes.serve(int(port))
+            except (OSError, ValueError, OverflowError) as error:
+                sys.exit(f"{self.name}: cannot listen on SHOAL_PROBE_PORT={port}: {error}")
         discovered: list[str] = []
         logged: dict[str, str] = {}  # the last failure of each server
         backoff_s = BACKOFF_S_MIN
@@ -133,6 +140,7 @@ class Controller:
     def _attempt(self, settings: Settings, url: str) -> tuple[str, list[str] | None]:
         """Runs one session. Returns why it ended, and the servers that it learned, or None if it never opened."""
         session = None
+        _probes.note_progress(connected=False)
         try:
             session = Session(connect(settings, url, self.name), self._decide, self._actors)
             session.run(self._hello)

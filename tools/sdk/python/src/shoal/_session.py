@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable, Sequence
 from typing import Any, NoReturn
 
-from . import wire
+from . import _debugger, _probes, wire
 from ._actor import ActorTable
 from ._channel import Channel
 from ._context import Context, ReadRefused, Request
@@ -62,6 +62,7 @@ class Session:
         self._open: dict[int, OpenReconcile] = {}
         self._message_bytes_max = wire.MESSAGE_BYTES_MAX
         self._decisions = 0
+        self._welcomed = False
         self._on_message: dict[str, Callable[[Any], None]] = {
             "welcome": self._welcome, "lead": self._lead, "standBy": self._stand_by, "reconcile": self._reconcile,
             "objects": self._objects, "ping": self._ping, "goodbye": self._goodbye, "startActor": self._start_actor,
@@ -77,6 +78,7 @@ class Session:
             while True:
                 received = self._channel.exchange(STALL_S if self._workers.dispatch() else TICK_S)
                 now = time.monotonic()
+                _probes.note_progress(connected=self._welcomed)
                 if received:
                     heard_at = now
                     self._handle(frames, received)
@@ -86,6 +88,7 @@ class Session:
                     tidied_at = now
                     self._actors.forget_ended()
         finally:
+            _probes.note_progress(connected=False)
             self._drop_all()
             self._workers.close()
             self._channel.close()
@@ -106,12 +109,14 @@ class Session:
         self._actors.abandon_all()
 
     def _welcome(self, welcome: Any) -> None:
+        self._welcomed = True
         self.servers = list(welcome.servers)
         self._message_bytes_max = welcome.messageBytesMax or wire.MESSAGE_BYTES_MAX
         log.info("connected to node %s", welcome.node)
 
     def _lead(self, lead: Any) -> None:
         self._drop_all()
+        self._report_debugger()
         log.info("this replica is active, in epoch %d", lead.epoch)
 
     def _stand_by(self, _: None) -> None:
@@ -120,6 +125,11 @@ class Session:
 
     def _ping(self, number: int) -> None:
         self._channel.queue(wire.encode(pong=number))
+        self._report_debugger()
+
+    def _report_debugger(self) -> None:
+        if _debugger.is_attached():
+            self._channel.queue(wire.encode(debugging=None))
 
     def _goodbye(self, goodbye: Any) -> None:
         raise Goodbye(goodbye.reason, goodbye.message, goodbye.retry)
@@ -164,7 +174,8 @@ class Session:
     def _answer(self, reconcile: OpenReconcile) -> None:
         request = reconcile.request
         try:
-            decision = self._decide(Context(request, functools.partial(self._read, reconcile)))
+            with _debugger.reconciling():
+                decision = self._decide(Context(request, functools.partial(self._read, reconcile)))
             if reconcile.refusal:  # A decision that lacks an input could delete children.
                 raise reconcile.refusal
             message = self._checked(wire.encode(decision={"reconcile": request.id, **decision}))
