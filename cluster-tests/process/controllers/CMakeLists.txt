@@ -17,7 +17,7 @@ add_test(NAME controller_tutorial_cpp COMMAND ${tutorial} cpp WORKING_DIRECTORY 
 # With `tools/test --clients`: pip needs a network, and the pod needs a second compilation and containerd.
 add_test(NAME controller_tutorial_python CONFIGURATIONS Clients COMMAND ${tutorial} python
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME controller_pod CONFIGURATIONS Clients COMMAND ${Python3_EXECUTABLE} -B pod_test.py $<TARGET_FILE:shoal>
+add_test(NAME controller_pod CONFIGURATIONS Clients COMMAND ${python} pod_test.py $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(controller_tutorial_cpp controller_tutorial_python controller_pod PROPERTIES TIMEOUT 1200)
 # These run alone. They measure a takeover, need a session that lasts, or use a cluster with a fixed name.

@@ -7,7 +7,7 @@ namespace {
 
 std::vector<Command> controller_verbs() {
   return {controller_new_command(), controller_test_command(), controller_run_command(),
-          controller_manifests_command()};
+          controller_deploy_command(), controller_manifests_command()};
 }
 
 }  // namespace
@@ -32,7 +32,7 @@ project::Installation installation_of(const Arguments& arguments) {
 
 Command controller_command() {
   return {.name = "controller",
-          .usage = "(new | test | run | manifests) ...",
+          .usage = "(new | test | run | deploy | manifests) ...",
           .summary = controller_program.summary,
           .help =
               "A controller is one function from an object to its children and its status. The\n"
@@ -42,7 +42,7 @@ Command controller_command() {
               "  cmake -B build && cmake --build build\n"
               "  shoal controller test ./website\n"
               "  shoal controller run ./website\n"
-              "  shoal controller manifests --image IMAGE | kubectl apply -f -\n\n"
+              "  shoal controller deploy ./website\n\n"
               "`shoal controller VERB --help` explains one of them.\n",
           .options = {},
           .run = nullptr,

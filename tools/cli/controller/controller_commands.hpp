@@ -11,6 +11,7 @@ namespace shoal::cli {
 Command controller_new_command();
 Command controller_test_command();
 Command controller_run_command();
+Command controller_deploy_command();
 Command controller_manifests_command();
 
 // Finds the program that the only word names, or else that of the current folder.

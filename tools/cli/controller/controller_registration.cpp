@@ -109,8 +109,10 @@ Result<std::vector<json::Value>> ControllerRegistration::manifests(
   return project::manifests_of(description, installation);
 }
 
-Result<std::vector<std::string>> ControllerRegistration::install(
-    const external::Description& description) {
+Result<std::vector<project::WantedObject>> ControllerRegistration::wanted_objects(
+    const external::Description& description, const std::string& image, int replicas) {
+  installation_.image = image;
+  installation_.replicas = replicas;
   api_.set_timeout(install_timeout);
   SHOAL_ASSIGN(const auto all, manifests(description));
   std::vector<project::WantedObject> wanted;
@@ -118,7 +120,13 @@ Result<std::vector<std::string>> ControllerRegistration::install(
     SHOAL_ASSIGN(auto live, get_or_null(project::path_of(manifest)));
     wanted.push_back({manifest, std::move(live)});
   }
-  const std::string path = project::path_of(all.back());
+  return wanted;
+}
+
+Result<std::vector<std::string>> ControllerRegistration::install(
+    const external::Description& description) {
+  SHOAL_ASSIGN(const auto wanted, wanted_objects(description));
+  const std::string path = project::path_of(wanted.back().manifest);
   SHOAL_ASSIGN(const auto plan, project::plan_install(wanted, {force_, path == controller_path_}));
   std::vector<std::string> lines;
   if (!plan.notice.empty()) lines.push_back(plan.notice);
@@ -138,7 +146,7 @@ Result<std::vector<std::string>> ControllerRegistration::install(
              }))
       lines.push_back("updated " + name);
   }
-  const auto& account = account_of(all.back());
+  const auto& account = account_of(wanted.back().manifest);
   account_path_ = fmt::format("/api/v1/namespaces/{}/serviceaccounts/{}",
                               json::text_at(account, "namespace"), json::text_at(account, "name"));
   SHOAL_TRY(issue_token());

@@ -9,6 +9,7 @@
 
 #include "tools/cli/api_session.hpp"
 #include "tools/sdk/project/manifests/manifests.hpp"
+#include "tools/sdk/project/manifests/ownership.hpp"
 
 namespace shoal::cli {
 
@@ -18,6 +19,10 @@ class ControllerRegistration {
   ~ControllerRegistration();
   ControllerRegistration(const ControllerRegistration&) = delete;
 
+  // Returns the manifests, each with its object in the cluster. It changes nothing. The last one is
+  // the Deployment if there is an image, and otherwise the Controller.
+  Result<std::vector<project::WantedObject>> wanted_objects(
+      const external::Description& description, const std::string& image = "", int replicas = 0);
   // Applies the objects that the program needs (tools/sdk/project/manifests/ownership.hpp), and
   // gets a token. Returns lines for the user.
   Result<std::vector<std::string>> install(const external::Description& description);
@@ -26,6 +31,7 @@ class ControllerRegistration {
   // Returns the Controller of the last install().
   Result<json::Value> controller();
 
+  const std::string& folder() const { return folder_; }
   // The variables with which the program finds the cluster.
   const std::vector<std::string>& environment() const { return environment_; }
   // Says what remains in the cluster, and how to remove it. Empty if nothing does.

@@ -61,19 +61,28 @@ bool is_complete(const json::Value& deployment) {
 }  // namespace
 
 Status await_rollout(const ClusterApi& api, const Application& application, MonoTime deadline) {
-  const std::string pods_url = fmt::format("/api/v1/namespaces/{}/pods?labelSelector={}%3D{}",
-                                           application.namespace_, name_label, application.name);
   const std::string hint = fmt::format(
       "nothing accepts connections on port {}. Does the program "
       "listen there, on 0.0.0.0 and not only on localhost?",
       application.port);
+  const std::string& name = application.name;
+  return await_rollout(
+      api, Rollout{application.namespace_, name, name, application.version(), hint}, deadline);
+}
+
+Status await_rollout(const ClusterApi& api, const Rollout& rollout, MonoTime deadline) {
+  const std::string url = fmt::format("/apis/apps/v1/namespaces/{}/deployments/{}",
+                                      rollout.namespace_, rollout.deployment);
+  const std::string pods_url = fmt::format("/api/v1/namespaces/{}/pods?labelSelector={}%3D{}",
+                                           rollout.namespace_, name_label, rollout.name);
+  const std::string& hint = rollout.hint;
   MonoTime healthy = api.clock->mono(), listening = healthy;
   bool hinted = false;
   for (int reported = -1;; api.pause(rollout_poll_gap)) {
-    SHOAL_ASSIGN(const json::Value deployment, get_object(api, deployment_path(application)));
+    SHOAL_ASSIGN(const json::Value deployment, get_object(api, url));
     if (deployment.is_null()) return {Code::not_found, "somebody has deleted the Deployment"};
     SHOAL_ASSIGN(const json::Value pods, get_object(api, pods_url));
-    const Progress progress = progress_of(pods, application.version());
+    const Progress progress = progress_of(pods, rollout.version);
     const std::string count = fmt::format("{} of {} pods are ready", progress.ready,
                                           json::integer_at(deployment, {"spec", "replicas"}));
     if (std::exchange(reported, progress.ready) != progress.ready) api.say("  " + count);

@@ -29,6 +29,14 @@ Status complete_application(const ClusterApi& api, Application& application,
 // keep failing. The pods of the previous version then go on serving.
 Status await_rollout(const ClusterApi& api, const Application& application, MonoTime deadline);
 
+// The same for any Deployment whose pods have the name_label and the version_annotation.
+struct Rollout {
+  std::string namespace_, deployment;
+  std::string name, version;  // the values of the label and of the annotation
+  std::string hint;           // the likely reason why a running pod is not ready
+};
+Status await_rollout(const ClusterApi& api, const Rollout& rollout, MonoTime deadline);
+
 struct Reached {
   std::string address;
   int status = 0;

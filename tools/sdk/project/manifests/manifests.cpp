@@ -50,7 +50,7 @@ template:
     containers:
     - name: controller
       image: {image}
-      terminationMessagePolicy: FallbackToLogsOnError
+      terminationMessagePolicy: FallbackToLogsOnError{probes}
       resources:
         requests:
           cpu: 10m
@@ -70,6 +70,18 @@ template:
       emptyDir:
         sizeLimit: 64Mi
 )";
+
+constexpr std::string_view container_probes = R"(
+      env:
+      - {name: SHOAL_PROBE_PORT, value: "8081"}
+      readinessProbe:
+        httpGet: {path: /readyz, port: 8081}
+        periodSeconds: 2
+        timeoutSeconds: 5
+      livenessProbe:
+        httpGet: {path: /healthz, port: 8081}
+        failureThreshold: 6
+        timeoutSeconds: 5)";
 
 std::string group_of(std::string_view api_version) {
   const size_t slash = api_version.find('/');
@@ -222,6 +234,7 @@ class ManifestList {
 
   Status add_deployment() {
     const auto text = fmt::format(deployment_spec, fmt::arg("name", description_.name),
+                                  fmt::arg("probes", description_.probes ? container_probes : ""),
                                   fmt::arg("replicas", installation_.replicas),
                                   fmt::arg("image", json::print(installation_.image)));
     SHOAL_ASSIGN(auto spec, yaml::parse(text));

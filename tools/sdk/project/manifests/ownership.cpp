@@ -24,6 +24,12 @@ std::string other_manager(const json::Value& live) {
   return ours ? "" : "another client";
 }
 
+bool is_managed_by(const json::Value& live, std::string_view manager) {
+  for (const auto& entry : json::list_at(json::at(live, "metadata"), "managedFields"))
+    if (json::text_at(entry, "manager") == manager) return true;
+  return false;
+}
+
 // The server adds defaults, and omits empty values.
 bool has_all_of(const json::Value& live, const json::Value& wanted) {
   if (wanted.is_object())
@@ -94,6 +100,25 @@ Result<InstallPlan> plan_install(const std::vector<WantedObject>& objects,
     }
   }
   return plan;
+}
+
+Status check_deployable(const std::vector<WantedObject>& objects) {
+  for (const auto& object : objects) {
+    const auto manager = other_manager(object.live);
+    if (!manager.empty() && !is_managed_by(object.live, deploy_manager))
+      SHOAL_TRY(check_unchanged(object, manager));
+    if (!json::at(object.live, {"spec", "namespaces"}).is_null() &&
+        json::at(object.manifest, {"spec", "namespaces"}).is_null())
+      return {Code::conflict, kubectl_name(object.manifest) +
+                                  " works only in some namespaces, so nothing was changed. Repeat "
+                                  "--watch-namespace, or give it all namespaces with --force"};
+  }
+  return {};
+}
+
+std::vector<std::string_view> deploying_managers(const json::Value& live) {
+  if (is_managed_by(live, run_manager)) return {run_manager, deploy_manager};
+  return {deploy_manager};
 }
 
 std::string kubectl_name(const json::Value& manifest) {

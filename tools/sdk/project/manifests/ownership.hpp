@@ -13,6 +13,7 @@
 namespace shoal::project {
 
 inline constexpr std::string_view run_manager = "shoal-controller-run";
+inline constexpr std::string_view deploy_manager = "shoal-controller-deploy";
 
 struct WantedObject {
   json::Value manifest;
@@ -33,6 +34,13 @@ struct InstallPlan {
 // The error is `conflict`, and names the object and its manager.
 Result<InstallPlan> plan_install(const std::vector<WantedObject>& objects,
                                  const InstallChoices& choices);
+
+// Returns `conflict` if `shoal controller deploy` would overwrite an object of another tool, or
+// would extend a controller from some namespaces to all.
+Status check_deployable(const std::vector<WantedObject>& objects);
+// Returns the managers as which `deploy` applies an object. A field disappears only when all its
+// managers have dropped it, so the list includes that of an earlier `run`.
+std::vector<std::string_view> deploying_managers(const json::Value& live);
 
 // Names an object as kubectl does: clusterrole/website-controller.
 std::string kubectl_name(const json::Value& manifest);
