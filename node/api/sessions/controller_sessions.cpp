@@ -103,8 +103,10 @@ void ControllerSessions::update_program(Program& program, const objects::View& v
     program.end({"Disconnected", "the program has exited or closed the connection", true});
   if (!program.ended_at && (check_now || now >= program.next_check)) {
     program.next_check = now + check_access_every;
-    if (auto why = check_access(program.opened.access, name_, view, *setup_->controllers->tokens,
-                                true_clock_of(context_.clock()).wall()))
+    const api::Tokens& tokens = *setup_->controllers->tokens;
+    const WallTime wall = true_clock_of(context_.clock()).wall();
+    renew_token(program.opened.access, program.state.token, view, tokens, wall);
+    if (auto why = check_access(program.opened.access, name_, view, tokens, wall))
       program.end(std::move(*why));
     const bool is_active = active_ && active_->id == program.id();
     (void)program.actor.send(SetLink{is_active ? active_->link : nullptr});

@@ -218,7 +218,7 @@ void SessionActor::handle(external::FromProgram message) {
   if (auto* hello = std::get_if<external::Hello>(&message)) {
     send(external::Welcome{external::protocol_version, setup_->node(),
                            other_servers(setup_->controllers->view().snapshot(), setup_->node()),
-                           uint32_t{external::message_bytes_max}});
+                           uint32_t{external::message_bytes_max}, true});
     hello->description.definition = std::string();  // it is large, and nothing here needs it
     state_.replica = hello->replica;
     state_.hello = std::make_shared<const external::Hello>(std::move(*hello));
@@ -227,6 +227,10 @@ void SessionActor::handle(external::FromProgram message) {
   if (auto* reviewed = std::get_if<external::Reviewed>(&message)) {
     if (const auto open = reviews_.extract(reviewed->id))
       open.mapped().reply.answer(std::move(*reviewed));
+    return;
+  }
+  if (auto* renewal = std::get_if<external::RenewToken>(&message)) {
+    state_.token = std::move(renewal->token);  // reported with the next ping
     return;
   }
   // A standby may still send answers from the time when it was active.

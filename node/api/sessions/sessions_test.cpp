@@ -265,6 +265,26 @@ TEST_F(Sessions, they_end_with_the_token) {
   EXPECT_EQ(program.goodbye, "Unauthorized");
 }
 
+TEST_F(Sessions, only_a_valid_token_of_the_same_account_renews_them) {
+  given("kind: ServiceAccount\nmetadata: {name: other}");
+  Program& renewed = connect("a");
+  Program& foreign = connect("b");
+  Program& invalid = connect("c");
+  pass(8min);
+  renewed.send(external::RenewToken{token_of("robot")});
+  foreign.send(external::RenewToken{token_of("other")});
+  invalid.send(external::RenewToken{"half a token"});
+  pass(3s);
+  EXPECT_EQ(invalid.goodbye, "");
+  pass(4min);
+  EXPECT_TRUE(renewed.leads());
+  EXPECT_EQ(renewed.goodbye, "");
+  EXPECT_EQ(foreign.goodbye, "Unauthorized");
+  EXPECT_EQ(invalid.goodbye, "Unauthorized");
+  pass(8min);
+  EXPECT_EQ(renewed.goodbye, "Unauthorized");
+}
+
 TEST_F(Sessions, they_end_if_the_node_cannot_catch_up) {
   Program& program = connect("a");
   replica::AppliedGate gate;

@@ -137,16 +137,18 @@ class SessionsTest : public ::testing::Test {
     return "";
   }
 
-  // The token is valid for ten minutes. With an empty name, the program sends no hello.
+  // The token is valid for ten minutes.
+  std::string token_of(const std::string& name) {
+    const auto account = world_.model().view().get<core::ServiceAccount>("default", name);
+    return issue_token(*tokens_, {*account, {}, {}, {}, {}, 600}, world_.clock().wall(), 1)->token;
+  }
+
+  // With an empty name, the program sends no hello.
   Program& connect(const std::string& name, const std::string& primary = "ConfigMap") {
-    const auto account = world_.model().view().get<core::ServiceAccount>("default", "robot");
-    const api::TokenParameters parameters{*account, {}, {}, {}, {}, 600};
     auto request = std::make_shared<http::Request>();
-    request->headers = {
-        {"connection", "Upgrade"},
-        {"upgrade", "shoal-controller"},
-        {"authorization",
-         "Bearer " + issue_token(*tokens_, parameters, world_.clock().wall(), 1)->token}};
+    request->headers = {{"connection", "Upgrade"},
+                        {"upgrade", "shoal-controller"},
+                        {"authorization", "Bearer " + token_of("robot")}};
     api::Call call;
     call.method = "GET";
     call.target = api::parse_target("GET", "/apis/shoal.dev/v1alpha1/controllers/maps/session", {});

@@ -16,6 +16,13 @@ Access access_of(api::Caller caller, std::string_view token, WallTime not_after,
   return access;
 }
 
+void renew_token(Access& access, const std::string& token, const objects::View& view,
+                 const api::Tokens& tokens, WallTime now) {
+  if (token.empty() || token == access.token || access.until != WallTime::max()) return;
+  const auto answer = api::check_token(tokens, view, now, token);
+  if (answer.caller && answer.caller->user == access.caller.user) access.token = token;
+}
+
 std::optional<external::Goodbye> check_access(const Access& access, const std::string& controller,
                                               const objects::View& view, const api::Tokens& tokens,
                                               WallTime now) {

@@ -25,6 +25,10 @@ struct Access {
 Access access_of(api::Caller caller, std::string_view token, WallTime not_after,
                  const api::Tokens& tokens, WallTime now);
 
+// Replaces the session's token if the new one is valid for the same user. It never extends `until`.
+void renew_token(Access& access, const std::string& token, const objects::View& view,
+                 const api::Tokens& tokens, WallTime now);
+
 // Returns why the session must end: ControllerDeleted, Unauthorized, Forbidden or SessionExpired.
 std::optional<external::Goodbye> check_access(const Access& access, const std::string& controller,
                                               const objects::View& view, const api::Tokens& tokens,
