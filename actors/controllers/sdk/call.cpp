@@ -117,6 +117,22 @@ external::Verb protocol_verb(Verb verb) {
   return external::Verb::delete_;
 }
 
+// Whether the current exception is of a type that at(), value() or std::stoi() throws.
+bool is_accidental_failure() {
+  try {
+    throw;
+  } catch (const std::out_of_range&) {
+    return true;
+  } catch (const std::bad_optional_access&) {
+    return true;
+  } catch (const std::invalid_argument& error) {
+    const std::string_view text = error.what();  // only the name of the function
+    return text.starts_with("sto") && text.find(' ') == text.npos;
+  } catch (...) {
+    return false;
+  }
+}
+
 }  // namespace
 
 external::Description describe(const Controller& controller) {
@@ -140,6 +156,7 @@ external::Decision decide(const Controller& controller, const external::Reconcil
     decision.outcome = outcome_of(call);
   } catch (...) {
     decision.outcome = current_failure();
+    decision.accidental = is_accidental_failure();
     decision.requeue_after_ms = 0;
     decision.actors.clear();
   }

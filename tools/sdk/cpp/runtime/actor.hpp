@@ -16,6 +16,9 @@ class ActorThread;
 // The part of an Actor that does not depend on its types. Only stopping() is thread safe.
 class UntypedActor {
  public:
+  // At most this many actors of one type are in a handler at once. A type may declare its own.
+  static constexpr size_t concurrency = 10;
+
   UntypedActor();
   UntypedActor(const UntypedActor&) = delete;
   virtual ~UntypedActor() = default;
@@ -28,7 +31,13 @@ class UntypedActor {
 
   // Calls on_timer(name) once, after the delay. Replaces a timer with the same name.
   void set_timer(const std::string& name, Duration delay);
+  // The same repeatedly. The period counts from the end of each call, and varies by a tenth.
+  void set_periodic_timer(const std::string& name, Duration period);
   void cancel_timer(const std::string& name);
+  // Lets other actors of the type work meanwhile. Returns false as soon as the actor should stop.
+  bool sleep_for(Duration delay);
+  // Unlike the system's clock, it follows the simulated time of a test.
+  WallTime now() const;
   // Greater than the epoch of every earlier active process. Pass it to the outside system, so that
   // the system can refuse a process that does not yet know that it was replaced.
   uint64_t epoch() const;

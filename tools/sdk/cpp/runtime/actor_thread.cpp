@@ -7,11 +7,19 @@
 
 #include "actors/controllers/sdk/call.hpp"
 #include "actors/controllers/sdk/set_fields.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::sdk {
 namespace {
 
 constexpr size_t peer_bytes_max = 1024;  // shoald ends the session at a longer path
+constexpr Duration start_gap = 10ms, start_delay_max = 5s;
+constexpr Duration turn_warning = 1min;
+constexpr Duration timer_delay_max = std::chrono::years(100);  // sums must not overflow
+
+Duration jitter_up_to(Duration most) {
+  return Duration(entropy() % uint64_t(most.count() + 1));
+}
 
 // Lets the constructor of an actor use the functions of its base class.
 thread_local ActorThread* current_actor_thread = nullptr;
@@ -31,15 +39,58 @@ std::string bounded_json(const schema::Struct& type, const void* value) {
 
 }  // namespace
 
-std::shared_ptr<ActorThread> ActorThread::start(MakeActor make, external::StartActor start,
+ActorType::ActorType(MakeActor maker, size_t concurrency)
+    : make(maker), limit(std::make_shared<ConcurrencyLimit>(concurrency)) {}
+
+Duration ConcurrencyLimit::start_delay() {
+  const std::lock_guard lock(mutex_);
+  const MonoTime now = std::chrono::steady_clock::now();
+  const Duration period = std::clamp<Duration>(starts_end_ - now, 0s, start_delay_max);
+  starts_end_ = now + period + start_gap;
+  return jitter_up_to(period);
+}
+
+void ConcurrencyLimit::enter(ActorThread& actor) {
+  const std::lock_guard lock(mutex_);
+  waiting_.push_back(&actor);
+  admit();
+}
+
+void ConcurrencyLimit::leave(ActorThread& actor) {
+  const std::lock_guard lock(mutex_);
+  if (std::erase(working_, &actor) == 0) std::erase(waiting_, &actor);
+  admit();
+}
+
+void ConcurrencyLimit::admit() {
+  for (auto at = waiting_.begin(); at != waiting_.end() && working_.size() < count_;) {
+    ActorThread& next = **at;
+    const auto same_path = [&](ActorThread* other) {
+      return other->start_.path == next.start_.path;
+    };
+    if (std::ranges::any_of(working_, same_path)) {
+      ++at;
+      continue;
+    }
+    at = waiting_.erase(at);
+    working_.push_back(&next);
+    const std::lock_guard lock(next.mutex_);
+    next.has_turn_ = true;
+    next.woken_.notify_one();
+  }
+}
+
+std::shared_ptr<ActorThread> ActorThread::start(const ActorType& type, external::StartActor start,
                                                 std::shared_ptr<SendQueue> send_queue) {
-  auto made = std::make_shared<ActorThread>(std::move(start), std::move(send_queue));
-  std::thread([made, make] { made->run(make); }).detach();
+  auto made = std::make_shared<ActorThread>(type, std::move(start), std::move(send_queue));
+  std::thread([made] { made->run(); }).detach();
   return made;
 }
 
-ActorThread::ActorThread(external::StartActor start, std::shared_ptr<SendQueue> send_queue)
-    : start_(std::move(start)),
+ActorThread::ActorThread(ActorType type, external::StartActor start,
+                         std::shared_ptr<SendQueue> send_queue)
+    : type_(std::move(type)),
+      start_(std::move(start)),
       send_queue_(std::move(send_queue)),
       config_(external::ConfigureActor{start_.id, start_.config, start_.config_number}) {}
 
@@ -55,6 +106,13 @@ void ActorThread::deliver(external::ActorMessage message) {
   woken_.notify_one();
 }
 
+void ActorThread::step(int64_t now_unix_ms) {
+  const std::lock_guard lock(mutex_);
+  step_unix_ms_ = now_unix_ms;
+  paused_ = false;
+  woken_.notify_one();
+}
+
 void ActorThread::stop() {
   const std::lock_guard lock(mutex_);
   stopping_ = true;
@@ -66,19 +124,23 @@ void ActorThread::abandon() {
   stop();
 }
 
-void ActorThread::run(MakeActor make) {
+void ActorThread::run() {
   current_actor_thread = this;
   std::string failure;
   try {
-    const auto actor = make();
-    bool configured = false;
-    while (step(*actor)) configured = true;
-    if (configured) actor->on_stop();
+    if (rest(start_.stepped ? MonoTime() : after(type_.limit->start_delay()), false)) {
+      const auto actor = type_.make();
+      do {
+        call_handlers(*actor);
+      } while (rest(timers_.empty() ? MonoTime::max() : next_timer()->second, true));
+      actor->on_stop();
+    }
   } catch (...) {
     failure = current_failure();
     print_line("the actor " + start_.path + " failed: " + failure);
   }
   stopping_ = true;
+  type_.limit->leave(*this);
   send(external::ActorEnded{start_.id, failure});
 }
 
@@ -86,13 +148,48 @@ std::map<std::string, MonoTime>::iterator ActorThread::next_timer() {
   return std::ranges::min_element(timers_, {}, [](const auto& timer) { return timer.second; });
 }
 
-bool ActorThread::step(UntypedActor& actor) {
+MonoTime ActorThread::now() const {
+  if (start_.stepped) return MonoTime(step_unix_ms_.load() * 1ms);
+  return std::chrono::steady_clock::now();
+}
+
+// The minimum ends a step even if a timer sets itself again without a delay.
+MonoTime ActorThread::after(Duration delay) const {
+  return now() + std::clamp<Duration>(delay, start_.stepped ? 1ms : 0ms, timer_delay_max);
+}
+
+bool ActorThread::rest(MonoTime until, bool ends_at_input) {
+  type_.limit->leave(*this);
   std::unique_lock lock(mutex_);
-  const auto has_work = [this] { return stopping_ || config_ || !messages_.empty(); };
-  if (timers_.empty())
-    woken_.wait(lock, has_work);
-  else
-    woken_.wait_until(lock, next_timer()->second, has_work);
+  while (!stopping_) {
+    const Duration left = until - now();
+    if (paused_) {
+      woken_.wait(lock);
+    } else if (left <= 0s || (ends_at_input && (config_ || !messages_.empty()))) {
+      break;
+    } else if (start_.stepped) {
+      paused_ = true;
+      const auto left_ms = std::chrono::ceil<std::chrono::milliseconds>(left).count();
+      lock.unlock();
+      send(external::ActorIdle{start_.id, until == MonoTime::max() ? 0 : uint64_t(left_ms)});
+      lock.lock();
+    } else {
+      woken_.wait_for(lock, std::min<Duration>(left, 1h));
+    }
+  }
+  if (stopping_) return false;
+  has_turn_ = false;
+  lock.unlock();
+  type_.limit->enter(*this);
+  lock.lock();
+  while (!woken_.wait_for(lock, turn_warning, [this] { return has_turn_ || stopping_; }))
+    print_line("the actor " + start_.path +
+               " still waits for others of its type; see `concurrency`");
+  return !stopping_;
+}
+
+void ActorThread::call_handlers(UntypedActor& actor) {
+  std::unique_lock lock(mutex_);
   const auto config = std::exchange(config_, std::nullopt);
   std::optional<external::ActorMessage> message;
   if (!messages_.empty()) {
@@ -100,7 +197,6 @@ bool ActorThread::step(UntypedActor& actor) {
     messages_.pop_front();
   }
   lock.unlock();
-  if (stopping_) return false;
   // One of each sort, so that none can starve the others.
   if (config) {
     config_number_ = config->config_number;
@@ -108,9 +204,10 @@ bool ActorThread::step(UntypedActor& actor) {
   }
   if (message && !stopping_) actor.take_message(message->peer, message->body);
   const auto timer = next_timer();
-  if (timer != timers_.end() && timer->second <= std::chrono::steady_clock::now() && !stopping_)
-    actor.on_timer(timers_.extract(timer).key());
-  return true;
+  if (timer == timers_.end() || timer->second > now() || stopping_) return;
+  const std::string name = timers_.extract(timer).key();
+  actor.on_timer(name);
+  if (periods_.contains(name)) actor.set_periodic_timer(name, periods_[name]);
 }
 
 void ActorThread::send(const external::FromProgram& message) {
@@ -120,12 +217,30 @@ void ActorThread::send(const external::FromProgram& message) {
 UntypedActor::UntypedActor() : thread_(this_actor_thread()) {}
 
 void UntypedActor::set_timer(const std::string& name, Duration delay) {
-  const Duration longest = std::chrono::years(100);  // the sum must not overflow
-  thread_.timers_[name] = std::chrono::steady_clock::now() + std::min(delay, longest);
+  thread_.timers_[name] = thread_.after(delay);
+  thread_.periods_.erase(name);
+}
+
+void UntypedActor::set_periodic_timer(const std::string& name, Duration period) {
+  if (period <= 0s) throw std::invalid_argument("the period of a timer must be positive");
+  period = std::min(period, timer_delay_max);
+  const Duration spread = thread_.start_.stepped ? Duration() : period / 10;
+  set_timer(name, period - spread + jitter_up_to(2 * spread));
+  thread_.periods_[name] = period;
 }
 
 void UntypedActor::cancel_timer(const std::string& name) {
   thread_.timers_.erase(name);
+  thread_.periods_.erase(name);
+}
+
+bool UntypedActor::sleep_for(Duration delay) {
+  return thread_.rest(thread_.after(delay), false);
+}
+
+WallTime UntypedActor::now() const {
+  if (thread_.start_.stepped) return WallTime(thread_.now().time_since_epoch());
+  return std::chrono::system_clock::now();
 }
 
 uint64_t UntypedActor::epoch() const {

@@ -92,7 +92,8 @@ void handle_signals() {
     const std::string url = servers[attempt % servers.size()];
     const auto began = std::chrono::steady_clock::now();
     if (auto channel = Channel::open(url, name, credentials); channel.ok()) {
-      const SessionEnd end = Session(program, pool, **channel, false).run(replica_name());
+      const SessionEnd end =
+          Session(program, pool, **channel, false).run(replica_name(), credentials.token_file);
       print_line(name + ": the session with " + url + " has ended: " + end.why);
       if (!end.retry) exit_now(1);
       reported.clear();

@@ -11,16 +11,27 @@ namespace shoal::sdk {
 
 using MakeActor = std::unique_ptr<UntypedActor> (*)();
 
+class ConcurrencyLimit;
+
+struct ActorType {
+  ActorType(MakeActor maker, size_t concurrency);
+  MakeActor make;
+  std::shared_ptr<ConcurrencyLimit> limit;  // it outlives sessions, as a blocked actor may
+};
+
 struct Program {
   Controller controller;
-  std::vector<MakeActor> actors;  // in the order of controller.actor_types
+  std::vector<ActorType> actors;  // in the order of controller.actor_types
 };
 
 template <class Use>
 void add_actors(Program&, Use) {}
 template <class... Actors>
 void add_actors(Program& program, Runs<Actors...>) {
-  (program.actors.push_back([] { return std::unique_ptr<UntypedActor>(new Actors()); }), ...);
+  static_assert(((Actors::concurrency > 0) && ...), "the concurrency of an actor must be positive");
+  (program.actors.emplace_back(
+       +[] { return std::unique_ptr<UntypedActor>(new Actors()); }, Actors::concurrency),
+   ...);
 }
 
 template <class Primary, class... Uses>
@@ -39,9 +50,7 @@ int run(int argc, char** argv, Program program);
 // `name` is that of the Controller object.
 template <class Function>
 int run(int argc, char** argv, std::string_view name, Function reconcile) {
-  constexpr bool fits = requires {
-    program(name, +reconcile);
-  };
+  constexpr bool fits = requires { program(name, +reconcile); };
   static_assert(fits,
                 "the controller must be a function "
                 "void reconcile(const Kind& object, sdk::Context<Kind, ...>& context)");

@@ -6,6 +6,8 @@
 #include <system_error>
 
 #include "actors/controllers/sdk/call.hpp"
+#include "schema/base/files.hpp"
+#include "schema/base/text.hpp"
 #include "schema/codec/mail/mail.hpp"
 
 namespace shoal::sdk {
@@ -13,6 +15,7 @@ namespace {
 
 constexpr Duration silence_max = 10s;
 constexpr size_t received_bytes_max = 64 << 20;  // of a message from shoald
+constexpr size_t token_bytes_max = 16384;
 
 }  // namespace
 
@@ -30,7 +33,8 @@ Session::~Session() {
   stand_by();
 }
 
-SessionEnd Session::run(const std::string& replica) {
+SessionEnd Session::run(const std::string& replica, std::string token_file) {
+  token_file_ = std::move(token_file);
   send_queue_->answer(external::Hello{external::protocol_version, replica, "c++/" SHOAL_SDK_VERSION,
                                       describe(program_.controller)});
   while (end_.why.empty()) {
@@ -91,6 +95,7 @@ void Session::tell(const std::string& text) const {
 
 void Session::on(external::Welcome& welcome) {
   if (welcome.message_bytes_max > 0) send_queue_->limit_messages(welcome.message_bytes_max);
+  if (!welcome.renews_tokens) token_file_.clear();
   end_.servers = std::move(welcome.servers);
   tell("connected to the node " + welcome.node);
 }
@@ -118,6 +123,11 @@ void Session::on(external::Objects& objects) {
 
 void Session::on(uint64_t& ping) {
   send_queue_->answer(ping);
+  if (token_file_.empty()) return;
+  const auto token = read_whole_file(token_file_);
+  if (!token.ok() || token->size() > token_bytes_max || trim(*token) == sent_token_) return;
+  sent_token_ = trim(*token);
+  send_queue_->answer(external::RenewToken{sent_token_});
 }
 
 void Session::on(external::Goodbye& goodbye) {
@@ -150,6 +160,10 @@ void Session::on(external::ConfigureActor& config) {
 
 void Session::on(external::ActorMessage& message) {
   if (const auto actor = find_actor(message.id)) actor->deliver(std::move(message));
+}
+
+void Session::on(external::StepActor& step) {
+  if (const auto actor = find_actor(step.id)) actor->step(step.now_unix_ms);
 }
 
 // An actor that has already ended has sent its answer.

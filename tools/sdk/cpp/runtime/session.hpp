@@ -23,8 +23,8 @@ class Session {
   Session(const Session&) = delete;
   ~Session();
 
-  // Returns when the session has ended.
-  SessionEnd run(const std::string& replica);
+  // Returns when the session has ended. Each new content of the file renews its token.
+  SessionEnd run(const std::string& replica, std::string token_file = "");
 
  private:
   Status receive();
@@ -43,7 +43,7 @@ class Session {
   void on(external::ConfigureActor& config);
   void on(external::ActorMessage& message);
   void on(external::StopActor& stop);
-  void on(external::StepActor&) {}
+  void on(external::StepActor& step);
   std::shared_ptr<ActorThread> find_actor(uint64_t id) const;
 
   const Program& program_;
@@ -54,6 +54,7 @@ class Session {
   external::MessageSplitter splitter_;
   std::string unsent_;
   size_t sent_ = 0;  // bytes of unsent_
+  std::string token_file_, sent_token_;
   MonoTime heard_;
   std::shared_ptr<ActivePeriod> period_;
   std::map<uint64_t, std::weak_ptr<ActorThread>> actors_;

@@ -18,8 +18,13 @@ std::counting_semaphore<> unblocked(0), stopped(0);
 
 struct Counter : Actor<::Task, ::Progress, ::Task> {
   static constexpr std::string_view type = "counter";
+  static constexpr size_t concurrency = 2;
   void on_config(const ::Task& task) override {
     if (task.action == "throw") throw std::runtime_error("the disk is full");
+    if (task.action == "tick") return set_periodic_timer("tick", 1h);
+    if (task.action == "hold" || task.action == "sleep") report({"entered"});
+    if (task.action == "hold") return unblocked.acquire();
+    if (task.action == "sleep" && !sleep_for(1h)) return;
     if (task.action == "block") unblocked.acquire();
     if (task.action == "send") send(sibling("other"), ::Task{"hello"});
     set_timer("never", 1ms);
@@ -56,10 +61,11 @@ class SessionTest : public testing::Test {
       const Program made = program("test", reconcile_map);
       const auto pool = std::make_shared<ReconcilePool>(made.controller);
       Channel channel(other);
-      end_ = Session(made, *pool, channel, true).run("replica");
+      end_ = Session(made, *pool, channel, true).run("replica", "/proc/sys/kernel/random/uuid");
       pool->close();
     });
     EXPECT_EQ(next<external::Hello>().description.actor_types, std::vector<std::string>{"counter"});
+    tell(external::Welcome{.renews_tokens = renews_tokens_});
     tell(external::Lead{7});
   }
   void TearDown() override {
@@ -77,8 +83,8 @@ class SessionTest : public testing::Test {
                              .seed = id,
                              .actors = std::move(actors)});
   }
-  void start(uint64_t id, const std::string& action) {
-    tell(external::StartActor{id, "a/b/one", "counter", R"({"action":")" + action + "\"}", 1, 7});
+  void start(uint64_t id, const std::string& action, const std::string& path = "a/b/one") {
+    tell(external::StartActor{id, path, "counter", R"({"action":")" + action + "\"}", 1, 7});
   }
   // Throws if the next message has another type.
   template <class T>
@@ -93,6 +99,7 @@ class SessionTest : public testing::Test {
   }
   std::string next_error() { return std::get<std::string>(next<external::Decision>().outcome); }
 
+  bool renews_tokens_ = false;
   int socket_ = -1;
   external::MessageSplitter splitter_;
   std::thread thread_;
@@ -138,6 +145,38 @@ TEST_F(SessionTest, an_actor_gets_configs_and_messages_and_stops) {
   EXPECT_EQ(next<external::ActorEnded>().failure, "");
   start(2, "throw");
   EXPECT_EQ(next<external::ActorEnded>().failure, "the disk is full");
+}
+
+TEST_F(SessionTest, actors_take_turns_unless_they_sleep) {
+  for (uint64_t id = 1; id <= 4; ++id) {
+    start(id, id <= 2 ? "sleep" : "hold", std::to_string(id));
+    EXPECT_EQ(next<external::ActorReport>().id, id);
+  }
+  // Without a delay at its start, only the limit holds this actor back.
+  tell(external::StartActor{5, "5", "counter", R"({"action":"tick"})", 1, 7, true});
+  tell(external::StepActor{5, 1000});
+  for (uint64_t id = 1; id <= 20; ++id) {
+    ask(id, "other");
+    next<external::Decision>();
+  }
+  unblocked.release(2);
+  EXPECT_EQ(next<external::ActorIdle>().next_timer_ms, 3'600'000u);
+  tell(external::StepActor{5, 3'601'000});
+  EXPECT_EQ(next<external::ActorReport>().report, R"({"last":"tick","epoch":7})");
+  EXPECT_EQ(next<external::ActorIdle>().next_timer_ms, 3'600'000u);
+}
+
+struct RenewingSessionTest : SessionTest {
+  RenewingSessionTest() { renews_tokens_ = true; }
+};
+
+// The token file has another content at each read.
+TEST_F(RenewingSessionTest, each_new_token_is_sent) {
+  for (uint64_t ping = 1; ping <= 2; ++ping) {
+    tell(ping);
+    next<uint64_t>();
+    EXPECT_EQ(next<external::RenewToken>().token.size(), 36u);
+  }
 }
 
 TEST_F(SessionTest, a_standby_drops_its_reconciles_and_stops_its_actors) {

@@ -65,6 +65,18 @@ class ConnectTest(unittest.TestCase):
         self.assertRegex(program.log(), r"403 Forbidden: not yours(.|\n)*ProtocolTooNew: upgrade shoald")
         self.assertNotIn("Bearer", program.log())
 
+    def test_it_sends_each_new_token_once(self):
+        listener, url = self.listen()
+        self.start(url)
+        peer, _ = self.accept(listener)
+        peer.expect("hello")
+        peer.send(welcome={"renewsTokens": True})
+        for token in ("second", "third"):
+            (self.folder / "token").write_text(token)
+            peer.ping()
+            self.assertEqual(peer.expect("renewToken"), {"token": token})
+            peer.ping()
+
     def test_it_refuses_a_certificate_for_another_name(self):
         listener, url = self.listen()
         self.start(url, server_name="other")

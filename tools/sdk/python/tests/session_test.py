@@ -6,6 +6,7 @@ import tempfile
 import unittest
 
 from fake_shoald import SDK, FakeShoald
+from shoal._concurrency import ConcurrencyLimit
 from shoal.wire import FrameReader, protocol
 
 PUPPET = SDK / "tests/testdata/puppet.py"
@@ -156,6 +157,37 @@ class ActorTest(unittest.TestCase):
         self.assertEqual(self.shoald.expect("actorEnded"), {"id": 1, "failure": "RuntimeError: planted"})
         self.shoald.start_actor(2, "Unknown", {})
         self.assertIn('no actor type "Unknown"', self.shoald.expect("actorEnded")["failure"])
+
+    def test_async_methods_run_fail_and_are_cancelled(self):
+        self.shoald.start_actor(1, "Waiter", 0)
+        self.shoald.send(actorMessage={"id": 1})
+        self.assertEqual([self.shoald.report(), self.shoald.report()], [1, "stopped"])
+        self.assertEqual(self.shoald.expect("actorEnded")["failure"], "SystemExit: planted")
+        self.shoald.start_actor(2, "Waiter", 3600)
+        self.shoald.report()
+        self.shoald.send(stopActor={"id": 2})
+        self.assertEqual(self.shoald.report(), "stopped")
+        self.assertEqual(self.shoald.expect("actorEnded")["failure"], "")
+
+    def test_the_concurrency_is_bounded(self):
+        for actor_id in range(1, 31):
+            self.shoald.start_actor(actor_id, "Waiter", 0.05)
+        self.assertLessEqual(max(self.shoald.report() for _ in range(30)), 3)
+
+    def test_only_a_burst_of_starts_is_delayed(self):
+        limit = ConcurrencyLimit(1)
+        delays = [limit.start_delay_s() for _ in range(2000)]
+        self.assertEqual(delays[0], 0)
+        self.assertEqual({int(delay) for delay in delays}, {0, 1, 2, 3, 4})
+
+    def test_a_sleeping_actor_lets_others_work_and_follows_the_time_of_a_test(self):
+        self.shoald.start_actor(1, "Sleeper", {})
+        self.shoald.report()
+        self.shoald.send(startActor={"id": 2, "type": "Sleeper", "stepped": True})
+        for now_unix_ms, report in ((0, "asleep"), (3_600_000, "1970-01-01T01:00:00Z")):
+            self.shoald.send(stepActor={"id": 2, "nowUnixMs": now_unix_ms})
+            self.assertEqual(self.shoald.report(), report)
+            self.assertEqual(self.shoald.expect("actorIdle"), {"id": 2, "nextTimerMs": 3_600_000})
 
     def test_a_blocked_actor_stalls_only_its_own_successor(self):
         self.shoald.start_actor(1, "Puppet", {"block": str(self.gate)}, path="default/a/same")

@@ -134,7 +134,7 @@ class Controller:
         """Runs one session. Returns why it ended, and the servers that it learned, or None if it never opened."""
         session = None
         try:
-            session = Session(connect(settings, url, self.name), self._decide, self._actors)
+            session = Session(connect(settings, url, self.name), self._decide, self._actors, token_file=settings.token_file)
             session.run(self._hello)
         except (EOFError, OSError, ValueError, wire.SessionError) as error:
             if isinstance(error, Goodbye) and not error.retry:

@@ -1,9 +1,12 @@
 """One session with shoald, from Hello to its end."""
+import dis
 import functools
 import json
 import logging
+import pathlib
 import queue
 import socket
+import sysconfig
 import threading
 import time
 from collections.abc import Callable, Sequence
@@ -19,6 +22,7 @@ from ._workers import STALL_S, Workers
 SILENCE_S_MAX = 10.0
 TICK_S = 1.0
 BATCH_DECISIONS = 16
+TOKEN_BYTES_MAX = 16384
 
 log = logging.getLogger("shoal")
 
@@ -52,12 +56,14 @@ class Session:
     """run() handles all input on the calling thread. The code of the controller runs on other threads."""
 
     def __init__(self, connection: socket.socket, decide: Callable[[Context], dict[str, Any]],
-                 actors: ActorTable) -> None:
+                 actors: ActorTable, token_file: str = "") -> None:
         """Takes over the socket. `decide` returns the fields of the message Decision."""
         self.servers: list[str] = []  # of other nodes
         self._channel = Channel(connection)
         self._decide = decide
         self._actors = actors
+        self._token_file = token_file
+        self._sent_token = ""
         self._workers = Workers(self._channel.flush)
         self._open: dict[int, OpenReconcile] = {}
         self._message_bytes_max = wire.MESSAGE_BYTES_MAX
@@ -65,6 +71,7 @@ class Session:
         self._on_message: dict[str, Callable[[Any], None]] = {
             "welcome": self._welcome, "lead": self._lead, "standBy": self._stand_by, "reconcile": self._reconcile,
             "objects": self._objects, "ping": self._ping, "goodbye": self._goodbye, "startActor": self._start_actor,
+            "stepActor": self._step_actor,
             "configureActor": self._configure_actor, "actorMessage": self._actor_message,
             "stopActor": self._stop_actor}
 
@@ -108,6 +115,8 @@ class Session:
     def _welcome(self, welcome: Any) -> None:
         self.servers = list(welcome.servers)
         self._message_bytes_max = welcome.messageBytesMax or wire.MESSAGE_BYTES_MAX
+        if not welcome.renewsTokens:
+            self._token_file = ""
         log.info("connected to node %s", welcome.node)
 
     def _lead(self, lead: Any) -> None:
@@ -120,6 +129,17 @@ class Session:
 
     def _ping(self, number: int) -> None:
         self._channel.queue(wire.encode(pong=number))
+        if self._token_file:
+            self._renew_token()
+
+    def _renew_token(self) -> None:
+        try:
+            token = pathlib.Path(self._token_file).read_text().strip()
+        except (OSError, ValueError):
+            return  # The file is being replaced.
+        if token != self._sent_token and len(token) <= TOKEN_BYTES_MAX:
+            self._sent_token = token
+            self._channel.queue(wire.encode(renewToken={"token": token}))
 
     def _goodbye(self, goodbye: Any) -> None:
         raise Goodbye(goodbye.reason, goodbye.message, goodbye.retry)
@@ -142,6 +162,10 @@ class Session:
     def _actor_message(self, message: Any) -> None:
         if runner := self._actors.find(message.id):
             runner.deliver(message.peer, message.body)
+
+    def _step_actor(self, message: Any) -> None:
+        if runner := self._actors.find(message.id):
+            runner.step(message.nowUnixMs)
 
     def _stop_actor(self, message: Any) -> None:
         if runner := self._actors.find(message.id):
@@ -172,7 +196,8 @@ class Session:
             return
         except BaseException as error:
             log.exception("the reconcile of %s failed", _name_of(request))
-            message = wire.encode(decision={"reconcile": request.id, "outcome": {"error": wire.describe_failure(error)}})
+            message = wire.encode(decision={"reconcile": request.id, "outcome": {"error": wire.describe_failure(error)},
+                                            "accidental": _is_accidental(error)})
         if reconcile.dropped:
             return
         self._open.pop(request.id, None)
@@ -195,6 +220,18 @@ class Session:
         if isinstance(answer, BaseException):
             raise answer
         return answer
+
+
+def _is_accidental(error: BaseException) -> bool:
+    """An error is deliberate if it comes from a `raise` or an `assert` outside of Python's library and its packages."""
+    last = error.__traceback__
+    while last and last.tb_next:
+        last = last.tb_next
+    if not last or isinstance(error, ReadRefused):
+        return False
+    code = last.tb_frame.f_code
+    libraries = (sysconfig.get_path("stdlib"), sysconfig.get_path("purelib"), str(pathlib.Path(__file__).parent) + "/")
+    return dis.opname[code.co_code[last.tb_lasti]] != "RAISE_VARARGS" or code.co_filename.startswith(libraries)
 
 
 def _name_of(request: Request) -> str:

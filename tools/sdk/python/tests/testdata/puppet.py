@@ -1,4 +1,5 @@
 """A controller that does what the name of each object, or the config of each actor, says."""
+import asyncio
 import os
 import sys
 import threading
@@ -40,6 +41,36 @@ class Puppet(shoal.Actor):
 
     def stop(self):
         self.report("stopped")
+
+
+class Waiter(shoal.Actor):
+    concurrency = 3
+    working = 0
+
+    async def configure(self):
+        Waiter.working += 1
+        self.report(Waiter.working)
+        await asyncio.sleep(self.config)
+        Waiter.working -= 1
+
+    async def receive(self, sender, message):
+        self.after(0, self.fail)
+
+    async def fail(self):
+        sys.exit("planted")
+
+    async def stop(self):
+        await asyncio.sleep(0)
+        self.report("stopped")
+
+
+class Sleeper(shoal.Actor):
+    concurrency = 1
+
+    def configure(self):
+        self.report("asleep")
+        while not self.stopping.wait(3600):
+            self.report(self.now())
 
 
 def read(context):
@@ -86,4 +117,4 @@ BEHAVIOURS = {
 }
 
 shoal.Controller("puppet", kinds.ConfigMap, lambda source, context: BEHAVIOURS[source["metadata"]["name"]](context),
-                 reads=[kinds.Secret], actors=[Puppet]).run()
+                 reads=[kinds.Secret], actors=[Puppet, Waiter, Sleeper]).run()
