@@ -17,10 +17,14 @@ constexpr const char* controller_test_help =
     R"(Plays the project's scenario.yaml against the program in a simulated cluster, which has
 shoald's own controller framework, the program's RBAC, the garbage collector and simulated pods.
 Then it plays it again with crashes around each write, stale views, lost notifications, refused
-writes, and objects that are deleted early or replaced. It also repeats calls in fresh processes.
+writes, and objects that are deleted early or replaced. It also repeats calls in fresh processes,
+generates objects with missing and empty fields, runs two objects side by side, and lets months
+pass. If the scenario names a fake of the outside system under `outside`, the real actors run
+against it, and are killed before and after each call.
 
-It finds random names, a status that never settles, forgotten finalizers and state that is kept
-between calls, and prints the shortest story that shows the mistake.
+It finds random and fixed names, a status that never settles, forgotten finalizers and timers,
+resources that are created twice, and state that is kept between calls.
+It prints the shortest story that shows the mistake.
 
   shoal controller test ./website
   shoal controller test ./website --seed 7 --only crashes
@@ -33,7 +37,7 @@ A scenario has steps (apply, patch, status, delete, expect, absent, wait, report
   - expect: {kind: Deployment, metadata: {name: blog}, spec: {replicas: 2}}
 
 docs/reference/controller-test.md describes all of it.
-Exit codes: 0 passed; 1 the program has a mistake; 2 it could not be tested.
+Exit codes: 0 passed; 1 the program has a mistake; 2 it could not be tested; 3 the time ran out.
 )";
 
 Result<int> start_controller_test(const Arguments& arguments) {
@@ -74,8 +78,7 @@ Command controller_test_command() {
       {{"scenario", "FILE", "the scenario (default: scenario.yaml of the project)"},
        {"seed", "N", "decides uids, the order of events and random faults", "1"},
        {"only", "PROPERTY", "test only this property, such as crashes"},
-       {"timeout", "TIME", "end after this time; an answer of the program may take half of it",
-        "10s"},
+       {"timeout", "TIME", "give up after this time, with exit code 3", "2m"},
        {"verbose,v", "", "show the program's output, and the story of the run without faults"},
        output_option()},
       nullptr};

@@ -172,19 +172,39 @@ Result<ExecRule> read_exec_rule(const YamlFields& fields) {
   return rule;
 }
 
+Status read_environment(const YamlFields& fields, std::vector<std::string>& into) {
+  const json::Value* env = fields.value().find("env");
+  if (!env) return {};
+  if (!env->is_object()) return fields.error("env", "env must be a map of names and values");
+  for (const auto& [name, value] : env->members()) {
+    if (!value.is_text()) return fields.error("env", "put the value of " + name + " in quotes");
+    into.push_back(name + "=" + value.text());
+  }
+  return {};
+}
+
 Status read_operator(const YamlFields& fields, OperatorSetup& setup) {
   SHOAL_TRY(fields.allow_only("the section operator", {"env", "exec", "nodes"}));
   std::optional<uint64_t> nodes;
   SHOAL_TRY(fields.read("nodes", nodes, 1, 100));
   setup.nodes = nodes.value_or(setup.nodes);
   SHOAL_TRY(read_each(fields, "exec", read_exec_rule, setup.exec));
-  const json::Value* env = fields.value().find("env");
-  if (!env) return {};
-  if (!env->is_object()) return fields.error("env", "env must be a map of names and values");
-  for (const auto& [name, value] : env->members()) {
-    if (!value.is_text()) return fields.error("env", "put the value of " + name + " in quotes");
-    setup.environment.push_back(name + "=" + value.text());
-  }
+  return read_environment(fields, setup.environment);
+}
+
+Status read_outside(const YamlFields& fields, OutsideSetup& setup) {
+  SHOAL_TRY(fields.allow_only("the section outside", {"command", "env", "kinds", "reset"}));
+  SHOAL_TRY(fields.read("command", setup.command));
+  SHOAL_TRY(fields.read("reset", setup.reset));
+  SHOAL_TRY(read_environment(fields, setup.environment));
+  if (!fields.has("kinds")) return {};
+  const YamlFields kinds = fields.child("kinds");
+  if (!kinds.value().is_object())
+    return fields.error("kinds", "kinds must be a map, such as {CloudBucket: /buckets}");
+  for (const auto& [kind, request] : kinds.value().members())
+    SHOAL_TRY(kinds.read(kind, setup.kinds[kind]));
+  if (setup.command.empty() && setup.reset.empty())
+    return fields.error("kinds", "without a command, the section outside needs a reset");
   return {};
 }
 
@@ -193,8 +213,8 @@ Status read_operator(const YamlFields& fields, OperatorSetup& setup) {
 Result<Scenario> parse(std::string_view text, const ReadFile& read_file) {
   SHOAL_ASSIGN(const auto tree, yaml::parse(text));
   const YamlFields fields(text, tree);
-  SHOAL_TRY(
-      fields.allow_only("a scenario", {"steps", "given", "actors", "keeps", "ignore", "operator"}));
+  SHOAL_TRY(fields.allow_only("a scenario", {"steps", "given", "actors", "keeps", "ignore",
+                                             "operator", "outside", "skip"}));
   Scenario made;
   SHOAL_TRY(read_objects(fields, "given", Needs::name_and_version, read_file, made.given));
   SHOAL_TRY(read_objects(fields, "keeps", Needs::nothing, read_file, made.keeps));
@@ -204,6 +224,9 @@ Result<Scenario> parse(std::string_view text, const ReadFile& read_file) {
   SHOAL_TRY(read_each(fields, "ignore", read_ignored, made.ignore));
   if (fields.has("operator"))
     SHOAL_TRY(read_operator(fields.child("operator"), made.operator_setup));
+  if (fields.has("outside"))
+    SHOAL_TRY(read_outside(fields.child("outside"), made.outside.emplace()));
+  SHOAL_TRY(fields.read("skip", made.skip));
   if (made.steps.empty() || made.steps.size() > steps_max)
     return fields.error("steps", fmt::format("a scenario needs 1 to {} steps", steps_max));
   for (size_t i = 0; i < made.steps.size(); ++i) made.steps[i].number = i + 1;
@@ -217,8 +240,9 @@ Result<Scenario> load(const std::string& path) {
   auto parsed = parse(*text, [&](const std::string& name) {
     return read_whole_file((std::filesystem::path(path).parent_path() / name).string());
   });
-  if (parsed.ok()) return parsed;
-  return Status(Code::bad_request, path + ": " + parsed.status().message());
+  if (!parsed.ok()) return Status(Code::bad_request, path + ": " + parsed.status().message());
+  parsed->folder = std::filesystem::absolute(path).parent_path();
+  return parsed;
 }
 
 }  // namespace shoal::scenario

@@ -150,6 +150,10 @@ std::string unmet(const Step& step, const Object& pattern, const std::vector<jso
                      matching.size(), *step.count);
 }
 
+bool runs_actors(const Scenario& scenario, std::string_view type) {
+  return scenario.outside && std::ranges::count(scenario.actors, type, &ActorRule::type) == 0;
+}
+
 const ActorRule* rule_for(const Scenario& scenario, std::string_view type,
                           const json::Value& config) {
   for (const auto& rule : scenario.actors)

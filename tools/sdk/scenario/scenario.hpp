@@ -4,6 +4,7 @@
 // Pure, except for load(). Errors are Code::bad_request and name the line.
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -48,7 +49,7 @@ struct Step {
   json::Value report;
 };
 
-// Says how the long-lived actors of a type behave, since a test does not run them.
+// Says how the long-lived actors of a type behave. The test then does not run them.
 struct ActorRule {
   enum class Outside : uint8_t { unknown, nothing, creates, removes };
   std::string type;
@@ -77,6 +78,15 @@ struct OperatorSetup {
   size_t nodes = 3;
 };
 
+// The section `outside`: a fake of the system that the real actors work on. A request is the path
+// of an HTTP request, or a command of the shell.
+struct OutsideSetup {
+  std::string command;                       // starts a server on $PORT; may be empty
+  std::vector<std::string> environment;      // of the program: "NAME=value"
+  std::map<std::string, std::string> kinds;  // the request that lists the resources of each kind
+  std::string reset;                         // a request; empty: the server is started again
+};
+
 struct Scenario {
   std::vector<Object> given;  // they exist before the controller starts
   std::vector<Step> steps;    // at least one
@@ -84,6 +94,9 @@ struct Scenario {
   std::vector<Object> keeps;  // patterns of objects that outlive their primary object on purpose
   std::vector<Ignored> ignore;
   OperatorSetup operator_setup;
+  std::optional<OutsideSetup> outside;
+  std::vector<std::string> skip;  // the names of properties
+  std::string folder;             // of the file; set by load()
 };
 
 // Returns the content of a file that the scenario names in place of objects.
@@ -106,6 +119,8 @@ std::string mismatch(const Object& pattern, const json::Value& object);
 // kind in its namespace.
 std::string unmet(const Step& step, const Object& pattern, const std::vector<json::Value>& found);
 
+// Whether the test runs the program's own actors of this type.
+bool runs_actors(const Scenario& scenario, std::string_view type);
 // Returns the first rule for such an actor, or null.
 const ActorRule* rule_for(const Scenario& scenario, std::string_view type,
                           const json::Value& config);

@@ -14,6 +14,13 @@ enum class Mistake : uint8_t {
   never_settles,
   finalizer_not_removed,
   finalizer_missing,
+  created_twice,
+  outside_leak,
+  removed_at_stop,
+  unhandled_input,
+  interference,
+  missing_timer,
+  predictable_secret,
   unmet_expectation,
   other_result,
   failing_reconcile,
@@ -51,5 +58,7 @@ inline bool blames_program(Mistake mistake) {
 
 // Returns one line of at most about `bytes_max` bytes.
 std::string shortened(std::string_view text, size_t bytes_max = 100);
+// Appends the output of a process, if there is any.
+std::string with_output(std::string message, std::string_view output);
 
 }  // namespace shoal::tester

@@ -40,11 +40,18 @@ size_t hash_of_input(const Call& call) {
 }  // namespace
 
 std::optional<Finding> Harness::prepare() {
+  if (scenario.outside) {
+    fake = std::make_unique<FakeSystem>(scenario, launch.answer_timeout);
+    if (const Status reset = fake->reset(); !reset.ok())
+      return Finding{Mistake::bad_scenario, reset.message()};
+    launch.environment = fake->program_environment();
+  }
   const Status started = revive();
   auto described = started.ok() ? session->greet() : started;
   if (!described.ok()) return finding_of(described.status());
   description = std::move(*described);
-  for (size_t i = 0; i < spare_count; ++i)
+  // A spare might call the fake while it starts, in the middle of a run.
+  for (size_t i = 0; i < spare_count && !fake; ++i)
     if (auto spare = Session::start(launch); spare.ok()) spares.push_back(std::move(*spare));
 
   Status undefined;

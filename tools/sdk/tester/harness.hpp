@@ -4,12 +4,13 @@
 
 #include <deque>
 #include <functional>
+#include <set>
 #include <unordered_map>
 
 #include "schema/kinds/external/controller.hpp"
 #include "storage/objects/plan.hpp"
 #include "tools/sdk/scenario/scenario.hpp"
-#include "tools/sdk/tester/session.hpp"
+#include "tools/sdk/tester/fake_system.hpp"
 
 namespace shoal::tester {
 
@@ -30,6 +31,13 @@ struct Harness {
   // The first call that had the input of calls[first], but another decision.
   std::optional<std::pair<size_t, Call>> contradiction = {};
   std::deque<std::unique_ptr<Session>> spares = {};  // started early, since that takes time
+
+  std::unique_ptr<FakeSystem> fake = {};        // null without the section `outside`
+  std::unique_ptr<Session> actor_session = {};  // runs the real actors; null until one starts
+  bool reuses_actor_session = true;             // in the next run
+
+  std::set<std::string> notes = {};
+  bool cut_short = false;  // a check was left out for lack of time
 
   // Set by the current run.
   std::function<void(objects::Propagation)> delete_early = {};

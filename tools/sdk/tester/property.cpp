@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "tools/sdk/tester/checks.hpp"
+
 namespace shoal::tester {
 namespace {
 
@@ -12,7 +14,7 @@ using Attempts = std::vector<Attempt>;
 
 constexpr uint64_t writes_max = 20;  // of the program, around which faults are injected
 constexpr uint64_t deletion_places_max = 6, notifications_max = 6, random_trials = 3;
-constexpr size_t prefixes_max = 4;
+constexpr size_t prefixes_max = 4, twin_fields_max = 60;
 constexpr unsigned variations = 4;
 
 testing::Reach reach_of(const Baseline& baseline, uint64_t places = writes_max) {
@@ -80,6 +82,48 @@ Attempts explorations(const Baseline& baseline) {
   return {all.back()};
 }
 
+Attempts with_call_faults(const Baseline& baseline) {
+  Attempts attempts;
+  for (CallFault fault :
+       {CallFault{.after = true, .kills = true}, CallFault{.kills = true}, CallFault{.after = true},
+        CallFault{}, CallFault{.after = true, .kills = true, .deletes = true}})
+    for (const size_t call : baseline.outcome().outside.distinct_calls) {
+      fault.call = call;
+      attempts.emplace_back(baseline.attempt()).call_fault = fault;
+    }
+  return attempts;
+}
+
+Attempts with_twins(const Baseline& baseline) {
+  Attempts attempts = after_writes(baseline, Ending::twin);
+  if (baseline.harness().fake) {
+    attempts.push_back(explorations(baseline).back());
+    attempts.back().ending = Ending::twin_elsewhere;
+  }
+  return attempts;
+}
+
+Attempts with_other_inputs(const Baseline& baseline) {
+  return with_generated_objects(baseline.harness(),
+                                after_writes(baseline, Ending::generated).back());
+}
+
+std::optional<Finding> judge_generated(const Generated& generated, std::optional<Finding> finding) {
+  if (!finding || finding->mistake == Mistake::unhandled_input) return finding;
+  // The number may be a period that is too short for the cluster to come to rest.
+  const bool is_endless =
+      finding->mistake == Mistake::never_settles || finding->mistake == Mistake::random_name;
+  if (is_endless && generated.variant.value.is_integer()) return std::nullopt;
+  finding->problem = "With " + generated.text() + ": " + finding->problem;
+  return finding;
+}
+
+// The keys of a Secret's data may be random, so they count as one field where they differ.
+std::pair<std::string, std::string> noise_key(const Difference& change) {
+  const bool is_key = change.field.starts_with("data.") && !(change.left && change.right);
+  return {change.object.kind, is_key ? "data" : change.field};
+}
+
 std::string value_text(const std::optional<std::string>& value) {
   return value ? shortened(*value) : "not set";
 }
@@ -93,6 +137,11 @@ std::span<const Property> properties() {
       {"state", "the same call gets the same answer, also from a fresh process", explorations},
       {"rest", "nothing is written while nothing changes",
        [](const Baseline& baseline) { return after_writes(baseline, Ending::rest); }},
+      {"outside-calls", "a kill and a broken connection before and after each call of an actor",
+       with_call_faults},
+      {"side-by-side", "two objects do not get in each other's way", with_twins},
+      {"time", "work that becomes due has a timer",
+       [](const Baseline& baseline) { return after_writes(baseline, Ending::time); }},
       {"early-deletion", "objects are deleted in the middle of the work", with_early_deletions},
       {"crashes", "a crash before and after each write", with_faults<testing::crashes>},
       {"conflicts", "writes are refused",
@@ -103,6 +152,7 @@ std::span<const Property> properties() {
       {"lost-outcomes", "the outcomes of writes are lost", with_faults<testing::lost_outcomes>},
       {"replacement", "objects are replaced by others with the same name",
        [](const Baseline& baseline) { return after_writes(baseline, Ending::replacement); }},
+      {"inputs", "objects with missing and empty fields", with_other_inputs},
   };
   return all;
 }
@@ -112,9 +162,29 @@ Baseline::Baseline(Harness& harness, Steps steps, Ending ending)
       attempt_{std::move(steps), {"no faults", harness.seed}, ending},
       outcome_(play(harness, attempt_)) {}
 
+// The process of the actors may remember an earlier run, such as a login, which the fake has
+// forgotten. So only a fresh one can confirm a finding.
 std::optional<Finding> Baseline::judge(const Attempt& attempt) {
+  const bool reuses = harness_.actor_session && harness_.reuses_actor_session;
+  auto finding = judge_once(attempt);
+  if (!reuses || (!finding && (took_place_ || attempt.call_fault.call == 0))) return finding;
+  harness_.reuses_actor_session = false;
+  return judge_once(attempt);
+}
+
+std::optional<Finding> Baseline::judge_once(const Attempt& attempt) {
   const Outcome outcome = play(harness_, attempt);
   std::optional<Finding> finding = outcome.finding;
+  took_place_ =
+      !outcome.refused && (attempt.call_fault.call == 0 || outcome.outside.fault_happened);
+  if (outcome.refused || harness_.cut_short) return std::nullopt;
+  if (attempt.generated) return judge_generated(*attempt.generated, finding);
+  if (!outcome.twin.conflicts.empty()) return judge_twin(attempt, outcome);
+  // Objects with one name may rightly compete for a target in a third namespace.
+  if (finding && attempt.ending == Ending::twin_elsewhere &&
+      finding->mistake == Mistake::never_settles)
+    return std::nullopt;
+  if (auto duplicate = find_duplicate(outcome)) return duplicate;
   // The user has not chosen the values of an exploration, but no input excuses a crash.
   if (finding && attempt.ending == Ending::exploration && harness_.session) return std::nullopt;
   if (!finding && attempt.ending == Ending::replacement) {
@@ -131,10 +201,53 @@ std::optional<Finding> Baseline::judge(const Attempt& attempt) {
   if (finding && attempt.trial.what.find("notification") != std::string::npos &&
       std::ranges::none_of(finding->story, is_fault))
     finding->story.insert(finding->story.begin(), {"fault", "notifications are lost or repeated"});
-  // Without the time for all variations, a difference may be noise.
-  if (finding && finding->mistake == Mistake::other_result && harness_.time_left() < 0s)
-    return std::nullopt;
   return finding;
+}
+
+// A conflict is the user's fault if another value in one field of the copy avoids it.
+std::optional<Finding> Baseline::judge_twin(Attempt attempt, Outcome outcome) {
+  auto& conflicts = outcome.twin.conflicts;
+  for (size_t i = 0; i < std::min(outcome.twin.fields, twin_fields_max); ++i) {
+    attempt.twin_field = i;
+    const TwinOutcome other = play(harness_, attempt).twin;
+    std::erase_if(conflicts,
+                  [&](auto& one) { return other.works && !other.conflicts.contains(one.first); });
+    if (conflicts.empty()) return std::nullopt;
+  }
+  return conflicts.begin()->second;
+}
+
+std::optional<Finding> Baseline::find_duplicate(const Outcome& outcome) {
+  if (!harness_.fake) return std::nullopt;
+  for (const auto& [step, state] : outcome.states) {
+    if (!outcome_.states.contains(step)) continue;
+    for (const auto& change : differences(outcome_.states[step], state, harness_.scenario)) {
+      if (change.field != count_field || std::stoul(*change.right) < std::stoul(*change.left) ||
+          is_noise(change, outcome))
+        continue;
+      Story story = outcome.story;
+      story.resize(outcome.story_lengths.at(step));
+      return Finding{
+          *change.left == "0" ? Mistake::outside_leak : Mistake::created_twice,
+          fmt::format(
+              "After step {}, the outside system has {} of the kind {}. Without faults, it has {}",
+              step, *change.right, change.object.kind, *change.left),
+          std::move(story)};
+    }
+  }
+  return std::nullopt;
+}
+
+bool Baseline::is_noise(const Difference& change, const Outcome& outcome) {
+  // The fake may have numbered its resources in another order.
+  for (const auto& id : outcome_.outside.ids) {
+    const size_t at = change.left ? change.left->rfind(id) : id.npos;
+    for (const auto& other : outcome.outside.ids)
+      if (at != id.npos && change.field != count_field &&
+          std::string(*change.left).replace(at, id.size(), other) == change.right)
+        return true;
+  }
+  return noise().fields.contains(noise_key(change));
 }
 
 std::optional<Finding> Baseline::compare(const Outcome& outcome) {
@@ -145,7 +258,7 @@ std::optional<Finding> Baseline::compare(const Outcome& outcome) {
     for (const auto& change : differences(wanted->second, state, harness_.scenario)) {
       // A status may report refused writes.
       if (outcome.saw_refusals && change.field.starts_with("status.")) continue;
-      if (noise().fields.contains({change.object.kind, change.field})) continue;
+      if (is_noise(change, outcome)) continue;
       const std::string what =
           change.field.empty()
               ? change.object.title() + (change.left ? " is missing" : " exists, but should not")
@@ -171,12 +284,13 @@ const Baseline::Noise& Baseline::noise() {
     Attempt varied = attempt_;
     varied.variation = i;
     varied.trial.seed += i;
+    harness_.actor_session.reset();
     const Outcome outcome = play(harness_, varied);
     noise_->steps.insert(outcome.unmet.begin(), outcome.unmet.end());
     for (const auto& [step, state] : outcome.states)
       if (const auto wanted = outcome_.states.find(step); wanted != outcome_.states.end())
         for (const auto& change : differences(wanted->second, state, harness_.scenario))
-          noise_->fields.emplace(change.object.kind, change.field);
+          noise_->fields.insert(noise_key(change));
   }
   return *noise_;
 }

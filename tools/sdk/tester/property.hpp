@@ -16,6 +16,8 @@ class Baseline {
   const Outcome& outcome() const { return outcome_; }
   // Plays the attempt, and returns what is wrong with it.
   std::optional<Finding> judge(const Attempt& attempt);
+  // Whether the last attempt has tested what it should. The API may refuse a generated object.
+  bool took_place() const { return took_place_; }
 
  private:
   // The fields that differ even between runs without faults: times, addresses, and values that
@@ -25,12 +27,17 @@ class Baseline {
     std::set<size_t> steps;                                // that may fail
   };
   const Noise& noise();
+  std::optional<Finding> judge_once(const Attempt& attempt);
+  std::optional<Finding> judge_twin(Attempt attempt, Outcome outcome);
   std::optional<Finding> compare(const Outcome& outcome);
+  std::optional<Finding> find_duplicate(const Outcome& outcome);
+  bool is_noise(const Difference& change, const Outcome& outcome);
 
   Harness& harness_;
   Attempt attempt_;
   Outcome outcome_;
   std::optional<Noise> noise_;
+  bool took_place_ = true;
 };
 
 struct Property {
@@ -53,6 +60,9 @@ std::optional<Finding> replay_backwards(Harness& harness, size_t count);
 // Repeats a sample of all calls in a random order, in a fresh process and in the old one. It waits
 // until `not_before`, so that a real clock shows another second than in the first calls.
 std::optional<Finding> replay_shuffled(Harness& harness, MonoTime not_before);
+
+// Repeats the calls that make keys and passwords, with the same seed and with another one.
+std::optional<Finding> find_predictable_secret(Harness& harness);
 
 // Explains Harness::contradiction, which must be set.
 Finding explain_contradiction(Harness& harness);

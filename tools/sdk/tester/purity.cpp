@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "schema/base/random.hpp"
+#include "schema/base/text.hpp"
 #include "tools/sdk/tester/state.hpp"
 
 namespace shoal::tester {
@@ -129,7 +130,8 @@ Finding explain(Harness& harness, ObservedCall one, ObservedCall other) {
 std::optional<Finding> replay(Harness& harness, Session& session, History history,
                               const std::vector<size_t>& order) {
   for (const size_t index : order) {
-    if (harness.time_left() < experiment_reserve) break;
+    harness.cut_short |= harness.time_left() < experiment_reserve;
+    if (harness.cut_short) break;
     const Call& call = harness.calls[index];
     auto again = session.replay(call);
     if (!again.ok()) {
@@ -152,6 +154,15 @@ std::optional<Finding> replay_afresh(Harness& harness, const std::vector<size_t>
   return session.ok() ? replay(harness, **session, {}, order) : finding_of(session.status());
 }
 
+// The field looks like "data.key of Secret a".
+bool names_credential(const std::string& field) {
+  const std::string key = to_lower(field.substr(0, field.find(' ')));
+  if (key.ends_with("id") || key.ends_with("name")) return false;
+  for (const char* word : {"key", "pass", "secret", "token", "private"})
+    if (key.find(word) != key.npos) return true;
+  return false;
+}
+
 }  // namespace
 
 std::optional<Finding> replay_backwards(Harness& harness, size_t count) {
@@ -171,6 +182,29 @@ std::optional<Finding> replay_shuffled(Harness& harness, MonoTime not_before) {
   if (!order.empty()) order.push_back(0);
   if (auto finding = replay_afresh(harness, order)) return finding;
   return replay(harness, *harness.session, history_before(harness, harness.calls.size()), order);
+}
+
+std::optional<Finding> find_predictable_secret(Harness& harness) {
+  std::set<std::string> checked;
+  for (const Call& call : harness.calls)
+    for (const auto& [field, value] : new_secrets(call)) {
+      // The first value and its successors may come from different code.
+      const std::string occasion = field + (call.request.children.empty() ? "" : " again");
+      if (!names_credential(field) || !checked.insert(occasion).second ||
+          scenario::ignores(harness.scenario, "Secret", field.substr(0, field.find(' '))))
+        continue;
+      Call reseeded = call;
+      reseeded.request.seed = ~call.request.seed;
+      const auto same = harness.session->replay(call);
+      const auto other = same.ok() ? harness.session->replay(reseeded) : same;
+      if (!other.ok()) return finding_of(other.status());
+      const std::string other_value = new_secrets(*other)[field];
+      if (new_secrets(*same)[field] == value && !other_value.empty() && other_value != value)
+        return Finding{Mistake::predictable_secret,
+                       field + " is the same whenever the seed is the same",
+                       {{"test", "calls: " + describe(call.request)}}};
+    }
+  return std::nullopt;
 }
 
 Finding explain_contradiction(Harness& harness) {

@@ -6,10 +6,11 @@
 namespace shoal::tester {
 
 Relay::Relay(Harness& harness, controllers::testing::World& world, ScriptedActors& actors,
-             Duration delay, Listener listener)
+             RealActors& real_actors, Duration delay, Listener listener)
     : harness_(harness),
       world_(world),
       actors_(actors),
+      real_actors_(real_actors),
       delay_(delay),
       listener_(std::move(listener)) {
   controllers::ExternalOptions options;
@@ -41,6 +42,11 @@ bool Relay::step() {
   } else if (auto message = actors_.next(now)) {
     link_->deliver({std::move(*message)}, {});
     listener_.actor_acted();
+  } else if (auto output = real_actors_.next()) {
+    link_->deliver({std::move(*output)}, {});
+    listener_.actor_acted();
+  } else if (!open_ && real_actors_.step()) {
+    listener_.actor_stepped();
   } else if (!open_ && !waiting_.empty() && waiting_.front().first <= now) {
     open_ = Call{std::move(waiting_.front().second)};
     waiting_.pop_front();
@@ -68,6 +74,7 @@ void Relay::take(external::ToProgram message) {
       abandon();
     }
     actors_.handle(message, now);
+    real_actors_.handle(message);
     world_.step_program_at(now + actor_delay);
     listener_.actor_acted();
   }

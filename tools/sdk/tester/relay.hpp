@@ -7,7 +7,7 @@
 
 #include "actors/controllers/runner/program_link.hpp"
 #include "actors/controllers/testing/world.hpp"
-#include "tools/sdk/tester/harness.hpp"
+#include "tools/sdk/tester/real_actors.hpp"
 #include "tools/sdk/tester/scripted_actors.hpp"
 
 namespace shoal::tester {
@@ -17,12 +17,13 @@ class Relay {
   struct Listener {
     std::function<void(const Call&)> decided;
     std::function<void()> actor_acted;
+    std::function<void()> actor_stepped;
     // The session has failed at this request. Nothing more is relayed.
     std::function<void(const external::Reconcile&, const Status&)> failed;
   };
   // Each reconcile waits for `delay` of simulated time.
   Relay(Harness& harness, controllers::testing::World& world, ScriptedActors& actors,
-        Duration delay, Listener listener);
+        RealActors& real_actors, Duration delay, Listener listener);
   ~Relay();
 
   controllers::ControllerReport report() const { return link_->report(); }
@@ -36,6 +37,7 @@ class Relay {
   Harness& harness_;
   controllers::testing::World& world_;
   ScriptedActors& actors_;
+  RealActors& real_actors_;
   Duration delay_;
   Listener listener_;
   std::deque<external::ToProgram> sent_;

@@ -10,7 +10,7 @@
 namespace shoal::tester {
 namespace {
 
-constexpr size_t story_head = 16, story_tail = 6;  // lines of a long story
+constexpr size_t story_head = 16, story_tail = 12;  // lines of a long story
 
 Story abridged(Story story) {
   if (story.size() <= story_head + story_tail + 2) return story;
@@ -41,9 +41,12 @@ std::string finding_text(const Verdict& verdict) {
     text += (failed ? "\nThe shortest story:\n" : "\nThe story so far:\n") +
             story_text(abridged(finding.story));
   text += "\nThe problem:\n" + indented(finding.problem);
-  if (finding.mistake != Mistake::bad_scenario)
-    text += (failed ? "\nThe probable cause:\n" : "\nThe remedy:\n") + indented(about.advice);
+  if (failed) text += "\nThe probable cause:\n" + indented(about.advice);
   return failed ? text + "\nTo repeat it:\n" + indented(verdict.repeat) : text;
+}
+
+bool is_incomplete(const Verdict& verdict) {
+  return verdict.finding && verdict.finding->mistake == Mistake::out_of_time;
 }
 
 double seconds_of(Duration duration) {
@@ -56,20 +59,24 @@ std::string as_text(const Verdict& verdict, const Options& options) {
   std::string text;
   if (options.verbose && !verdict.baseline_story.empty())
     text += "The run without faults:\n" + story_text(verdict.baseline_story) + "\n";
-  if (verdict.finding) return text + finding_text(verdict);
+  if (verdict.finding && !is_incomplete(verdict)) return text + finding_text(verdict);
   size_t runs = 0, planned = 0;
   for (const auto& tested : verdict.tested) {
-    text +=
-        fmt::format("{:<4} {:<15} {:>3} {:<5} {}\n", tested.runs > 0 ? "ok" : "-", tested.property,
-                    tested.runs, tested.runs == 1 ? "run" : "runs", tested.summary);
+    // The last check of `state` follows all runs.
+    const bool done =
+        tested.runs == tested.planned && !(verdict.finding && tested.property == "state");
+    text += fmt::format("{:<4} {:<15} {:>3} {:<5} {}\n", done && tested.runs > 0 ? "ok" : "-",
+                        tested.property, tested.runs, tested.runs == 1 ? "run" : "runs",
+                        tested.summary);
     runs += tested.runs;
     planned += tested.planned;
   }
   for (const auto& note : verdict.notes) text += "note: " + note + "\n";
-  if (runs < planned)
-    text +=
-        fmt::format("note: There was no time for {} more runs; raise --timeout to include them\n",
-                    planned - runs);
+  if (verdict.finding)
+    return text +
+           fmt::format("\nINCOMPLETE: the test ran out of time after {} of {} runs\n{}. {}\n", runs,
+                       std::max<size_t>(planned, 1), verdict.finding->problem,
+                       text_of(Mistake::out_of_time).advice);
   return text + fmt::format("\nPASSED: {}, {} {} with seed {} in {:.1f} s\n", verdict.controller,
                             runs, runs == 1 ? "run" : "runs", options.seed,
                             seconds_of(verdict.took));
@@ -80,6 +87,7 @@ std::string as_json(const Verdict& verdict, const Options& options) {
   json::Value out;
   out.set("result", !finding                           ? "passed"
                     : blames_program(finding->mistake) ? "failed"
+                    : is_incomplete(verdict)           ? "incomplete"
                                                        : "not-tested");
   out.set("controller", verdict.controller);
   out.set("seed", int64_t(options.seed));

@@ -6,6 +6,7 @@
 
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
+#include "tools/sdk/tester/checks.hpp"
 
 namespace shoal::tester {
 namespace {
@@ -17,6 +18,8 @@ constexpr Duration slot = 10s;
 constexpr Duration expect_within = 10s;
 // Limits the wait while only others are active, such as a pod that keeps restarting.
 constexpr Duration foreign_activity_max = 60s;
+// Limits the wait for the timers and the retries of real actors.
+constexpr Duration actor_activity_max = 15min;
 // The rounds of a burst. Each primary object adds to both limits.
 constexpr size_t rounds_alone_max = 100, rounds_max = 300, rounds_per_object = 10;
 // Changes each digit of a date and a time.
@@ -26,17 +29,28 @@ scenario::Object pattern_of(const external::Kind& kind) {
   return {json::Members{{"apiVersion", kind.api_version}, {"kind", kind.kind}}};
 }
 
+}  // namespace
+
 std::string failure_text(const controllers::FailingObject& failing, const std::string& kind) {
   return fmt::format("The reconcile of {} {} fails ({}): {}", kind, failing.name, failing.reason,
                      trim(failing.message));
 }
 
-}  // namespace
-
 Outcome play(Harness& harness, const Attempt& attempt) {
   if (const Status revived = harness.revive(); !revived.ok())
     return {.finding = finding_of(revived)};
-  return Run(harness, attempt).play();
+  if (harness.fake) {
+    if (const Status reset = harness.fake->reset(); !reset.ok())
+      return {.finding = Finding{Mistake::bad_scenario, reset.message()}};
+    if (!harness.reuses_actor_session) harness.actor_session.reset();
+  }
+  Outcome outcome = Run(harness, attempt).play();
+  // A client's pool of connections would not survive the restart of the fake.
+  if (harness.fake && harness.scenario.outside->reset.empty() &&
+      harness.fake->proxy().has_connections())
+    harness.actor_session.reset();
+  harness.cut_short |= outcome.finding && outcome.finding->mistake == Mistake::out_of_time;
+  return outcome;
 }
 
 Run::Run(Harness& harness, const Attempt& attempt)
@@ -47,7 +61,9 @@ Run::Run(Harness& harness, const Attempt& attempt)
                 "system:serviceaccount:" + harness.spec.serviceAccount.namespace_ + ":" +
                     harness.spec.serviceAccount.name,
                 outcome_.story),
-      actors_(harness.scenario, outcome_.story) {
+      actors_(harness.scenario, outcome_.story),
+      real_actors_(harness, cluster_.world(), outcome_.story, attempt.call_fault, attempt.variation,
+                   std::bind_front(&Run::fail, this)) {
   auto& world = cluster_.world();
   world.clock().advance(attempt.variation * variation_shift);
   if (attempt.trial.faults) world.set_faults(attempt.trial.faults(world));
@@ -58,6 +74,8 @@ Run::Run(Harness& harness, const Attempt& attempt)
 }
 
 Outcome Run::play() && {
+  first_resources_ = real_actors_.resources();
+  if (attempt_.generated) tell("test", "changes the scenario: " + attempt_.generated->text());
   if (const Status installed = install(); !installed.ok())
     fail(Mistake::bad_scenario, installed.message());
   start_program();
@@ -69,17 +87,41 @@ Outcome Run::play() && {
     fail(Mistake::bad_scenario, "No step creates a " + harness_.description.primary.kind +
                                     ", so the program is never called");
   outcome_.follows_time = recorder_.timer_has_written();
-  if (!over()) {
-    if (attempt_.ending == Ending::deletion) check_deletion();
-    if (attempt_.ending == Ending::rest) check_rest();
-    if (attempt_.ending == Ending::exploration) explore();
-    if (attempt_.ending == Ending::replacement || attempt_.ending == Ending::slow_replacement)
-      replace_primaries(attempt_.ending == Ending::slow_replacement);
-  }
+  if (!over()) play_ending();
+  outcome_.outside = real_actors_.finish();
+  for (const auto& type : actors_.played_types())
+    harness_.notes.insert("The code of the actor " + type +
+                          " was not tested. It runs if the scenario has the section `outside`, and "
+                          "no rule for it under `actors`");
   relay_.reset();
   outcome_.proposals = recorder_.proposals();
   outcome_.notifications = cluster_.world().notifications();
   return std::move(outcome_);
+}
+
+void Run::play_ending() {
+  switch (attempt_.ending) {
+    case Ending::deletion:
+      return check_deletion();
+    case Ending::rest:
+      return check_rest();
+    case Ending::replacement:
+      return replace_primaries(false);
+    case Ending::slow_replacement:
+      return replace_primaries(true);
+    case Ending::exploration:
+      return explore();
+    case Ending::time:
+      return TimeCheck(*this).let_months_pass();
+    case Ending::twin:
+    case Ending::twin_elsewhere:
+      return TwinCheck(*this).play();
+    case Ending::generated:
+      InputCheck(*this).check(last_state);
+      delete_primaries(objects::Propagation::background);
+      settle();
+      return InputCheck(*this).check(last_state);
+  }
 }
 
 Status Run::install() {
@@ -99,6 +141,10 @@ Status Run::install() {
       settle();
     }
   }
+  for (const auto& [kind, resources] : first_resources_)
+    if (cluster_.name_of({json::Members{{"kind", kind}}}).ok())
+      return {Code::invalid, "outside: the cluster also has the kind " + kind +
+                                 "; choose another name, such as Outside" + kind};
   for (unsigned i = 0; i < attempt_.variation; ++i)
     cluster_.touch(stored_at(cluster_.view(), "/nodes/n1").name);
   return {};
@@ -112,11 +158,17 @@ void Run::start_program() {
     if (attempt_.deletes_at_outside_work && !deleted_early_ && !actors_.outside_work().empty())
       harness_.delete_early(objects::Propagation::background);
   };
+  listener.actor_stepped = [this] {
+    if (after_actor_step_) after_actor_step_();
+    if (attempt_.deletes_at_outside_work && !deleted_early_ && real_actors_.calls() > 0)
+      harness_.delete_early(objects::Propagation::background);
+  };
   listener.failed = [this](const external::Reconcile& request, const Status& error) {
     tell("test", "calls: " + describe(request));
     fail(finding_of(error).mistake, error.message());
   };
-  relay_.emplace(harness_, cluster_.world(), actors_, attempt_.variation % 2 * 1s, listener);
+  relay_.emplace(harness_, cluster_.world(), actors_, real_actors_, attempt_.variation % 2 * 1s,
+                 listener);
   recorder_.note_activity();
   settle();
   writes_before_steps_ = recorder_.writes().size();
@@ -128,6 +180,7 @@ void Run::decided(const Call& call) {
   ++calls_;
   outcome_.saw_refusals |= !call.request.refusals.empty();
   const ObjectId id = id_of(json::parse_or_null(call.request.object));
+  decisions_[id] = {cluster_.now(), call.decision};
   requeues_.erase(id);
   if (const uint64_t ms = call.decision.requeue_after_ms)
     requeues_[id] = std::min<uint64_t>(ms, 1ull << 40) * 1ms;
@@ -177,28 +230,43 @@ void Run::do_step(const scenario::Step& step) {
   expectation_met_ = false;
   recorder_.note_activity();
   if (const Status written = write(step); !written.ok()) {
+    if (attempt_.generated && !outcome_.refused) return;  // the step needs the original object
     outcome_.unmet.insert(step.number);
     // With faults, the step has worked before.
-    fail(attempt_.trial.faults ? Mistake::other_result : Mistake::bad_scenario,
+    fail(attempt_.trial.faults || attempt_.call_fault.call > 0 ? Mistake::other_result
+                                                               : Mistake::bad_scenario,
          fmt::format("Step {} fails: {}", step.number, written.message()));
     outcome_.finding->step = step.number;
   }
   if (!step.settle) return;
   settle();
+  // The recovery of an actor takes time, so what depends on that time must not be compared.
+  if (attempt_.variation > 2 && real_actors_.any_running()) wait(actor_activity_max);
   if (over() || deleted_early_) return;
   check_failing(false);
+  if (attempt_.generated) InputCheck(*this).check(step.number);
   if (attempt_.ending == Ending::deletion) keep_state(step.number);
 }
 
 void Run::keep_state(size_t step) {
   outcome_.states[step] = recorder_.state();
+  const Resources resources = real_actors_.resources();
+  outcome_.changed_resources |= !kind_with_loss(resources, first_resources_).empty();
+  outcome_.states[step].merge(state_of(resources));
   outcome_.story_lengths[step] = outcome_.story.size();
 }
 
 // The seed of a reconcile depends on the object's uid, which is therefore the same in all runs.
 Status Run::apply(const scenario::Object& object, size_t step) {
   const auto place = fmt::format("{} {} {}", harness_.seed, step, object.title());
-  SHOAL_TRY(cluster_.apply(object, std::hash<std::string>()(place)));
+  const auto& generated = attempt_.generated;
+  const bool replaced = generated && generated->step == step && generated->title == object.title();
+  if (replaced && generated->variant.path.empty()) return {};
+  const Status applied =
+      cluster_.apply(replaced ? scenario::Object{generated->variant.object} : object,
+                     std::hash<std::string>()(place));
+  outcome_.refused |= replaced && !applied.ok();
+  SHOAL_TRY(applied);
   applied_.insert(key_of(*cluster_.name_of(object)));
   return {};
 }
@@ -228,7 +296,9 @@ void Run::expect(const scenario::Step& step) {
   while (!over() && !deleted_early_) {
     why.clear();
     for (const auto& pattern : step.objects) {
-      const auto found = cluster_.list(pattern);
+      const bool outside = first_resources_.contains(pattern.kind());
+      auto found = outside ? real_actors_.resources()[pattern.kind()] : cluster_.list(pattern);
+      for (size_t i = 0; outside && i < found->size(); ++i) (*found)[i].set("kind", pattern.kind());
       if (!found.ok())
         return fail(Mistake::bad_scenario,
                     fmt::format("Step {}: {}", step.number, found.status().message()));
@@ -243,6 +313,7 @@ void Run::expect(const scenario::Step& step) {
   if (attempt_.variation > 0) return;
   // These are the likely causes.
   check_failing(true);
+  TimeCheck(*this).check_timers();
   if (step.count && *step.count == 0) {
     wait_for_finalizers();
     check_finalizers();
@@ -258,10 +329,14 @@ void Run::expect(const scenario::Step& step) {
 
 // A later step may remove the cause of an error. A scenario may also expect the effect of one.
 void Run::check_failing(bool final) {
+  if (attempt_.generated) return;
   for (const auto& failing : relay_->report().failing) {
     const std::string text = failure_text(failing, harness_.description.primary.kind);
     if (failing.reason == "InvalidDecision") return fail(Mistake::nonsense, text);
-    const bool expected = failing.reason == "ProgramFailed" && expectation_met_;
+    // An actor that has recovered counts as failed until it reports, which it may never do.
+    if (failing.reason == "ActorFailed" && !real_actors_.any_failing()) continue;
+    const bool expected =
+        expectation_met_ && (failing.reason == "ProgramFailed" || failing.reason == "ActorFailed");
     if (failing.reason == "Forbidden" || (final && !expected))
       return fail(Mistake::failing_reconcile, text);
   }
@@ -270,8 +345,15 @@ void Run::check_failing(bool final) {
 void Run::settle() {
   auto& world = cluster_.world();
   const MonoTime began = cluster_.now();
-  while (!over() && cluster_.now() - recorder_.active_at() < quiet &&
-         cluster_.now() - std::max(began, recorder_.wrote_at()) < foreign_activity_max) {
+  MonoTime actors_busy_at = began;
+  while (!over()) {
+    const MonoTime now = cluster_.now();
+    const bool actors_busy = real_actors_.is_busy() && now - began < actor_activity_max;
+    if (actors_busy) actors_busy_at = now;
+    const bool active = now - recorder_.active_at() < quiet &&
+                        now - std::max(actors_busy_at, recorder_.wrote_at()) < foreign_activity_max;
+    const bool awaits_report = actors_busy_at > began && now - actors_busy_at < quiet;
+    if (!active && !actors_busy && !awaits_report) break;
     world.run_for(1s);
     if (world.is_behind()) recorder_.note_activity();
     if (harness_.time_left() < 0s)

@@ -2,6 +2,7 @@
 // Run plays steps of a scenario once, in a new World, and checks what can be seen in a single run.
 
 #include "actors/controllers/testing/trials.hpp"
+#include "tools/sdk/tester/generate.hpp"
 #include "tools/sdk/tester/relay.hpp"
 #include "tools/sdk/tester/write_recorder.hpp"
 
@@ -16,6 +17,18 @@ enum class Ending : uint8_t {
   replacement,       // the primary objects are deleted, and created again at once
   slow_replacement,  // the same, after their dependents are gone
   exploration,       // all fields are changed, only to collect calls with other inputs
+  time,              // months pass; work that becomes due must have a timer
+  twin,              // a copy of a primary object comes and goes
+  twin_elsewhere,    // the same, with the same name in another namespace
+  generated,         // a deletion in which only the errors of the program count
+};
+
+// Replaces an object of the scenario. Without a path, the object does not exist at all.
+struct Generated {
+  size_t step = 0;  // 0: `given`
+  std::string title;
+  Variant variant = {};
+  std::string text() const;  // "Secret a without data"
 };
 
 struct Attempt {
@@ -26,6 +39,15 @@ struct Attempt {
   // goes on after unmet expectations.
   unsigned variation = 0;
   bool deletes_at_outside_work = false;  // as soon as an actor has created something
+  CallFault call_fault = {};
+  std::optional<Generated> generated = {};
+  std::optional<size_t> twin_field = {};  // the position of a field in which the copy differs
+};
+
+struct TwinOutcome {
+  std::map<std::string, Finding> conflicts;  // by what the two objects share
+  size_t fields = 0;                         // in which the copy could differ
+  bool works = false;                        // the program has treated the copy like the original
 };
 
 struct Outcome {
@@ -39,10 +61,18 @@ struct Outcome {
   bool follows_time = false;  // a timer of the program has caused a write
   bool saw_refusals = false;  // in the input of a call
   std::vector<std::string> notes;
+  OutsideRecord outside;
+  bool changed_resources = false;  // their number
+  TwinOutcome twin;
+  bool refused = false;  // the API has refused the generated object or the copy
 };
 inline constexpr size_t last_state = SIZE_MAX;
 
 Outcome play(Harness& harness, const Attempt& attempt);
+
+std::string failure_text(const controllers::FailingObject& failing, const std::string& kind);
+// Returns the object as its user would write it.
+json::Value as_written(json::Value tree);
 
 class Run {
  public:
@@ -50,9 +80,14 @@ class Run {
   Outcome play() &&;
 
  private:
+  friend class InputCheck;
+  friend class TimeCheck;
+  friend class TwinCheck;
+
   // run.cpp: the steps
   Status install();
   void start_program();
+  void play_ending();
   void decided(const Call& call);
   void check_burst();
   void do_step(const scenario::Step& step);
@@ -76,6 +111,7 @@ class Run {
   bool is_kept(const Stored& object) const;
   void check_finalizers();
   void check_leftovers();
+  void check_outside_leftovers();
 
   // run_endings.cpp
   void check_rest();
@@ -91,13 +127,22 @@ class Run {
   Cluster cluster_;
   WriteRecorder recorder_;
   ScriptedActors actors_;
+  RealActors real_actors_;
   std::optional<Relay> relay_;
+  Resources first_resources_;
+  std::function<void()> after_actor_step_;
+  struct Decided {
+    MonoTime at;
+    external::Decision decision;
+  };
+  std::map<ObjectId, Decided> decisions_;  // the last one for each object
 
   std::set<std::string> applied_;  // the keys of the scenario's objects
   size_t writes_before_steps_ = 0;
   std::map<ObjectId, Duration> requeues_;  // of the last decisions that have asked for one
   size_t calls_ = 0;
   bool asked_for_finalizer_ = false, deleted_early_ = false, orphaned_ = false;
+  bool noted_generated_ = false;
   bool expectation_met_ = false;  // since the last write
   // The reconciles that have followed writes of the program, since the cluster was last at rest.
   struct Burst {

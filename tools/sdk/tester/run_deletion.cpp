@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "schema/base/json/lookup.hpp"
+#include "schema/base/json/writer.hpp"
 #include "tools/sdk/tester/run.hpp"
 
 namespace shoal::tester {
@@ -137,6 +138,21 @@ void Run::check_finalizers() {
   }
 }
 
+void Run::check_outside_leftovers() {
+  for (const auto& [kind, all] : real_actors_.resources()) {
+    const json::Array& first = first_resources_[kind];
+    for (const auto& one : all) {
+      bool kept = all.size() <= first.size() || std::ranges::count(first, one) > 0;
+      for (const auto& pattern : harness_.scenario.keeps)
+        kept |= pattern.kind() == kind && scenario::mismatch(pattern, one).empty();
+      if (kept) continue;
+      return fail(Mistake::outside_leak, fmt::format("The {} is gone, but this {} still exists: {}",
+                                                     harness_.description.primary.kind, kind,
+                                                     shortened(json::print(one), 200)));
+    }
+  }
+}
+
 void Run::check_leftovers() {
   if (orphaned_) return;
   const auto& writes = recorder_.writes();
@@ -149,6 +165,7 @@ void Run::check_leftovers() {
                   fmt::format("{} has no owner, and still exists after the {} is gone",
                               writes[i].object.title(), harness_.description.primary.kind));
   }
+  check_outside_leftovers();
   if (!actors_.outside_work().empty())
     return fail(Mistake::finalizer_missing,
                 fmt::format("The {} is gone, but no actor has removed what {} created outside the "

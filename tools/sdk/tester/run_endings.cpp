@@ -20,7 +20,8 @@ constexpr int timer_periods_max = 40;
 constexpr size_t explored_fields_max = 40;  // of one object
 constexpr size_t explored_objects_max = 6;
 
-// Returns the object as its user would write it.
+}  // namespace
+
 json::Value as_written(json::Value tree) {
   tree.erase("status");
   json::Value metadata;
@@ -30,8 +31,6 @@ json::Value as_written(json::Value tree) {
   return tree;
 }
 
-}  // namespace
-
 void Run::check_rest() {
   Duration period = Duration::max();
   for (const auto& primary : cluster_.primaries())
@@ -40,8 +39,9 @@ void Run::check_rest() {
   // Each is a little longer than a unit in which programs write times.
   for (const Duration gap : {Duration(1370ms), Duration(61370ms), Duration(1h + 1370ms)})
     if (!over() && gap < std::max<Duration>(period, 2s)) check_reconciles_at_rest(gap);
-  // Actors, which do not run here, may have a schedule that the status shows.
-  if (!over() && period < 1h && !actors_.any_running()) check_timers_at_rest(period);
+  // Actors may have a schedule that the status shows.
+  if (!over() && period < 1h && !actors_.any_running() && !real_actors_.any_running())
+    check_timers_at_rest(period);
 }
 
 void Run::check_reconciles_at_rest(Duration gap) {
@@ -61,8 +61,13 @@ void Run::check_reconciles_at_rest(Duration gap) {
       for (const auto& field : writes[i].fields)
         changes.insert("changes " + field + " of " + writes[i].object.title());
     }
+    // Reconciles in quick succession have not written, so this is a renewal.
+    const bool renews =
+        gap > 1min && std::ranges::any_of(changes, [](const std::string& change) {
+          return change.starts_with("changes data.") && change.find(" of Secret ") != change.npos;
+        });
     for (const auto& change : changes)
-      if (++counts[change] == reconciles_at_rest)
+      if (++counts[change] == reconciles_at_rest && !renews)
         return fail(change.starts_with("creates") ? Mistake::random_name : Mistake::never_settles,
                     "Each reconcile " + change + ", although only time has passed");
   }

@@ -9,6 +9,8 @@ using Outside = scenario::ActorRule::Outside;
 
 void ScriptedActors::handle(const external::ToProgram& message, MonoTime now) {
   if (const auto* start = std::get_if<external::StartActor>(&message)) {
+    if (scenario::runs_actors(scenario_, start->type)) return;
+    played_types_.insert(start->type);
     configure(running_[start->id] = {start->path, start->type}, start->config, start->config_number,
               now);
   } else if (const auto* change = std::get_if<external::ConfigureActor>(&message)) {

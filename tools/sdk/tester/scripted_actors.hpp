@@ -1,6 +1,6 @@
 #pragma once
 // ScriptedActors simulates the long-lived actors of a program according to the rules of the
-// scenario, because the real ones need the outside world. It tracks what they would leave there.
+// scenario, in place of the real ones. It tracks what they would leave in the outside world.
 
 #include <map>
 #include <set>
@@ -33,6 +33,7 @@ class ScriptedActors {
   const std::set<std::string>& outside_work() const { return outside_work_; }
   // The types of actors that have run without a rule that says what they do there.
   const std::set<std::string>& unexplained_types() const { return unexplained_types_; }
+  const std::set<std::string>& played_types() const { return played_types_; }
 
  private:
   struct Running {
@@ -52,7 +53,7 @@ class ScriptedActors {
   std::map<uint64_t, Running> running_;
   std::vector<uint64_t> stopped_;             // their ends are not reported yet
   std::map<std::string, SetReport> reports_;  // by path; they outlast restarts
-  std::set<std::string> outside_work_, unexplained_types_;
+  std::set<std::string> outside_work_, played_types_, unexplained_types_;
 };
 
 }  // namespace shoal::tester

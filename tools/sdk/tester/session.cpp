@@ -8,7 +8,6 @@
 #include <cstdio>
 
 #include "actors/controllers/external/framing.hpp"
-#include "schema/base/text.hpp"
 #include "schema/codec/mail/mail.hpp"
 #include "tools/sdk/project/describe.hpp"
 
@@ -16,6 +15,7 @@ namespace shoal::tester {
 namespace {
 
 constexpr size_t output_bytes_max = 2000;
+constexpr size_t actor_answers_max = 10'000;  // in one step
 constexpr int output_poll_ms = 10;
 
 bool same_read(const external::Read& a, const external::Read& b) {
@@ -35,8 +35,10 @@ Result<std::unique_ptr<Session>> Session::start(const Launch& launch) {
   int ends[2];
   if (::pipe2(ends, O_CLOEXEC) != 0) return Status(Code::internal, "cannot create a pipe");
   std::unique_ptr<Session> session(new Session(launch));
-  auto process = project::Process::start(
-      launch.program, {.session = true, .stdout_fd = ends[1], .stderr_fd = ends[1]});
+  auto process = project::Process::start(launch.program, {.session = true,
+                                                          .environment = launch.environment,
+                                                          .stdout_fd = ends[1],
+                                                          .stderr_fd = ends[1]});
   ::close(ends[1]);
   // A child of the program may keep the pipe open, so the thread does not rely on its end.
   session->reader_ = std::jthread([self = session.get(), fd = ends[0]](std::stop_token stop) {
@@ -70,17 +72,16 @@ void Session::keep_output(int fd) {
 Status Session::explained(const Status& error) {
   process_->stop({});
   reader_ = {};
-  std::string message = error.message();
-  if (!trim(output_).empty()) {
-    message += ". Its last output:";
-    for (const auto line : split_at(trim(output_), '\n')) message += "\n| " + shortened(line, 200);
-  }
-  return {error.code(), message};
+  if (error.code() == Code::timeout && system_clock().mono() >= launch_.deadline)
+    return {Code::too_many_requests, "The time is up while the test waits for the program"};
+  return {error.code(), with_output(error.message(), output_)};
 }
 
 Result<external::Description> Session::greet() {
   if (description_) return *description_;
-  auto hello = project::read_hello(*process_, launch_.program, launch_.answer_timeout);
+  auto hello = project::read_hello(
+      *process_, launch_.program,
+      std::min<Duration>(launch_.answer_timeout, launch_.deadline - system_clock().mono()));
   if (!hello.ok()) {
     const bool silent = hello.status().code() == Code::timeout;
     const Code code = silent              ? Code::timeout
@@ -92,17 +93,44 @@ Result<external::Description> Session::greet() {
       external::protocol_version, "n1", {}, external::message_bytes_max};
   // The first reconcile notices if the program has ended meanwhile.
   for (const auto& message : {external::ToProgram(welcome), external::ToProgram(external::Lead{1})})
-    (void)process_->send(mail::encode(message).bytes.view(), launch_.answer_timeout);
+    (void)send(message);
   description_ = std::move(hello->description);
   return *description_;
 }
 
+Status Session::send(const external::ToProgram& message) {
+  return process_->send(mail::encode(message).bytes.view(), launch_.answer_timeout);
+}
+
+Result<external::FromProgram> Session::receive() {
+  const Duration left = std::min(deadline_, launch_.deadline) - system_clock().mono();
+  auto bytes = left > 0s ? process_->receive(left) : Status(Code::timeout, "");
+  return bytes.ok() ? mail::decode<external::FromProgram>(*bytes) : bytes.status();
+}
+
+Result<std::vector<external::FromProgram>> Session::run_actor(const external::ToProgram& message,
+                                                              uint64_t id,
+                                                              const std::string& path) {
+  deadline_ = system_clock().mono() + launch_.answer_timeout;
+  std::vector<external::FromProgram> answers;
+  Status status = send(message);
+  while (status.ok() && answers.size() < actor_answers_max) {
+    auto got = receive();
+    status = got.status();
+    if (!got.ok()) break;
+    answers.push_back(*got);
+    const auto* idle = std::get_if<external::ActorIdle>(&*got);
+    const auto* ended = std::get_if<external::ActorEnded>(&*got);
+    if ((idle && idle->id == id) || (ended && ended->id == id)) return answers;
+  }
+  return failed_in("a handler of the actor " + path,
+                   status.ok() ? Status(Code::invalid, "an actor sends without end") : status);
+}
+
 Result<Session::Answer> Session::ask(const external::ToProgram& message) {
-  const auto left = [&] { return deadline_ - system_clock().mono(); };
-  Status status = process_->send(mail::encode(message).bytes.view(), launch_.answer_timeout);
+  Status status = send(message);
   while (status.ok()) {
-    auto bytes = left() > 0s ? process_->receive(left()) : Status(Code::timeout, "");
-    auto got = bytes.ok() ? mail::decode<external::FromProgram>(*bytes) : bytes.status();
+    auto got = receive();
     status = got.status();
     if (!got.ok()) break;
     auto* read = std::get_if<external::Read>(&*got);
@@ -112,14 +140,17 @@ Result<Session::Answer> Session::ask(const external::ToProgram& message) {
       return read ? Answer(std::move(*read)) : Answer(std::move(*decision));
     status = {Code::invalid, "it answers a reconcile that is not open"};
   }
+  return failed_in("a reconcile", status);
+}
+
+Status Session::failed_in(const std::string& work, const Status& status) {
   if (status.code() == Code::timeout)
-    return explained(
-        {Code::timeout, fmt::format("The program has not finished a reconcile in {:g} s",
-                                    double(launch_.answer_timeout / 1ms) / 1000)});
+    return explained({Code::timeout, fmt::format("The program has not finished {} in {:g} s", work,
+                                                 double(launch_.answer_timeout / 1ms) / 1000)});
   if (status.code() == Code::unavailable)
-    return explained({Code::unavailable, "The program " +
-                                             process_->ended(1s).value_or("closed its session") +
-                                             " during a reconcile"});
+    return explained(
+        {Code::unavailable,
+         "The program " + process_->ended(1s).value_or("closed its session") + " during " + work});
   return explained({Code::invalid, "The program has sent a bad message: " + status.message()});
 }
 
@@ -157,9 +188,10 @@ Result<Call> Session::replay(const Call& call) {
 }
 
 Finding finding_of(const Status& error) {
-  return {error.code() == Code::timeout       ? Mistake::hang
-          : error.code() == Code::unavailable ? Mistake::crash
-                                              : Mistake::nonsense,
+  return {error.code() == Code::timeout             ? Mistake::hang
+          : error.code() == Code::unavailable       ? Mistake::crash
+          : error.code() == Code::too_many_requests ? Mistake::out_of_time
+                                                    : Mistake::nonsense,
           error.message()};
 }
 

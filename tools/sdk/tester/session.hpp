@@ -23,12 +23,14 @@ struct Call {
 
 struct Launch {
   project::Program program;
-  Duration answer_timeout{};  // for the start, and for each reconcile
-  bool verbose = false;       // passes the program's output on to stderr
+  Duration answer_timeout{};            // for the start, and for each reconcile
+  bool verbose = false;                 // passes the program's output on to stderr
+  MonoTime deadline = MonoTime::max();  // of the test; no wait goes beyond it
+  std::vector<std::string> environment = {};
 };
 
 // After an error, the session is of no further use. Code::timeout: the program hangs.
-// Code::unavailable: it has ended. Other codes: it has sent an invalid message.
+// Code::unavailable: it has ended. Code::too_many_requests: the time of the test is up. Other codes: it has sent an invalid message.
 class Session {
  public:
   // Does not wait for the program.
@@ -46,9 +48,17 @@ class Session {
   // Repeats a call. A read that the call did not make fails.
   Result<Call> replay(const Call& call);
 
+  pid_t pid() const { return process_->pid(); }
+  Status send(const external::ToProgram& message);
+  // Sends the message, and returns all answers up to the actor's `actorIdle` or `actorEnded`.
+  Result<std::vector<external::FromProgram>> run_actor(const external::ToProgram& message,
+                                                       uint64_t id, const std::string& path);
+
  private:
   explicit Session(Launch launch) : launch_(std::move(launch)) {}
   Result<Answer> ask(const external::ToProgram& message);
+  Result<external::FromProgram> receive();
+  Status failed_in(const std::string& work, const Status& status);
   Status explained(const Status& error);
   void keep_output(int fd);
 

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "actors/controllers/testing/notation.hpp"
+#include "schema/base/base64.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/codec/mail/mail.hpp"
@@ -32,14 +33,13 @@ State state_of(const Call& call) {
       state[id_of(child)].merge(fields_of(child));
     }
   }
-  if (const auto* plan = std::get_if<external::Plan>(&call.decision.outcome))
-    for (const auto& unit : plan->units)
-      for (const auto& operation : unit.operations) {
-        const auto object = json::parse_or_null(operation.object);
-        Fields& fields = state[id_of(object)];
-        fields.merge(fields_of(object));
-        if (operation.verb == external::Verb::delete_) fields["the deletion"] = "";
-      }
+  for (const auto& unit : units_of(call.decision))
+    for (const auto& operation : unit.operations) {
+      const auto object = json::parse_or_null(operation.object);
+      Fields& fields = state[id_of(object)];
+      fields.merge(fields_of(object));
+      if (operation.verb == external::Verb::delete_) fields["the deletion"] = "";
+    }
   for (const auto& actor : call.decision.actors) {
     json::Value wrapped;
     wrapped.set("type", actor.type);
@@ -47,18 +47,6 @@ State state_of(const Call& call) {
     state[{"actor", actor.name}] = fields_of(wrapped);
   }
   return state;
-}
-
-bool has_seen(const Call& call, const ObjectId& id) {
-  const auto is_it = [&](const std::string& text) {
-    const ObjectId seen = id_of(json::parse_or_null(text));
-    // A child may leave out its namespace.
-    return seen.kind == id.kind && ("/" + seen.name).ends_with("/" + id.name);
-  };
-  return std::ranges::any_of(call.request.children, is_it) ||
-         std::ranges::any_of(call.reads, [&](const auto& read) {
-           return std::ranges::any_of(read.second.items, is_it);
-         });
 }
 
 std::string decision_text(const Difference& difference, const std::optional<std::string>& value) {
@@ -70,6 +58,34 @@ std::string decision_text(const Difference& difference, const std::optional<std:
 }
 
 }  // namespace
+
+std::span<const external::Unit> units_of(const external::Decision& decision) {
+  if (const auto* desired = std::get_if<external::Desired>(&decision.outcome))
+    return desired->units;
+  if (const auto* plan = std::get_if<external::Plan>(&decision.outcome)) return plan->units;
+  return {};
+}
+
+Fields new_secrets(const Call& call) {
+  Fields found;
+  for (const auto& [id, fields] : state_of(call))
+    for (const auto& [path, value] : fields)
+      if (id.kind == "Secret" && (path.starts_with("data.") || path.starts_with("stringData.")))
+        found[path + " of " + id.title()] = value;
+  if (found.empty()) return found;
+  auto inputs = call.request.children;
+  inputs.push_back(call.request.object);
+  for (const auto& [read, objects] : call.reads)
+    inputs.insert(inputs.end(), objects.items.begin(), objects.items.end());
+  std::set<std::string> known;
+  for (const auto& input : inputs)
+    for (const auto& [path, value] : fields_of(json::parse_or_null(input)))
+      known.insert({value, encode_base64(value)});
+  std::erase_if(found, [&](const auto& one) {
+    return known.contains(one.second) || known.contains(encode_base64(one.second));
+  });
+  return found;
+}
 
 ObjectId id_of(const json::Value& object) {
   const scenario::Object named{json::Members{{"metadata", json::at(object, "metadata")}}};
@@ -123,11 +139,8 @@ std::optional<Disagreement> disagreement(const Call& left, const Call& right,
           one.object.kind == other.object.kind)
         return Disagreement{true, decision_text(one, one.left), decision_text(other, other.right)};
   // A new password must be unpredictable, and other objects may contain its hash.
-  const bool makes_secret = std::ranges::any_of(all, [&](const Difference& one) {
-    return one.object.kind == "Secret" && one.left && one.right && !has_seen(left, one.object) &&
-           (one.field.starts_with("data.") || one.field.starts_with("stringData."));
-  });
-  if (makes_secret) return std::nullopt;
+  const Fields secrets = new_secrets(left), other_secrets = new_secrets(right);
+  if (secrets.size() == other_secrets.size() && secrets != other_secrets) return std::nullopt;
   // An error or another read is the cause of the other differences.
   const auto cause = std::ranges::find_if(all, [](const Difference& one) {
     return one.field == "an error" || one.field.starts_with("a read of ");

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,11 @@ using State = std::map<ObjectId, Fields>;
 ObjectId id_of(const json::Value& object);
 Fields fields_of(const json::Value& object);
 
+std::span<const external::Unit> units_of(const external::Decision& decision);
+// Returns the values that the decision puts into Secrets, except those that its inputs contain.
+// The keys look like "data.key of Secret a".
+Fields new_secrets(const Call& call);
+
 struct Difference {
   ObjectId object;
   std::string field;                       // empty: only one state has the object
@@ -33,7 +39,7 @@ std::vector<Difference> differences(const State& left, const State& right,
                                     const scenario::Scenario& scenario);
 
 // Compares two decisions for the same input. Events, the text of an error and the time of the next
-// reconcile do not count. Neither does the content of a Secret that does not exist yet.
+// reconcile do not count. Decisions that put different new values into a Secret always agree.
 struct Disagreement {
   bool of_names = false;    // they ask for objects of the same kind under different names
   std::string left, right;  // "asks for ConfigMap a"

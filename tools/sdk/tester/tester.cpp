@@ -9,11 +9,11 @@
 namespace shoal::tester {
 namespace {
 
-// Shares of the timeout, in percent.
-constexpr int answer_timeout_share = 50;  // for one answer of the program
-constexpr int search_share = 60;          // new runs begin until then
-constexpr int shrink_share = 80;
-constexpr int deadline_share = 90;  // runs are cut off
+// One answer of the program may take this part of the timeout, and so may the search for a shorter
+// story.
+constexpr int timeout_parts = 12;
+constexpr Duration answer_timeout_min = 5s;
+constexpr Duration exit_reserve = 300ms;
 
 // Decides whether fewer steps still show a finding.
 class Shrinker {
@@ -42,11 +42,11 @@ class Shrinker {
   }
 
  private:
-  bool has_time() const { return system_clock().mono() < until_; }
+  bool has_time() const { return system_clock().mono() < until_ && !harness_.cut_short; }
 
   // A reconcile may fail for another reason once a step is missing.
   bool accept(const std::optional<Finding>& found) {
-    if (!found || found->mistake != best_.mistake) return false;
+    if (!found || harness_.cut_short || found->mistake != best_.mistake) return false;
     if (found->mistake == Mistake::failing_reconcile && found->problem != best_.problem)
       return false;
     if (found->story.size() <= best_.story.size()) best_ = *found;
@@ -70,8 +70,8 @@ class Shrinker {
 
 class Search {
  public:
-  Search(Harness& harness, const Options& options, MonoTime began, Verdict& verdict)
-      : harness_(harness), options_(options), began_(began), verdict_(verdict) {}
+  Search(Harness& harness, const Options& options, Verdict& verdict)
+      : harness_(harness), options_(options), verdict_(verdict) {}
 
   void run() {
     Baseline baseline(harness_, harness_.scenario.steps);
@@ -84,32 +84,53 @@ class Search {
           "and the deletion, and their objects are not compared");
     plan(baseline);
     if (conclude(properties().front(), baseline.outcome().finding)) return;
+    if (conclude(properties().front(), check_use_of_fake(baseline))) return;
     // The properties take turns, so that each gets its share if the time is short.
-    for (size_t round = 0, left = 1; left > 0; ++round) {
-      left = 0;
-      for (size_t i = 0; i < chosen_.size(); ++i) {
-        const auto& [property, attempts] = chosen_[i];
-        if (round >= attempts.size() || system_clock().mono() > at(search_share)) continue;
-        ++left;
-        auto finding = baseline.judge(attempts[round]);
-        if (finding && finding->mistake == Mistake::out_of_time) continue;
-        ++verdict_.tested[i].runs;
-        if (conclude(*property, std::move(finding))) return;
-        if (property->name == "state" && impure(replay_backwards(harness_, harness_.calls.size())))
-          return;
-      }
-    }
-    if (is_chosen("state") && harness_.session) impure(replay_shuffled(harness_, first_calls + 1s));
-    for (const auto& tested : verdict_.tested)
-      if (!verdict_.finding && tested.runs == 0 && tested.planned > 0)
-        verdict_.finding =
-            Finding{Mistake::out_of_time, "There was no time to test " + tested.property};
+    size_t rounds = 0;
+    for (const auto& [property, attempts] : chosen_) rounds = std::max(rounds, attempts.size());
+    for (size_t round = 0; round < rounds; ++round)
+      for (size_t i = 0; i < chosen_.size(); ++i)
+        if (round < chosen_[i].second.size() && run_one(baseline, i, round)) return;
+    if (is_chosen("state") && harness_.session && !impure(find_predictable_secret(harness_)))
+      impure(replay_shuffled(harness_, first_calls + 1s));
   }
 
  private:
-  MonoTime at(int share) const { return began_ + options_.timeout * share / 100; }
+  // Returns whether the search is over.
+  bool run_one(Baseline& baseline, size_t position, size_t round) {
+    const auto& [property, attempts] = chosen_[position];
+    auto finding = baseline.judge(attempts[round]);
+    if (harness_.cut_short) return true;  // a further run might have explained the finding
+    Verdict::Tested& tested = verdict_.tested[position];
+    if (baseline.took_place() || finding) {
+      ++tested.runs;
+    } else {
+      --tested.planned;
+      if (attempts[round].call_fault.call > 0)
+        harness_.notes.insert("The calls of the actors vary, so some were not interrupted");
+    }
+    if (conclude(*property, std::move(finding))) return true;
+    return property->name == "state" && impure(replay_backwards(harness_, harness_.calls.size()));
+  }
+
+  std::optional<Finding> check_use_of_fake(const Baseline& baseline) {
+    const auto& outside = harness_.scenario.outside;
+    if (!outside) return std::nullopt;
+    if (!outside->command.empty() && baseline.outcome().outside.calls == 0)
+      return Finding{Mistake::bad_scenario,
+                     "No actor has called the fake outside system. Pass 127.0.0.1:$PORT to the "
+                     "program under `env`, and remove the rules under `actors`"};
+    if (!baseline.outcome().changed_resources)
+      harness_.notes.insert(
+          "No list under `outside.kinds` has changed its length, so duplicates and leaks were not "
+          "checked");
+    return std::nullopt;
+  }
+
   bool is_chosen(std::string_view name) const {
-    return options_.only.empty() || options_.only == name || name == "scenario";
+    if (name == "scenario" || name == options_.only) return true;
+    return options_.only.empty() && std::ranges::count(harness_.scenario.skip, name) == 0 &&
+           (name != "outside-calls" || !harness_.description.actor_types.empty());
   }
 
   void plan(const Baseline& baseline) {
@@ -118,7 +139,8 @@ class Search {
       const size_t baseline_runs = chosen_.empty() ? 1 : 0;
       chosen_.emplace_back(&property, property.attempts(baseline));
       verdict_.tested.push_back({std::string(property.name), std::string(property.summary),
-                                 baseline_runs, baseline_runs + chosen_.back().second.size()});
+                                 harness_.cut_short ? 0 : baseline_runs,
+                                 baseline_runs + chosen_.back().second.size()});
     }
   }
 
@@ -141,8 +163,10 @@ class Search {
     // Without some of the steps before it, any expectation fails.
     const Mistake mistake = finding->mistake;
     if (blames_program(mistake) && mistake != Mistake::hang &&
-        mistake != Mistake::unmet_expectation)
-      finding = Shrinker(harness_, property, std::move(*finding), at(shrink_share)).run();
+        mistake != Mistake::unmet_expectation && property.name != "inputs")
+      finding = Shrinker(harness_, property, std::move(*finding),
+                         system_clock().mono() + harness_.launch.answer_timeout)
+                    .run();
     verdict_.finding = std::move(finding);
     verdict_.failed_property = property.name;
     return true;
@@ -150,7 +174,6 @@ class Search {
 
   Harness& harness_;
   const Options& options_;
-  MonoTime began_;
   Verdict& verdict_;
   std::vector<std::pair<const Property*, std::vector<Attempt>>> chosen_;  // as Verdict::tested
 };
@@ -185,15 +208,26 @@ Result<Verdict> test(const Options& options) {
   SHOAL_ASSIGN(auto scenario,
                scenario::load(options.scenario.empty() ? program.folder + "/scenario.yaml"
                                                        : options.scenario));
-  Harness harness{
-      {std::move(program), options.timeout * answer_timeout_share / 100, options.verbose},
-      std::move(scenario),
-      options.seed,
-      began + options.timeout * deadline_share / 100};
+  names.erase(names.begin());
+  for (const auto& name : scenario.skip)
+    if (!std::ranges::count(names, name))
+      return Status(Code::bad_request, fmt::format("`skip` may list {}", fmt::join(names, ", ")));
+  const MonoTime deadline = began + options.timeout - exit_reserve;
+  const Duration answer_timeout = std::max(options.timeout / timeout_parts, answer_timeout_min);
+  Harness harness{{std::move(program), answer_timeout, options.verbose, deadline},
+                  std::move(scenario),
+                  options.seed,
+                  deadline};
   Verdict verdict;
   verdict.finding = harness.prepare();
   verdict.controller = harness.description.name;
-  if (!verdict.finding) Search(harness, options, began, verdict).run();
+  if (!verdict.finding) Search(harness, options, verdict).run();
+  if (!verdict.finding && harness.cut_short)
+    verdict.finding =
+        Finding{Mistake::out_of_time, "Nothing was found, but not all checks were made"};
+  verdict.notes.insert(verdict.notes.end(), harness.notes.begin(), harness.notes.end());
+  for (const auto& name : harness.scenario.skip)
+    if (options.only.empty()) verdict.notes.push_back("The scenario skips the property " + name);
   if (verdict.finding) verdict.repeat = repeat_command(options, verdict.failed_property);
   verdict.took = system_clock().mono() - began;
   return verdict;

@@ -8,7 +8,7 @@
 
 int main(int argc, char** argv) {
   using namespace shoal;
-  constexpr int exit_found = 1, exit_not_tested = 2;
+  constexpr int exit_found = 1, exit_not_tested = 2, exit_incomplete = 3;
   const json::Value request = json::parse_or_null(argc == 2 ? argv[1] : "");
   if (!request.is_object()) {
     std::fputs("This program is a part of shoal. Run `shoal controller test --help`.\n", stderr);
@@ -28,5 +28,6 @@ int main(int argc, char** argv) {
   const bool as_json = json::at(request, "json") == json::Value(true);
   std::fputs((as_json ? tester::as_json : tester::as_text)(*verdict, options).c_str(), stdout);
   if (!verdict->finding) return 0;
+  if (verdict->finding->mistake == tester::Mistake::out_of_time) return exit_incomplete;
   return tester::blames_program(verdict->finding->mistake) ? exit_found : exit_not_tested;
 }

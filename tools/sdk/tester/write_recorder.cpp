@@ -95,6 +95,8 @@ void WriteRecorder::committed(const std::string& key, const objects::View& befor
     story_.push_back({"controller", fmt::format("changes {}{}{}", title, shown.empty() ? "" : ": ",
                                                 fmt::join(shown, ", "))});
   }
+  write.ignored =
+      old && next ? write.fields.empty() : scenario::ignores(scenario_, write.object.kind, "");
   writes_.push_back(std::move(write));
 }
 

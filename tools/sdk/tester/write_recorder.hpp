@@ -18,6 +18,7 @@ struct Write {
   ObjectId object;
   bool creates = false;
   std::vector<std::string> fields = {};  // that it has changed
+  bool ignored = false;                  // the scenario ignores all of it
 };
 
 class WriteRecorder {

@@ -23,6 +23,8 @@ constexpr size_t failed_runs_max = 5;
 
 Status check_usable(const scenario::Scenario& scenario, const std::vector<Plan>& plans) {
   const auto refuse = [](const std::string& why) { return Status(Code::bad_request, why); };
+  if (scenario.outside || !scenario.skip.empty())
+    return refuse("the scenario has `outside` or `skip`, which are for `shoal controller test`");
   std::set<size_t> stages = {0};
   for (const auto& step : scenario.steps) {
     if (step.verb == scenario::Step::Verb::report || !scenario.actors.empty())

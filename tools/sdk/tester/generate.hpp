@@ -1,0 +1,19 @@
+#pragma once
+// Generates the objects that the author of a scenario has probably not thought of. Pure.
+
+#include "schema/base/json/value.hpp"
+
+namespace shoal::tester {
+
+struct Variant {
+  std::string path;   // of the field that differs from the original, such as spec.ports[0].name
+  json::Value value;  // of that field; null: it is missing
+  json::Value object;
+};
+
+// Returns copies of the object in which one field is missing, is empty, has its smallest value, or
+// has another value of its enumeration. Outer fields come first. `schema` is the openAPIV3Schema.
+// If it is null, only the fields that the object has are changed. The API may refuse a variant.
+std::vector<Variant> variants_of(const json::Value& object, const json::Value& schema);
+
+}  // namespace shoal::tester
