@@ -19,7 +19,7 @@ namespace shoal::decision {
 struct ReadBounds {
   size_t reads_max = 10'000;
   size_t visited_max = 20'000;   // objects, including those that a selector rejects
-  size_t bytes_max = 32u << 20;  // of JSON
+  size_t bytes_max = 24u << 20;  // of JSON
 };
 
 struct PrimaryObject {
