@@ -14,7 +14,7 @@ from pathlib import Path
 
 SHOAL = sys.argv.pop(1)
 HERE = Path(__file__).resolve().parent
-EXIT_CODES = {"passed": 0, "failed": 1, "not-tested": 2}
+EXIT_CODES = {"passed": 0, "failed": 1, "not-tested": 2, "incomplete": 3}
 
 
 class Case(unittest.TestCase):
@@ -46,7 +46,9 @@ class Case(unittest.TestCase):
         with self.subTest(variant):
             verdict = self.verdict(variant, *words)
             self.assertEqual(verdict["result"], "passed", verdict.get("finding"))
-            self.assertTrue(all(one["runs"] == one["planned"] > 0 for one in verdict["properties"]), verdict)
+            for one in verdict["properties"]:
+                self.assertEqual(one["runs"], one["planned"], one)
+                self.assertTrue(one["runs"] > 0 or one["name"] == "outside-calls", one)
 
     def edit_scenario(self, old, new):
         file = self.folder / "scenario.yaml"
@@ -70,6 +72,11 @@ class Plain(Case):
 
     def test_state_between_calls(self):
         self.finds("state_counter", "state-between-calls", "repeats the call")
+
+    def test_a_test_that_runs_out_of_time_does_not_pass(self):
+        done = self.shoal("hangs", "controller", "test", "./widget", timeout="2s")
+        self.assertEqual(done.returncode, 3, done.stdout)
+        self.assertIn("INCOMPLETE", done.stdout)
 
     def test_the_story_is_short_and_its_command_repeats_it(self):
         first = self.shoal("finalizer_kept", "controller", "test", "./widget", "--seed", "5")
@@ -112,7 +119,8 @@ class Subtle(Case):
 class Correct(Case):
     def test_no_alarm(self):
         variants = ("name_from_seed", "time_and_count_of_changes", "copies_what_the_server_chose", "password",
-                    "schedule", "polling", "grace_period", "unowned_object")
+                    "schedule", "polling", "grace_period", "unowned_object", "rotation", "fast_rotation",
+                    "rotation_by_polling", "name_from_spec", "refusal")
         for seed, variant in enumerate(variants):
             self.passes("correct_" + variant, "--seed", str(seed))
 
@@ -123,10 +131,94 @@ class Correct(Case):
 
     def test_the_examples_pass(self):
         sdk = HERE.parents[1] / "sdk/python"
-        for example in ("template", "examples/backup", "examples/redis-user"):
+        for example in ("template", "examples/backup", "examples/redis-user", "examples/bucket"):
             shutil.rmtree(self.folder)
             shutil.copytree(sdk / example, self.folder)
             self.passes(example)
+
+
+class Inputs(Case):
+    def test_generated_objects(self):
+        only = {"flags": ("--only", "inputs")}
+        self.finds("input_secret_is_empty", "unhandled-input", "KeyError", "Secret login without", **only)
+        self.finds("input_secret_is_absent", "unhandled-input", "no Secret login", **only)
+        self.finds("input_text_is_empty", "unhandled-input", "IndexError", **only)
+        self.finds("input_makes_invalid_child", "unhandled-input", "without spec.colour", **only)
+
+    def test_two_objects(self):
+        self.finds("name_fixed", "interference", "both ask for the child ConfigMap page")
+        self.finds("selector_fixed", "interference", "Deployment a also selects")
+        self.edit_scenario("actors:", "skip: [side-by-side]\nactors:")
+        self.passes("name_fixed")
+
+    def test_renewals(self):
+        for variant in ("absent", "absent_for_short_life", "only_at_renewal", "in_milliseconds"):
+            self.finds("timer_" + variant, "missing-timer")
+        self.finds("key_never_kept", "never-settles")
+        self.finds("key_from_seed", "predictable-secret", "data.key", flags=("--only", "state"))
+
+
+class Outside(Case):
+    """Plants mistakes in the example `bucket`."""
+    CREATE = 'call("POST", "/buckets", {"owner": owner})'
+    DELETE = """call("DELETE", f"/buckets/{bucket['id']}")"""
+    CONFIGURE = "    def configure(self) -> None:\n"
+
+    def plant(self, *replacements):
+        shutil.rmtree(self.folder)
+        shutil.copytree(HERE.parent / "python/examples/bucket", self.folder)
+        program = self.folder / "bucket.py"
+        for old, new in replacements:
+            self.assertIn(old, program.read_text())
+            program.write_text(program.read_text().replace(old, new))
+
+    def test_a_bucket_is_created_twice(self):
+        self.plant(("found[0] if found else ", ""))
+        self.finds("no lookup", "created-twice", "POST /buckets")
+        retry = "def retry(work):\n    try: return work()\n    except OSError: return work()\n"
+        self.plant((self.CREATE, f"retry(lambda: {self.CREATE})"), ("def call", retry + "def call"))
+        self.finds("blind retry", "created-twice", "the connection breaks", flags=("--only", "outside-calls"))
+        self.plant(('{"owner": owner}', '{"owner": ""}'), ('{"versioning"', '{"owner": owner, "versioning"'))
+        self.finds("tagged too late", "created-twice", "the program is killed")
+
+    def test_work_is_left_unfinished(self):
+        self.plant(('call("PATCH"', 'found or call("PATCH"'))
+        self.finds("", "other-result", "versioning")
+
+    def test_a_bucket_is_left_behind(self):
+        self.plant((self.DELETE, f"with contextlib.suppress(OSError): {self.DELETE}"), ("import os", "import os, contextlib"))
+        self.finds("error ignored", "outside-leak", flags=("--only", "outside-calls"))
+        self.plant(('"removed" not in report', '"removed" not in report and (not context.terminating or bool(bucket.status.id))'))
+        self.finds("relies on the status", "outside-leak")
+
+    def test_a_bucket_in_use_is_removed(self):
+        self.plant(("bucket.metadata.uid", "bucket.metadata.name"))
+        self.finds("no namespace", "interference", "twin/photos")
+        stop = "    def stop(self):\n        self.config['present'] = False\n        self.configure()\n"
+        self.plant((self.CONFIGURE, stop + self.CONFIGURE))
+        self.finds("cleans up in stop", "removed-at-stop")
+
+    def test_an_async_actor_with_timers_and_retries_passes(self):
+        self.plant((self.CONFIGURE, """
+    async def configure(self):
+        self.timer = getattr(self, "timer", None) or self.every(45, self.attempt)
+
+    async def attempt(self):
+        try:
+            self.work()
+        except OSError:
+            pass
+
+    def work(self):
+"""))
+        self.passes("")
+
+    def test_a_fake_that_is_broken_or_unused(self):
+        self.plant((self.CONFIGURE, self.CONFIGURE + "        return self.report({'removed': True})\n"))
+        self.edit_scenario("count: 1", "count: 0")
+        self.finds("unused", "bad-scenario", "No actor has called")
+        self.edit_scenario("cloud.py", "absent.py")
+        self.finds("broken", "bad-scenario", "absent.py")
 
 
 class BadInput(Case):
@@ -136,7 +228,7 @@ class BadInput(Case):
         self.finds("reads_without_permission", "failing-reconcile", "pods")
         self.finds("crashes", "crash", "exited with code 3", "last words")
         self.finds("no_such_function", "crash", "KeyError")
-        self.finds("hangs", "hang", timeout="4s")
+        self.finds("hangs", "hang", timeout="1m")
         self.finds("sends_garbage", "nonsense")
         self.finds("sends_too_much", "nonsense")
         self.finds("asks_for_nonsense", "nonsense")
@@ -145,6 +237,9 @@ class BadInput(Case):
         self.finds("actor_without_rule", "bad-scenario", "type: Ticker, outside: nothing")
         self.edit_scenario("text: two}}\n- expect", "txet: two}}\n- expect")
         self.finds("correct", "bad-scenario", "Step 2", "txet")
+
+    def test_runs_are_left_when_the_time_is_up(self):
+        self.assertEqual(self.verdict("correct_but_slow", timeout="5s")["result"], "incomplete")
 
     def test_command_lines(self):
         for words, message in ((["./nothing"], "nothing"), (["./widget", "--only", "luck"], "crashes"),

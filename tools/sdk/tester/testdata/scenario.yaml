@@ -1,3 +1,5 @@
+given:
+- {apiVersion: v1, kind: Secret, metadata: {name: login}, stringData: {user: alice}}
 steps:
 - apply: {apiVersion: example.com/v1, kind: Widget, metadata: {name: a}, spec: {text: one, colour: red}}
 - patch: {kind: Widget, metadata: {name: a}, spec: {text: two}}

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """Controllers for planted_test.py. The variable VARIANT names the function that reconciles."""
+import base64
+import functools
 import hashlib
 import itertools
 import os
@@ -20,7 +22,7 @@ MEMORY = {}
 
 class Account(shoal.Actor):
     def configure(self):
-        raise AssertionError("the test must not start actors")
+        raise AssertionError("the scenario plays this actor")
 
 
 class Ticker(Account):
@@ -57,6 +59,11 @@ def correct(widget, context):
     return Desired([page(widget)], {"note": widget.spec.text})
 
 
+def correct_but_slow(widget, context):
+    time.sleep(0.05)
+    return correct(widget, context)
+
+
 def correct_name_from_seed(widget, context):
     return Desired([page(widget, f"page-{context.random.randrange(10**9)}")])
 
@@ -76,15 +83,15 @@ def correct_copies_what_the_server_chose(widget, context):
 
 
 def correct_password(widget, context):
-    password = field(context.child(kinds.Secret, "password"), "data.password") or secrets.token_hex(8)
+    password = field(context.child(kinds.Secret, widget.metadata.name), "data.password") or secrets.token_hex(8)
     return Desired([page(widget, hash=hashlib.sha256(password.encode()).hexdigest()),
-                    kinds.Secret("password", data={"password": password})])
+                    kinds.Secret(widget.metadata.name, data={"password": password})])
 
 
 def correct_schedule(widget, context):
     due = seconds(context) // 300 * 300
     context.requeue_after(due + 300 - seconds(context))
-    return Desired([page(widget, f"copy-{due}")], {"count": due})
+    return Desired([page(widget, f"{widget.metadata.name}-{due}")], {"count": due})
 
 
 def correct_polling(widget, context):
@@ -220,6 +227,74 @@ def state_after_many_calls(widget, context):
     return Desired([page(widget)], {"note": "tired" if next(CALLS) > 100 else "awake"})
 
 
+# Keys that are renewed
+
+def rotation(widget, context, period_s=30 * 86400, make=secrets.token_bytes, delay=lambda left_s, renewed: left_s):
+    key, due = field(context.child(kinds.Secret, widget.metadata.name), "data.key"), stored(context, "count", 0)
+    if renewed := not key or seconds(context) >= due:
+        key, due = make(16), seconds(context) + period_s
+    if delay_s := delay(due - seconds(context), renewed):
+        context.requeue_after(delay_s)
+    return Desired([page(widget), kinds.Secret(widget.metadata.name, data={"key": key})], {"count": due})
+
+
+correct_rotation = rotation
+correct_fast_rotation = functools.partial(rotation, period_s=15)
+correct_rotation_by_polling = functools.partial(rotation, delay=lambda left_s, renewed: 3600)
+timer_absent = functools.partial(rotation, delay=lambda left_s, renewed: None)
+timer_absent_for_short_life = functools.partial(timer_absent, period_s=600)
+timer_only_at_renewal = functools.partial(rotation, delay=lambda left_s, renewed: renewed and left_s)
+timer_in_milliseconds = functools.partial(rotation, delay=lambda left_s, renewed: left_s * 1000)
+key_never_kept = functools.partial(rotation, period_s=0)
+
+
+def key_from_seed(widget, context):
+    return rotation(widget, context, make=context.random.randbytes)
+
+
+# Two objects, and other inputs
+
+def server(widget, labels):
+    name, pod = widget.metadata.name, {"containers": [{"name": "server", "image": "server"}]}
+    spec = {"selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod}}
+    return Desired([page(widget), kinds.Deployment(name, spec=spec)])
+
+
+def correct_name_from_spec(widget, context):
+    return Desired([page(widget, hashlib.sha256(widget.spec.colour.encode()).hexdigest()[:8])])
+
+
+def name_fixed(widget, context):
+    return Desired([page(widget, "page")])
+
+
+def selector_fixed(widget, context):
+    return server(widget, {"app": "widget"})
+
+
+def correct_refusal(widget, context):
+    if not field(context.get(kinds.Secret, "login"), "data.user"):
+        raise ValueError("the Secret has no user")
+    return correct(widget, context)
+
+
+def input_secret_is_empty(widget, context):
+    secret = context.get(kinds.Secret, "login")
+    return Desired([page(widget, user=base64.b64decode(secret["data"]["user"]).decode() if secret else "")])
+
+
+def input_secret_is_absent(widget, context):
+    return Desired([page(widget, type=context.get(kinds.Secret, "login")["type"])])
+
+
+def input_text_is_empty(widget, context):
+    return Desired([page(widget, initial=widget.spec.colour[0])])
+
+
+def input_makes_invalid_child(widget, context):
+    return Desired([page(widget, f"{widget.metadata.name}-{widget.spec.colour}")])
+
+
 # Other mistakes
 
 def relies_on_two_units(widget, context):
@@ -276,4 +351,5 @@ def asks_for_nonsense(widget, context):
 
 if __name__ == "__main__":
     shoal.Controller("widget", Widget, globals()[os.environ["VARIANT"]], actors=[Account, Ticker],
-                     children=[kinds.ConfigMap, kinds.Secret, kinds.Service], writes=[kinds.ConfigMap, Widget]).run()
+                     children=[kinds.ConfigMap, kinds.Secret, kinds.Service, kinds.Deployment],
+                     writes=[kinds.ConfigMap, Widget]).run()

@@ -10,6 +10,6 @@ steps:
 - expect: {kind: BackupSchedule, metadata: {name: photos}, status: {lastBackup: "2026-01-01T01:00:00Z"}}
 - delete: {kind: BackupSchedule, metadata: {name: photos}}
 - absent: {kind: BackupSchedule, metadata: {name: photos}}
-# The test does not start actors. This rule plays them. The archives stay on purpose, so there is no finalizer.
+# Without the section `outside`, the test starts no actors. This rule plays them. The archives stay on purpose, so there is no finalizer.
 actors:
 - {type: Archiver, report: {last: null}, outside: nothing}

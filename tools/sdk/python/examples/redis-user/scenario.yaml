@@ -16,7 +16,7 @@ steps:
 - expect: {kind: RedisUser, metadata: {name: alice}, status: {conditions: [{type: Ready, status: "True"}]}}
 - delete: {kind: RedisUser, metadata: {name: alice}}
 - absent: {kind: RedisUser, metadata: {name: alice}}
-# The test does not start actors. These rules play them.
+# Without the section `outside`, the test starts no actors. These rules play them.
 actors:
 - {type: Account, config: {rules: null}, report: {rules: null}, outside: removes}
 - {type: Account, report: {rules: $config.rules}, outside: creates}
