@@ -1,6 +1,6 @@
 # Controllers that run in their own processes, against local clusters.
 set(python ${PROJECT_SOURCE_DIR}/tools/sdk/with_python python3 -B)
-foreach(topic bad_input failover run)
+foreach(topic bad_input failover patterns run)
   add_test(NAME controller_${topic} COMMAND ${python} ${topic}_test.py $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(controller_${topic} PROPERTIES TIMEOUT 900)
@@ -28,4 +28,5 @@ add_test(NAME controller_examples CONFIGURATIONS Clients COMMAND ${python} examp
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(controller_examples PROPERTIES TIMEOUT 900)
 
+shoal_long_tests(controller_patterns)
 shoal_long_tests(controller_bad_input controller_failover controller_permissions controller_run controller_tutorial_cpp)

@@ -37,7 +37,7 @@ def reconcile(order, context):
         case "nonsense":
             return shoal.Desired([kinds.Secret(name, data=["not", "a", "map"])])
         case "huge":
-            return shoal.Desired([kinds.Secret(name, stringData={"key": "x" * 9_000_000})])
+            return shoal.Desired([kinds.Secret(name, stringData={"key": "x" * 17_000_000})])
         case "read-all":
             context.list(kinds.Pod, namespace="")
         case "endless":

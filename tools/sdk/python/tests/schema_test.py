@@ -1,4 +1,5 @@
 """Tests the classes and the CustomResourceDefinition that a schema gives."""
+import dataclasses
 import datetime
 import importlib
 import json
@@ -49,6 +50,22 @@ class SchemaTest(unittest.TestCase):
         sys.path.insert(0, str(folder))
         self.addCleanup(sys.path.remove, str(folder))
         return importlib.import_module(name)
+
+    def test_an_update_keeps_the_fields_that_the_class_does_not_know(self):
+        library = self.load(SHARED, "everything_schema").Library.from_json({
+            "metadata": {"name": "a", "generateName": "b"}, "new": 0, "status": {"visitors": 1, "new": 1},
+            "spec": {"tags": ["t"], "shelves": [{"name": name, "new": name} for name in "abc"]}})
+        _, second, third = library.spec.shelves
+        third.name = "d"
+        spec = dataclasses.replace(library.spec, tags=[], shelves=[third, dataclasses.replace(second, rows=7)])
+        plan = shoal.Plan()
+        plan.unit().update(dataclasses.replace(library, spec=spec, status=type(library.status)())).apply(library)
+        update, apply = shoal.Desired(plan=plan)._outcome()["desired"]["units"][0]["operations"]
+        sent = json.loads(update["object"])
+        self.assertEqual((sent["new"], sent["status"], sent["metadata"]["generateName"]), (0, {"new": 1}, "b"))
+        self.assertEqual([(each["name"], each["new"]) for each in sent["spec"]["shelves"]], [("d", "c"), ("b", "b")])
+        self.assertNotIn("tags", sent["spec"])
+        self.assertNotIn("new", apply["object"])
 
     def test_the_definitions_equal_those_of_the_cpp_sdk(self):
         goldens = sorted(SHARED.glob("*.crd.json"))

@@ -1,0 +1,102 @@
+"""The patterns of real operators: a Job that is replaced, an optional kind, and a reflector."""
+import base64
+import concurrent.futures
+
+import suite
+from harness.controllers import COLLECTIONS, Registered
+from harness.waiting import until
+
+SCHEMA = """@0xd3a1c0e5a3f29811;
+using Shoal = import "/shoal.capnp";
+struct Migration $Shoal.resource(group = "example.test") {
+  spec @0 :Spec;
+  status @1 :Status;
+  struct Spec { image @0 :Text; }
+  struct Status { image @0 :Text; }
+}
+"""
+MIGRATOR = """
+from migration_schema import Migration
+Monitor = shoal.Kind("example.test/v1", "Monitor")
+
+def reconcile(migration, context):
+    pod = {"restartPolicy": "Never", "containers": [{"name": "c", "image": migration.spec.image}]}
+    context.metric("migrations", 1, monitored=context.defined(Monitor))
+    return shoal.Desired([kinds.Job("job", spec={"template": {"spec": pod}}), Monitor("job")], {"image": migration.spec.image})
+
+shoal.Controller("migrator", Migration, reconcile, children=[kinds.Job, Monitor], replace=[kinds.Job], optional=[Monitor]).run()
+"""
+REFLECTOR = """
+def reconcile(secret, context):
+    plan, wanted = shoal.Plan(), context.selected and not context.terminating
+    for each in context.list(kinds.Namespace, labels="target"):
+        name, namespace = secret["metadata"]["name"], each["metadata"]["name"]
+        copy = context.get(kinds.Secret, name, namespace=namespace)
+        if wanted:
+            plan.unit().apply(kinds.Secret(name, namespace=namespace, labels={"copy": "yes"}, data=secret["data"]))
+        elif copy:
+            plan.unit().delete(copy)
+    return shoal.Desired(plan=plan, finalizer=wanted)
+
+shoal.Controller("reflector", kinds.Secret, reconcile, labels="reflect", reads=[kinds.Namespace], writes=[kinds.Secret]).run()
+"""
+
+
+class Patterns(suite.ControllerCase):
+    def start(self, source):
+        program = self.folder / "program.py"
+        program.write_text("#!/usr/bin/env python3\nimport shoal\nfrom shoal import kinds\n" + source)
+        program.chmod(0o755)
+        self.controller = Registered(self.cluster, program, self.folder)
+        self.addCleanup(self.controller.close)
+        self.controller.start("n1")
+        self.wait_for_status("it runs as described", lambda status: {"Running", "SameKinds"} <= {
+            each["reason"] for each in status["conditions"]})
+
+    def test_a_replaced_job_and_an_optional_kind(self):
+        (self.folder / "migration.capnp").write_text(SCHEMA)
+        self.start(MIGRATOR)
+        group = f"/apis/example.test/v1/namespaces/{self.name}"
+
+        def set_image(image, accept):
+            self.api.call("PATCH", group + "/migrations/m", {"spec": {"image": image}}, suite.MERGE)
+            until(f"the status follows '{image}'", lambda: self.api.get(group + "/migrations/m")["status"], accept)
+            job = self.api.get(f"/apis/batch/v1/namespaces/{self.name}/jobs/job")
+            return job["spec"]["template"]["spec"]["containers"][0]["image"]
+
+        def expect_metric(monitored):
+            line = f'controller_migrations{{controller="migrator",monitored="{monitored}"}} 1'
+            until(line, lambda: line in str(self.api.get("/metrics")))
+
+        self.api.call("POST", group + "/migrations", {"apiVersion": "example.test/v1", "kind": "Migration", "metadata": {"name": "m"}})
+        self.assertEqual(set_image("one", {"image": "one"}.__eq__), "one")
+        self.assertEqual(set_image("", lambda status: status["image"] == "one" and "Required" in status["conditions"][0]["message"]), "one")
+        self.assertEqual(set_image("two", {"image": "two"}.__eq__), "two")
+        expect_metric(False)
+        self.api.call("POST", COLLECTIONS["CustomResourceDefinition"], {"metadata": {"name": "monitors.example.test"}, "spec": {
+            "group": "example.test", "scope": "Namespaced", "names": {"kind": "Monitor", "plural": "monitors"},
+            "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}]}})
+        expect_metric(True)
+        self.api.get(group + "/monitors/job")
+
+    def test_a_reflector_for_2000_namespaces(self):
+        def create(number):
+            self.api.call("POST", "/api/v1/namespaces", {"metadata": {"name": f"target-{number}", "labels": {"target": "yes"}}})
+
+        def copies():
+            return len(self.api.get("/api/v1/secrets?labelSelector=copy")["items"])
+
+        with concurrent.futures.ThreadPoolExecutor(16) as pool:
+            list(pool.map(create, range(2000)))
+        self.start(REFLECTOR)
+        self.api.call("POST", self.core + "/secrets", {"metadata": {"name": "tls", "labels": {"reflect": "yes"}},
+                                                       "data": {"chain": base64.b64encode(bytes(4000)).decode()}})
+        until("each namespace has a copy", copies, lambda count: count == 2000, every_s=1)
+        self.api.call("PATCH", self.core + "/secrets/tls", {"metadata": {"labels": None}}, suite.MERGE)
+        until("the finalizer is removed", lambda: "finalizers" not in self.api.get(self.core + "/secrets/tls")["metadata"], every_s=0.2)
+        self.assertEqual(copies(), 0)
+        self.assertLess(self.controller.status()["reconciles"], 20)
+
+
+if __name__ == "__main__":
+    suite.main(1)
