@@ -1,6 +1,5 @@
 """The patterns of real operators: a Job that is replaced, an optional kind, and a reflector."""
 import base64
-import concurrent.futures
 
 import suite
 from harness.controllers import COLLECTIONS, Registered
@@ -66,7 +65,7 @@ class Patterns(suite.ControllerCase):
 
         def expect_metric(monitored):
             line = f'controller_migrations{{controller="migrator",monitored="{monitored}"}} 1'
-            until(line, lambda: line in str(self.api.get("/metrics")))
+            until(line, lambda: line in self.api.get("/metrics"))
 
         self.api.call("POST", group + "/migrations", {"apiVersion": "example.test/v1", "kind": "Migration", "metadata": {"name": "m"}})
         self.assertEqual(set_image("one", {"image": "one"}.__eq__), "one")
@@ -80,14 +79,12 @@ class Patterns(suite.ControllerCase):
         self.api.get(group + "/monitors/job")
 
     def test_a_reflector_for_2000_namespaces(self):
-        def create(number):
+        for number in range(2000):
             self.api.call("POST", "/api/v1/namespaces", {"metadata": {"name": f"target-{number}", "labels": {"target": "yes"}}})
 
         def copies():
             return len(self.api.get("/api/v1/secrets?labelSelector=copy")["items"])
 
-        with concurrent.futures.ThreadPoolExecutor(16) as pool:
-            list(pool.map(create, range(2000)))
         self.start(REFLECTOR)
         self.api.call("POST", self.core + "/secrets", {"metadata": {"name": "tls", "labels": {"reflect": "yes"}},
                                                        "data": {"chain": base64.b64encode(bytes(4000)).decode()}})
