@@ -156,7 +156,8 @@ external::Description describe(const Controller& controller) {
           {controller.actor_types.begin(), controller.actor_types.end()},
           controller.label_selector,
           names_of(controller.optional_children),
-          names_of(controller.replaced_children)};
+          names_of(controller.replaced_children),
+          /*probes=*/true};
 }
 
 external::Decision decide(const Controller& controller, const external::Reconcile& reconcile,

@@ -51,6 +51,7 @@ def _find_compile_error(file: pathlib.Path) -> str:
     if (child := os.fork()) == 0:
         try:
             os.dup2(writer, 2)
+            os.environ.pop("PWD", None)  # The warning about a stale value would count as an error.
             resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
             _load(file)
         except Exception as error:
