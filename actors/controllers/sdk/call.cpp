@@ -128,6 +128,22 @@ external::Verb protocol_verb(Verb verb) {
   return external::Verb::delete_;
 }
 
+// Whether the current exception is of a type that at(), value() or std::stoi() throws.
+bool is_accidental_failure() {
+  try {
+    throw;
+  } catch (const std::out_of_range&) {
+    return true;
+  } catch (const std::bad_optional_access&) {
+    return true;
+  } catch (const std::invalid_argument& error) {
+    const std::string_view text = error.what();  // only the name of the function
+    return text.starts_with("sto") && text.find(' ') == text.npos;
+  } catch (...) {
+    return false;
+  }
+}
+
 }  // namespace
 
 external::Description describe(const Controller& controller) {
@@ -140,7 +156,8 @@ external::Description describe(const Controller& controller) {
           {controller.actor_types.begin(), controller.actor_types.end()},
           controller.label_selector,
           names_of(controller.optional_children),
-          names_of(controller.replaced_children)};
+          names_of(controller.replaced_children),
+          /*probes=*/true};
 }
 
 external::Decision decide(const Controller& controller, const external::Reconcile& reconcile,
@@ -154,6 +171,7 @@ external::Decision decide(const Controller& controller, const external::Reconcil
     decision.outcome = outcome_of(call);
   } catch (...) {
     decision.outcome = current_failure();
+    decision.accidental = is_accidental_failure();
     decision.requeue_after_ms = 0;
     decision.actors.clear();
   }

@@ -1,6 +1,6 @@
 # Controllers that run in their own processes, against local clusters.
 set(python ${PROJECT_SOURCE_DIR}/tools/sdk/with_python python3 -B)
-foreach(topic bad_input failover run versions)
+foreach(topic bad_input failover patterns run versions)
   add_test(NAME controller_${topic} COMMAND ${python} ${topic}_test.py $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(controller_${topic} PROPERTIES TIMEOUT 900)
@@ -17,7 +17,7 @@ add_test(NAME controller_tutorial_cpp COMMAND ${tutorial} cpp WORKING_DIRECTORY 
 # With `tools/test --clients`: pip needs a network, and the pod needs a second compilation and containerd.
 add_test(NAME controller_tutorial_python CONFIGURATIONS Clients COMMAND ${tutorial} python
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-add_test(NAME controller_pod CONFIGURATIONS Clients COMMAND ${Python3_EXECUTABLE} -B pod_test.py $<TARGET_FILE:shoal>
+add_test(NAME controller_pod CONFIGURATIONS Clients COMMAND ${python} pod_test.py $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(controller_tutorial_cpp controller_tutorial_python controller_pod PROPERTIES TIMEOUT 1200)
 foreach(language cpp python)
@@ -33,5 +33,5 @@ add_test(NAME controller_examples CONFIGURATIONS Clients COMMAND ${python} examp
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(controller_examples PROPERTIES TIMEOUT 900)
 
-shoal_long_tests(controller_bad_input controller_failover controller_permissions controller_run controller_tutorial_cpp
-                 controller_versions)
+shoal_long_tests(controller_patterns controller_versions)
+shoal_long_tests(controller_bad_input controller_failover controller_permissions controller_run controller_tutorial_cpp)

@@ -163,7 +163,9 @@ void SessionActor::ping() {
   if (state_.end) return report();
   expire_reviews();
   if (waits_for_shard()) unanswered_ = 0;  // its pongs are not read
-  if (unanswered_ >= bounds.ends_after_pings) {
+  const auto pings_max =
+      debugged_ ? external::debugging_deadline / bounds.ping_every : bounds.ends_after_pings;
+  if (unanswered_ >= pings_max) {
     const auto seconds = std::to_string(unanswered_ * bounds.ping_every / std::chrono::seconds(1));
     return end({"Silent", "the program has sent nothing for " + seconds + " s", true});
   }
@@ -215,10 +217,11 @@ void SessionActor::handle(external::FromProgram message) {
   ++period_messages_;
   unanswered_ = 0;
   if (std::exchange(state_.silent, false)) report();
+  debugged_ |= std::holds_alternative<external::Debugging>(message);
   if (auto* hello = std::get_if<external::Hello>(&message)) {
     send(external::Welcome{external::protocol_version, setup_->node(),
                            other_servers(setup_->controllers->view().snapshot(), setup_->node()),
-                           uint32_t{external::message_bytes_max}});
+                           uint32_t{external::message_bytes_max}, true});
     hello->description.definition = std::string();  // it is large, and nothing here needs it
     state_.replica = hello->replica;
     state_.hello = std::make_shared<const external::Hello>(std::move(*hello));
@@ -227,6 +230,10 @@ void SessionActor::handle(external::FromProgram message) {
   if (auto* reviewed = std::get_if<external::Reviewed>(&message)) {
     if (const auto open = reviews_.extract(reviewed->id))
       open.mapped().reply.answer(std::move(*reviewed));
+    return;
+  }
+  if (auto* renewal = std::get_if<external::RenewToken>(&message)) {
+    state_.token = std::move(renewal->token);  // reported with the next ping
     return;
   }
   // A standby may still send answers from the time when it was active.

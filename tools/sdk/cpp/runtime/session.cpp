@@ -7,7 +7,10 @@
 #include <thread>
 
 #include "actors/controllers/sdk/call.hpp"
+#include "schema/base/files.hpp"
+#include "schema/base/text.hpp"
 #include "schema/codec/mail/mail.hpp"
+#include "tools/sdk/cpp/runtime/probes.hpp"
 
 namespace shoal::sdk {
 namespace {
@@ -15,6 +18,7 @@ namespace {
 constexpr Duration silence_max = 10s;
 constexpr long review_threads_max = 256;
 constexpr size_t received_bytes_max = 64 << 20;  // of a message from shoald
+constexpr size_t token_bytes_max = 16384;
 
 }  // namespace
 
@@ -28,14 +32,17 @@ Session::Session(const Program& program, ReconcilePool& pool, Channel& channel, 
       period_(std::make_shared<ActivePeriod>(send_queue_)) {}
 
 Session::~Session() {
+  note_progress(false);
   send_queue_->close();
   stand_by();
 }
 
-SessionEnd Session::run(const std::string& replica) {
+SessionEnd Session::run(const std::string& replica, std::string token_file) {
+  token_file_ = std::move(token_file);
   send_queue_->answer(external::Hello{external::protocol_version, replica, "c++/" SHOAL_SDK_VERSION,
                                       reviews_->added_to(describe(program_.controller))});
   while (end_.why.empty()) {
+    note_progress(welcomed_);
     // A goodbye may still be unread when a write fails.
     const Status flushed = flush();
     const bool blocked = !unsent_.empty();
@@ -91,8 +98,18 @@ void Session::tell(const std::string& text) const {
   if (!local_) print_line(program_.controller.name + ": " + text);
 }
 
+// A breakpoint also stops this thread, so the message must leave before the next reconcile starts.
+void Session::report_debugger() {
+  const std::string status = local_ ? "" : read_file("/proc/self/status");
+  if (status.empty() || status.find("\nTracerPid:\t0\n") != status.npos) return;
+  send_queue_->answer(external::Debugging{});
+  (void)flush();  // run() sees a failure again
+}
+
 void Session::on(external::Welcome& welcome) {
   if (welcome.message_bytes_max > 0) send_queue_->limit_messages(welcome.message_bytes_max);
+  welcomed_ = true;
+  if (!welcome.renews_tokens) token_file_.clear();
   end_.servers = std::move(welcome.servers);
   tell("connected to the node " + welcome.node);
 }
@@ -100,6 +117,7 @@ void Session::on(external::Welcome& welcome) {
 void Session::on(external::Lead& lead) {
   stand_by();
   period_ = std::make_shared<ActivePeriod>(send_queue_);
+  report_debugger();
   tell("active in epoch " + std::to_string(lead.epoch));
 }
 
@@ -120,6 +138,12 @@ void Session::on(external::Objects& objects) {
 
 void Session::on(uint64_t& ping) {
   send_queue_->answer(ping);
+  report_debugger();
+  if (token_file_.empty()) return;
+  const auto token = read_whole_file(token_file_);
+  if (!token.ok() || token->size() > token_bytes_max || trim(*token) == sent_token_) return;
+  sent_token_ = trim(*token);
+  send_queue_->answer(external::RenewToken{sent_token_});
 }
 
 // A request of the API waits for the answer, so a review does not queue behind reconciles.
@@ -169,6 +193,10 @@ void Session::on(external::ConfigureActor& config) {
 
 void Session::on(external::ActorMessage& message) {
   if (const auto actor = find_actor(message.id)) actor->deliver(std::move(message));
+}
+
+void Session::on(external::StepActor& step) {
+  if (const auto actor = find_actor(step.id)) actor->step(step.now_unix_ms);
 }
 
 // An actor that has already ended has sent its answer.

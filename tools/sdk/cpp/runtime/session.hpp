@@ -23,13 +23,14 @@ class Session {
   Session(const Session&) = delete;
   ~Session();
 
-  // Returns when the session has ended.
-  SessionEnd run(const std::string& replica);
+  // Returns when the session has ended. Each new content of the file renews its token.
+  SessionEnd run(const std::string& replica, std::string token_file = "");
 
  private:
   Status receive();
   Status flush();
   void stand_by();
+  void report_debugger();
   void tell(const std::string& text) const;
   void on(external::Welcome& welcome);
   void on(external::Lead& lead);
@@ -43,7 +44,7 @@ class Session {
   void on(external::ConfigureActor& config);
   void on(external::ActorMessage& message);
   void on(external::StopActor& stop);
-  void on(external::StepActor&) {}
+  void on(external::StepActor& step);
   std::shared_ptr<ActorThread> find_actor(uint64_t id) const;
 
   const Program& program_;
@@ -54,7 +55,9 @@ class Session {
   external::MessageSplitter splitter_;
   std::string unsent_;
   size_t sent_ = 0;  // bytes of unsent_
+  std::string token_file_, sent_token_;
   MonoTime heard_;
+  bool welcomed_ = false;
   std::shared_ptr<ActivePeriod> period_;
   std::map<uint64_t, std::weak_ptr<ActorThread>> actors_;
   size_t actors_swept_ = 0;  // the size of actors_ after the ended ones were last removed

@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NoReturn, TypeVar, overload
 
-from . import wire
+from . import _debugger, _probes, wire
 from ._actor import Actor, ActorTable, DesiredActor
 from ._connect import Settings, connect, read_settings
 from ._context import Context, kind_message, selector_text
@@ -28,6 +28,7 @@ STOP_ACTORS_S = 1.0
 USAGE = """This program is the controller "{name}". It needs a cluster or a test to connect to:
   shoal controller test {program}    tests it without a cluster
   shoal controller run {program}     runs it against the cluster of your kubeconfig
+  shoal controller deploy {program}  runs it in pods of that cluster
 To connect it yourself, set SHOAL_SERVERS, SHOAL_TOKEN_FILE and SHOAL_CA_FILE."""
 
 R = TypeVar("R", bound=Resource)
@@ -82,8 +83,8 @@ class Controller:
             "description": {
                 "name": name, "primary": kind_message(primary), "actorTypes": list(self._actor_types),
                 "definition": to_text(definition) if definition else "",
+                "children": [kind_message(kind) for kind in children], "probes": True,
                 "setsDefaults": bool(defaults), "validates": bool(validate),
-                "children": [kind_message(kind) for kind in children],
                 "optionalChildren": [kind_message(kind) for kind in optional],
                 "replacedChildren": [kind_message(kind) for kind in replace], "labelSelector": selector_text(labels),
                 "reads": [kind_message(kind) for kind in reads],
@@ -130,6 +131,12 @@ class Controller:
         sys.exit(0)
 
     def _serve_cluster(self, settings: Settings) -> NoReturn:
+        _debugger.watch()
+        if port := os.environ.get("SHOAL_PROBE_PORT"):
+            try:
+                _probes.serve(int(port))
+            except (OSError, ValueError, OverflowError) as error:
+                sys.exit(f"{self.name}: cannot listen on SHOAL_PROBE_PORT={port}: {error}")
         discovered: list[str] = []
         logged: dict[str, str] = {}  # the last failure of each server
         backoff_s = BACKOFF_S_MIN
@@ -151,8 +158,9 @@ class Controller:
     def _attempt(self, settings: Settings, url: str) -> tuple[str, list[str] | None]:
         """Runs one session. Returns why it ended, and the servers that it learned, or None if it never opened."""
         session = None
+        _probes.note_progress(connected=False)
         try:
-            session = Session(connect(settings, url, self.name), self._decide, self._actors, self._reviews)
+            session = Session(connect(settings, url, self.name), self._decide, self._actors, self._reviews, settings.token_file)
             session.run(self._hello)
         except (EOFError, OSError, ValueError, wire.SessionError) as error:
             if isinstance(error, Goodbye) and not error.retry:

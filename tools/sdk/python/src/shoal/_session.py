@@ -1,15 +1,18 @@
 """One session with shoald, from Hello to its end."""
+import dis
 import functools
 import json
 import logging
+import pathlib
 import queue
 import socket
+import sysconfig
 import threading
 import time
 from collections.abc import Callable, Sequence
 from typing import Any, NoReturn
 
-from . import wire
+from . import _debugger, _probes, wire
 from ._actor import ActorTable
 from ._channel import Channel
 from ._context import Context, ReadRefused, Request
@@ -20,6 +23,7 @@ from ._workers import STALL_S, Workers
 SILENCE_S_MAX = 10.0
 TICK_S = 1.0
 BATCH_DECISIONS = 16
+TOKEN_BYTES_MAX = 16384
 
 log = logging.getLogger("shoal")
 
@@ -54,22 +58,26 @@ class Session:
     """run() handles all input on the calling thread. The code of the controller runs on other threads."""
 
     def __init__(self, connection: socket.socket, decide: Callable[[Context], dict[str, Any]],
-                 actors: ActorTable, reviews: Reviews) -> None:
+                 actors: ActorTable, reviews: Reviews, token_file: str = "") -> None:
         """Takes over the socket. `decide` returns the fields of the message Decision."""
         self.servers: list[str] = []  # of other nodes
         self._channel = Channel(connection)
         self._decide = decide
         self._actors = actors
+        self._token_file = token_file
+        self._sent_token = ""
         self._workers = Workers(self._channel.flush)
         self._reviews = reviews
         self._reviewers = Workers(self._channel.flush)  # A request of the API must not queue behind reconciles.
         self._open: dict[int, OpenReconcile] = {}
         self._message_bytes_max = wire.MESSAGE_BYTES_MAX
         self._decisions = 0
+        self._welcomed = False
         self._on_message: dict[str, Callable[[Any], None]] = {
             "welcome": self._welcome, "lead": self._lead, "standBy": self._stand_by, "reconcile": self._reconcile,
             "objects": self._objects, "ping": self._ping, "goodbye": self._goodbye, "startActor": self._start_actor,
-            "review": self._review, "configureActor": self._configure_actor, "actorMessage": self._actor_message,
+            "stepActor": self._step_actor, "review": self._review,
+            "configureActor": self._configure_actor, "actorMessage": self._actor_message,
             "stopActor": self._stop_actor}
 
     def run(self, hello: bytes, silence_s_max: float = SILENCE_S_MAX) -> NoReturn:
@@ -81,6 +89,7 @@ class Session:
             while True:
                 received = self._channel.exchange(STALL_S if self._workers.dispatch() | self._reviewers.dispatch() else TICK_S)
                 now = time.monotonic()
+                _probes.note_progress(connected=self._welcomed)
                 if received:
                     heard_at = now
                     self._handle(frames, received)
@@ -90,6 +99,7 @@ class Session:
                     tidied_at = now
                     self._actors.forget_ended()
         finally:
+            _probes.note_progress(connected=False)
             self._drop_all()
             self._workers.close()
             self._reviewers.close()
@@ -111,12 +121,16 @@ class Session:
         self._actors.abandon_all()
 
     def _welcome(self, welcome: Any) -> None:
+        self._welcomed = True
         self.servers = list(welcome.servers)
         self._message_bytes_max = welcome.messageBytesMax or wire.MESSAGE_BYTES_MAX
+        if not welcome.renewsTokens:
+            self._token_file = ""
         log.info("connected to node %s", welcome.node)
 
     def _lead(self, lead: Any) -> None:
         self._drop_all()
+        self._report_debugger()
         log.info("this replica is active, in epoch %d", lead.epoch)
 
     def _stand_by(self, _: None) -> None:
@@ -125,6 +139,22 @@ class Session:
 
     def _ping(self, number: int) -> None:
         self._channel.queue(wire.encode(pong=number))
+        if self._token_file:
+            self._renew_token()
+        self._report_debugger()
+
+    def _report_debugger(self) -> None:
+        if _debugger.is_attached():
+            self._channel.queue(wire.encode(debugging=None))
+
+    def _renew_token(self) -> None:
+        try:
+            token = pathlib.Path(self._token_file).read_text().strip()
+        except (OSError, ValueError):
+            return  # The file is being replaced.
+        if token != self._sent_token and len(token) <= TOKEN_BYTES_MAX:
+            self._sent_token = token
+            self._channel.queue(wire.encode(renewToken={"token": token}))
 
     def _goodbye(self, goodbye: Any) -> None:
         raise Goodbye(goodbye.reason, goodbye.message, goodbye.retry)
@@ -152,6 +182,10 @@ class Session:
         if runner := self._actors.find(message.id):
             runner.deliver(message.peer, message.body)
 
+    def _step_actor(self, message: Any) -> None:
+        if runner := self._actors.find(message.id):
+            runner.step(message.nowUnixMs)
+
     def _stop_actor(self, message: Any) -> None:
         if runner := self._actors.find(message.id):
             runner.stop()
@@ -173,7 +207,8 @@ class Session:
     def _answer(self, reconcile: OpenReconcile) -> None:
         request = reconcile.request
         try:
-            decision = self._decide(Context(request, functools.partial(self._read, reconcile)))
+            with _debugger.reconciling():
+                decision = self._decide(Context(request, functools.partial(self._read, reconcile)))
             if reconcile.refusal:  # A decision that lacks an input could delete children.
                 raise reconcile.refusal
             message = self._checked(wire.encode(decision={"reconcile": request.id, **decision}))
@@ -181,7 +216,8 @@ class Session:
             return
         except BaseException as error:
             log.exception("the reconcile of %s failed", _name_of(request))
-            message = wire.encode(decision={"reconcile": request.id, "outcome": {"error": wire.describe_failure(error)}})
+            message = wire.encode(decision={"reconcile": request.id, "outcome": {"error": wire.describe_failure(error)},
+                                            "accidental": _is_accidental(error)})
         if reconcile.dropped:
             return
         self._open.pop(request.id, None)
@@ -211,6 +247,18 @@ class Session:
         if isinstance(answer, BaseException):
             raise answer
         return answer
+
+
+def _is_accidental(error: BaseException) -> bool:
+    """An error is deliberate if it comes from a `raise` or an `assert` outside of Python's library and its packages."""
+    last = error.__traceback__
+    while last and last.tb_next:
+        last = last.tb_next
+    if not last or isinstance(error, ReadRefused):
+        return False
+    code = last.tb_frame.f_code
+    libraries = (sysconfig.get_path("stdlib"), sysconfig.get_path("purelib"), str(pathlib.Path(__file__).parent) + "/")
+    return dis.opname[code.co_code[last.tb_lasti]] != "RAISE_VARARGS" or code.co_filename.startswith(libraries)
 
 
 def _name_of(request: Request) -> str:
