@@ -23,7 +23,7 @@ Result<std::string> response_in(const Result<cluster::ControllerAnswer>& answer,
 }  // namespace
 
 void ReviewsActor::on(const StartReview& m) {
-  auto asked = read_review(m.url, m.body);
+  auto asked = external::read_review(m.url, m.body);
   if (!asked.ok()) return m.reply.answer(asked.status());
   size_t& count = waiting_[asked->controller];
   if (count >= waiting_reviews_max)
