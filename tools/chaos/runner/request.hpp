@@ -10,7 +10,7 @@
 
 namespace shoal::chaos {
 
-// What resolve_target() has derived from --target.
+// The settings that resolve_target() has derived from --target.
 struct RunTarget {
   std::string name;  // KIND/NAME
   std::string namespace_;

@@ -1,4 +1,4 @@
-# What `shoal chaos explore` draws from.
+# The faults from which `shoal chaos explore` draws.
 #
 # A pattern is a step with gaps. Its faults are written as in a game day, except that a list offers alternatives, and that
 # missing fields are drawn. `{}` is any fault anywhere. The faults with `node: focus` share one node. Each round uses every

@@ -131,6 +131,9 @@ Verdict judge_application_recovery(const Run& run) {
   if (!run.faults.empty() && run.end != RunEnd::running && run.faults.back().began &&
       !wait_after(run.faults.back(), run))
     doubt = "the run did not wait for it after the last fault";
+  // Its pods may be ready although the database refuses all writes.
+  if (!run.database.problem.empty())
+    doubt = "its database was not checked: " + run.database.problem;
   if (doubt.empty()) return verdict;
   verdict.outcome = Outcome::inconclusive;
   verdict.detail = doubt;

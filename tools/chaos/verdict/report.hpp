@@ -84,7 +84,7 @@ struct AvailabilityRow {
   Duration longest_gap{0};
 };
 
-// What one fault did to the application, until it had recovered.
+// The effect of one fault on the application, until it had recovered.
 struct ApplicationImpact {
   std::optional<Duration> recovery;  // from the fault's beginning; 0: unaffected; empty: not seen
   Duration longest_gap{0};

@@ -321,6 +321,13 @@ TEST_F(Judging, a_fault_of_a_workload_that_was_never_ready_proves_nothing) {
   EXPECT_EQ(result(), "inconclusive");
 }
 
+TEST_F(Judging, ready_pods_do_not_prove_that_a_database_has_recovered) {
+  run.workloads = {{"StatefulSet shop/db", {{0s, 1, 1}}}};
+  run.database = {"key-", "client 0 cannot write: read-only"};
+  EXPECT_EQ(result(), "inconclusive");
+  EXPECT_EQ(verdict("application-recovers").outcome, Outcome::inconclusive);
+}
+
 TEST_F(Judging, a_target_must_lose_a_pod_but_need_not_write_to_its_volume) {
   run.plan = json::Members{{"derived", true}};
   add_fault(run, "SlowVolume", "n2", 10s, 15s).had_effect = false;
