@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A controller with conversions, defaults and validation. The variable MISTAKE plants a mistake."""
+"""A controller with conversions, defaults and validation. The variable VARIANT plants a mistake."""
 import os
 from collections.abc import Iterator
 
@@ -7,7 +7,7 @@ import shoal
 from shoal import api
 from versions_schema import AlphaFleet, BetaFleet, Fleet, FleetStatus
 
-MISTAKE = os.environ.get("MISTAKE")
+MISTAKE = os.environ.get("VARIANT")
 
 
 def reconcile(fleet: Fleet, context: shoal.Context) -> shoal.Desired:

@@ -2,10 +2,14 @@
 
 #include "actors/api/rest/apply_call.hpp"
 #include "actors/api/rest/body.hpp"
+#include "actors/api/writes/webhook/hooks.hpp"
+#include "actors/api/writes/webhook/webhook_calls.hpp"
+#include "actors/controllers/external/webhook_reviews.hpp"
 #include "actors/controllers/table/controllers.hpp"
 #include "actors/controllers/testing/notation.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/kinds/external/reviews.hpp"
 #include "schema/model/patch/patch.hpp"
 #include "storage/objects/key.hpp"
 
@@ -14,6 +18,7 @@ namespace {
 
 using controllers::ObjectName;
 
+constexpr size_t review_rounds_max = 32;
 constexpr const char* user_manager = "scenario";
 constexpr const char* only_node = R"({"apiVersion": "v1", "kind": "Node",
   "metadata": {"name": "n1",
@@ -41,6 +46,15 @@ json::Value typed_tree(const schema::Kind& kind, const schema::Box& object) {
   tree.set("apiVersion", kind.api_version);
   tree.set("kind", kind.kind);
   return tree;
+}
+
+webhook::Response response_to(const webhook::ReviewRequest& request,
+                              const Cluster::Reviewer& reviewer) {
+  if (!external::is_review_url(request.address.url))
+    return Status(Code::unavailable, "the test calls no webhooks");
+  SHOAL_ASSIGN(const auto asked, external::read_review(request.address.url, request.body));
+  SHOAL_ASSIGN(const auto answer, reviewer(asked.review));
+  return external::webhook_response(asked, answer);
 }
 
 }  // namespace
@@ -71,13 +85,41 @@ Result<ObjectName> Cluster::name_of(const scenario::Object& object) {
                                      " is not served");
 }
 
+Result<api::PlannedWrite> Cluster::reviewed(const schema::Kind& kind, const Planner& plan) {
+  api::WriteContext context = world_.model().context();
+  context.manager.name = user_manager;
+  if (!reviewer_ || kind.kind != primary_.kind()) return plan(context, kind);
+  const auto calls = context.webhook_calls =
+      std::make_shared<webhook::WebhookCalls>(std::make_shared<webhook::HookTable>());
+  const schema::KindPtr converting = custom::is_converted_by_webhook(kind)
+                                         ? custom::with_converter(kind, calls->conversions())
+                                         : &kind;
+  for (size_t round = 0; round < review_rounds_max; ++round) {
+    auto planned = plan(context, *converting);
+    SHOAL_TRY(calls->conversions()->failure());
+    if (!calls->is_waiting()) return planned;
+    for (const auto& request : calls->take_reviews())
+      calls->answer(request.id, response_to(request, reviewer_));
+  }
+  return Status(Code::internal, "the request needs too many calls of the program");
+}
+
 Result<std::vector<json::Value>> Cluster::list(const scenario::Object& pattern) {
   SHOAL_ASSIGN(const ObjectName name, name_of(pattern));
   std::vector<json::Value> found;
-  view().each(*name.kind, name.namespace_, [&](const objects::BoxPtr& box) {
-    found.push_back(typed_tree(*name.kind, *box));
-    return true;
-  });
+  const auto read = [&](const api::WriteContext&, const schema::Kind& kind) {
+    found.clear();
+    view().each(kind, name.namespace_, [&](const objects::BoxPtr& box) {
+      found.push_back(typed_tree(kind, *box));
+      return true;
+    });
+    return api::PlannedWrite();
+  };
+  // A context takes a random number of the world, so it is made only where it is needed.
+  if (name.kind->stored && reviewer_)
+    SHOAL_TRY(reviewed(*name.kind, read));
+  else
+    read({}, *name.kind);
   return found;
 }
 
@@ -95,31 +137,33 @@ std::vector<Stored> Cluster::primaries() {
 Status Cluster::apply(const scenario::Object& object, uint64_t seed) {
   SHOAL_ASSIGN(const ObjectName name, name_of(object));
   api::Call call;
-  call.kind = name.kind;
   call.target.namespace_ = name.namespace_;
   call.target.name = name.name;
   call.body = Bytes::copy(json::print(object.tree));
-  api::WriteContext context = world_.model().context();
-  context.seed = seed;
-  context.manager.name = user_manager;
   const api::WriteOptions options{false, api::FieldValidation::strict, user_manager, true};
-  return world_.model().commit(api::plan_apply(context, view(), call, options));
+  const auto plan = [&](api::WriteContext context, const schema::Kind& kind) {
+    context.seed = seed;
+    call.kind = &kind;
+    return api::plan_apply(context, view(), call, options);
+  };
+  return world_.model().commit(reviewed(*name.kind, plan));
 }
 
 Status Cluster::patch(const ObjectName& name, const json::Value& change, bool status) {
-  const schema::Kind& kind = *name.kind;
-  const auto old = view().get(kind, name.namespace_, name.name);
-  if (!old) return {Code::not_found, std::string(kind.kind) + " " + name.name + " does not exist"};
-  SHOAL_ASSIGN(auto body, api::read_tree({kind.structure, kind.api_version, kind.kind, &kind},
-                                         patch::apply_merge_patch(typed_tree(kind, *old), change),
-                                         api::FieldValidation::strict));
-  api::WriteContext context = world_.model().context();
-  context.manager.name = user_manager;
-  status &= kind.has_status;
-  if (status) context.manager.subresource = "status";
-  return world_.model().commit(api::plan_update(context, view(), kind, name.namespace_, name.name,
-                                                std::move(body.value),
-                                                status ? api::Part::status : api::Part::main));
+  status &= name.kind->has_status;
+  const auto plan = [&](api::WriteContext context,
+                        const schema::Kind& kind) -> Result<api::PlannedWrite> {
+    const auto old = view().get(kind, name.namespace_, name.name);
+    if (!old)
+      return Status(Code::not_found, std::string(kind.kind) + " " + name.name + " does not exist");
+    SHOAL_ASSIGN(auto body, api::read_tree({kind.structure, kind.api_version, kind.kind, &kind},
+                                           patch::apply_merge_patch(typed_tree(kind, *old), change),
+                                           api::FieldValidation::strict));
+    if (status) context.manager.subresource = "status";
+    return api::plan_update(context, view(), kind, name.namespace_, name.name,
+                            std::move(body.value), status ? api::Part::status : api::Part::main);
+  };
+  return world_.model().commit(reviewed(*name.kind, plan));
 }
 
 Status Cluster::remove(const ObjectName& name, objects::Propagation way) {

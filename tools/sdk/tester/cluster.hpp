@@ -2,6 +2,7 @@
 // Cluster is a World with one node and the built-in controllers of workloads, as its administrator
 // sees it. All writes pass through admission.
 
+#include "actors/controllers/external/external.capnp.hpp"
 #include "actors/controllers/testing/world.hpp"
 #include "tools/sdk/scenario/scenario.hpp"
 
@@ -18,6 +19,10 @@ class Cluster {
  public:
   // Objects without an apiVersion that have the kind of `primary` get its apiVersion.
   Cluster(uint64_t seed, scenario::Object primary);
+
+  // list(), apply() and patch() then call the program's conversions, defaults and validation.
+  using Reviewer = std::function<Result<external::Reviewed>(const external::Review&)>;
+  void set_reviewer(Reviewer reviewer) { reviewer_ = std::move(reviewer); }
 
   controllers::testing::World& world() { return world_; }
   objects::View view() { return world_.model().view(); }
@@ -37,6 +42,11 @@ class Cluster {
   void touch(const controllers::ObjectName& name);
 
  private:
+  // Repeats `plan` until it has all answers of the program that it needs.
+  using Planner = std::function<Result<api::PlannedWrite>(api::WriteContext, const schema::Kind&)>;
+  Result<api::PlannedWrite> reviewed(const schema::Kind& kind, const Planner& plan);
+
+  Reviewer reviewer_;
   scenario::Object primary_;
   controllers::testing::World world_;
 };

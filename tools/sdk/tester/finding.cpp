@@ -58,6 +58,12 @@ constexpr MistakeText mistake_texts[] = {
     {"predictable-secret", "a key or a password is predictable",
      "It comes from the seed, which anybody can compute from the object's uid. Use the system's\n"
      "random numbers (`secrets` in Python, getrandom), and keep the value that the Secret has."},
+    {"lossy-conversion", "a conversion loses data",
+     "Copy each field in both directions, also those of the status. Keep what the other version\n"
+     "cannot express in an annotation. If the loss is intended, list the field under `ignore`."},
+    {"failing-review", "a function for conversion, defaults or validation fails",
+     "It must handle each object that the schema accepts. One stored object that cannot be\n"
+     "converted makes all lists fail. --verbose shows the output of the program."},
     {"unmet-expectation", "an expectation of the scenario is not met",
      "Either the decision or the expectation is wrong. --verbose shows all that happens."},
     {"other-result", "the result depends on faults",

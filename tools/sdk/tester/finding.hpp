@@ -21,6 +21,8 @@ enum class Mistake : uint8_t {
   interference,
   missing_timer,
   predictable_secret,
+  lossy_conversion,
+  failing_review,
   unmet_expectation,
   other_result,
   failing_reconcile,

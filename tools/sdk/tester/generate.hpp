@@ -16,4 +16,9 @@ struct Variant {
 // If it is null, only the fields that the object has are changed. The API may refuse a variant.
 std::vector<Variant> variants_of(const json::Value& object, const json::Value& schema);
 
+// Returns the object itself, and copies in which one field or struct, also of the status, has a
+// value other than its default, with two elements in each list and map. The value is null if none
+// was found that the field's schema accepts. Implemented in fill.cpp.
+std::vector<Variant> filled_variants_of(const json::Value& object, const json::Value& schema);
+
 }  // namespace shoal::tester

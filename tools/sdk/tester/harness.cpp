@@ -1,6 +1,8 @@
 #include "tools/sdk/tester/harness.hpp"
 
+#include "actors/controllers/sdk/definition.hpp"
 #include "schema/base/json/lookup.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/codec/mail/mail.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "tools/sdk/project/manifests/manifests.hpp"
@@ -37,6 +39,12 @@ size_t hash_of_input(const Call& call) {
   return std::hash<std::string>()(input);
 }
 
+Status start_reviews(Harness& harness) {
+  if (!sdk::has_reviews(harness.description)) return {};
+  SHOAL_ASSIGN(harness.review_session, Session::start(harness.launch));
+  return harness.review_session->greet().status();
+}
+
 }  // namespace
 
 std::optional<Finding> Harness::prepare() {
@@ -53,6 +61,7 @@ std::optional<Finding> Harness::prepare() {
   // A spare might call the fake while it starts, in the middle of a run.
   for (size_t i = 0; i < spare_count && !fake; ++i)
     if (auto spare = Session::start(launch); spare.ok()) spares.push_back(std::move(*spare));
+  if (const Status status = start_reviews(*this); !status.ok()) return finding_of(status);
 
   Status undefined;
   project::Installation installation;
@@ -92,6 +101,22 @@ Result<std::unique_ptr<Session>> Harness::fresh_session() {
   auto spare = std::move(spares.front());
   spares.pop_front();
   return spare;
+}
+
+Result<external::Reviewed> Harness::review(const external::Review& request) {
+  if (review_failure) return Status(Code::unavailable, review_failure->problem);
+  auto answer = review_session->review(request);
+  if (!answer.ok()) review_failure = finding_of(answer.status());
+  // The other functions also get objects that the schema refuses, and may fail on them.
+  if (answer.ok() && !answer->error.empty() && request.task == external::ReviewTask::validate)
+    review_failure = Finding{
+        Mistake::failing_review,
+        "The validation fails: " + answer->error,
+        {{"user",
+          "writes the spec " +
+              shortened(json::print(json::at(json::parse_or_null(request.objects.front()), "spec")),
+                        400)}}};
+  return answer;
 }
 
 void Harness::record(Call call) {

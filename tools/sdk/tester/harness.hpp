@@ -36,6 +36,9 @@ struct Harness {
   std::unique_ptr<Session> actor_session = {};  // runs the real actors; null until one starts
   bool reuses_actor_session = true;             // in the next run
 
+  std::unique_ptr<Session> review_session = {};  // null if the API does not ask the program
+  std::optional<Finding> review_failure = {};    // it explains whatever else has gone wrong
+
   std::set<std::string> notes = {};
   bool cut_short = false;  // a check was left out for lack of time
 
@@ -48,6 +51,8 @@ struct Harness {
   Status revive();
   // Returns a process that has not been called yet.
   Result<std::unique_ptr<Session>> fresh_session();
+  // The error is that of the session, which also sets review_failure.
+  Result<external::Reviewed> review(const external::Review& request);
   void record(Call call);
   Duration time_left() const { return deadline - system_clock().mono(); }
 };

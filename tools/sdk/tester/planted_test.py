@@ -56,6 +56,31 @@ class Case(unittest.TestCase):
         file.write_text(file.read_text().replace(old, new))
 
 
+class Versions(Case):
+    def setUp(self):
+        super().setUp()
+        shutil.copy(HERE.parent / "testdata/fleet.py", self.folder / "widget.py")
+        shutil.copy(HERE.parent / "testdata/versions.capnp", self.folder)
+        fleet = "apiVersion: test.shoal.dev/v1alpha1, kind: Fleet, metadata: {name: a}"
+        (self.folder / "scenario.yaml").write_text(f"""steps:
+- apply: {{{fleet}, spec: {{owner: ada}}}}
+- patch: {{{fleet}, spec: {{size: 2}}}}
+- expect: {{{fleet}, spec: {{size: 2}}, status: {{replicas: 2}}}}
+- expect: {{kind: ConfigMap, metadata: {{name: a}}, data: {{contact: ada@example.com}}}}
+""")
+
+    def test_a_scenario_passes_through_conversions_defaults_and_validation(self):
+        self.passes("")
+        self.edit_scenario("size: 2", "size: 99")
+        self.finds("", "bad-scenario", "grows too fast")
+
+    def test_bad_conversions(self):
+        self.finds("field", "lossy-conversion", "spec.contact of v1 ")
+        self.finds("status", "lossy-conversion", "status.replicas")
+        self.finds("zero", "lossy-conversion", "is 0, but")
+        self.finds("exception", "failing-review", "AssertionError")
+
+
 class Plain(Case):
     def test_a_correct_controller_passes(self):
         self.passes("correct_account")

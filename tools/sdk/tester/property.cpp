@@ -134,6 +134,8 @@ std::span<const Property> properties() {
   static const Property all[] = {
       {"scenario", "its expectations hold, and a deletion leaves nothing behind",
        [](const Baseline&) { return Attempts(); }},
+      {"conversions", "a conversion to another version and back loses nothing",
+       [](const Baseline&) { return Attempts(); }},
       {"state", "the same call gets the same answer, also from a fresh process", explorations},
       {"rest", "nothing is written while nothing changes",
        [](const Baseline& baseline) { return after_writes(baseline, Ending::rest); }},

@@ -64,6 +64,7 @@ Run::Run(Harness& harness, const Attempt& attempt)
       actors_(harness.scenario, outcome_.story),
       real_actors_(harness, cluster_.world(), outcome_.story, attempt.call_fault, attempt.variation,
                    std::bind_front(&Run::fail, this)) {
+  if (harness.review_session) cluster_.set_reviewer(std::bind_front(&Harness::review, &harness));
   auto& world = cluster_.world();
   world.clock().advance(attempt.variation * variation_shift);
   if (attempt.trial.faults) world.set_faults(attempt.trial.faults(world));

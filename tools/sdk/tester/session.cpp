@@ -143,6 +143,19 @@ Result<Session::Answer> Session::ask(const external::ToProgram& message) {
   return failed_in("a reconcile", status);
 }
 
+Result<external::Reviewed> Session::review(external::Review request) {
+  request.id = ++id_;
+  deadline_ = system_clock().mono() + launch_.answer_timeout;
+  Status status = send(std::move(request));
+  while (status.ok()) {
+    auto got = receive();
+    status = got.status();
+    auto* reviewed = got.ok() ? std::get_if<external::Reviewed>(&*got) : nullptr;
+    if (reviewed && reviewed->id == id_) return std::move(*reviewed);
+  }
+  return failed_in("a call for conversion, defaults or validation", status);
+}
+
 Status Session::failed_in(const std::string& work, const Status& status) {
   if (status.code() == Code::timeout)
     return explained({Code::timeout, fmt::format("The program has not finished {} in {:g} s", work,

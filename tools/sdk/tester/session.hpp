@@ -48,6 +48,8 @@ class Session {
   // Repeats a call. A read that the call did not make fails.
   Result<Call> replay(const Call& call);
 
+  Result<external::Reviewed> review(external::Review request);
+
   pid_t pid() const { return process_->pid(); }
   Status send(const external::ToProgram& message);
   // Sends the message, and returns all answers up to the actor's `actorIdle` or `actorEnded`.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "tools/sdk/tester/conversions.hpp"
 #include "tools/sdk/tester/property.hpp"
 
 namespace shoal::tester {
@@ -74,6 +75,7 @@ class Search {
       : harness_(harness), options_(options), verdict_(verdict) {}
 
   void run() {
+    if (is_chosen("conversions") && !conversions_hold()) return;
     Baseline baseline(harness_, harness_.scenario.steps);
     const MonoTime first_calls = system_clock().mono();
     verdict_.baseline_story = baseline.outcome().story;
@@ -96,6 +98,13 @@ class Search {
   }
 
  private:
+  // This comes first, because a scenario for an old version fails if its conversion does.
+  bool conversions_hold() {
+    verdict_.finding = check_conversions(harness_, round_trips_);
+    if (verdict_.finding) verdict_.failed_property = "conversions";
+    return !verdict_.finding && !harness_.review_failure;
+  }
+
   // Returns whether the search is over.
   bool run_one(Baseline& baseline, size_t position, size_t round) {
     const auto& [property, attempts] = chosen_[position];
@@ -129,6 +138,7 @@ class Search {
 
   bool is_chosen(std::string_view name) const {
     if (name == "scenario" || name == options_.only) return true;
+    if (name == "conversions" && other_versions(harness_.description).empty()) return false;
     return options_.only.empty() && std::ranges::count(harness_.scenario.skip, name) == 0 &&
            (name != "outside-calls" || !harness_.description.actor_types.empty());
   }
@@ -136,7 +146,9 @@ class Search {
   void plan(const Baseline& baseline) {
     for (const auto& property : properties()) {
       if (!is_chosen(property.name)) continue;
-      const size_t baseline_runs = chosen_.empty() ? 1 : 0;
+      const size_t baseline_runs = property.name == "conversions" ? round_trips_
+                                   : chosen_.empty()              ? 1
+                                                                  : 0;
       chosen_.emplace_back(&property, property.attempts(baseline));
       verdict_.tested.push_back({std::string(property.name), std::string(property.summary),
                                  harness_.cut_short ? 0 : baseline_runs,
@@ -176,6 +188,7 @@ class Search {
   const Options& options_;
   Verdict& verdict_;
   std::vector<std::pair<const Property*, std::vector<Attempt>>> chosen_;  // as Verdict::tested
+  size_t round_trips_ = 0;
 };
 
 std::string shell_word(const std::string& word) {
@@ -222,6 +235,12 @@ Result<Verdict> test(const Options& options) {
   verdict.finding = harness.prepare();
   verdict.controller = harness.description.name;
   if (!verdict.finding) Search(harness, options, verdict).run();
+  if (const auto& failure = harness.review_failure;
+      failure && (blames_program(failure->mistake) || !verdict.finding ||
+                  !blames_program(verdict.finding->mistake))) {
+    verdict.finding = failure;
+    verdict.failed_property = options.only;
+  }
   if (!verdict.finding && harness.cut_short)
     verdict.finding =
         Finding{Mistake::out_of_time, "Nothing was found, but not all checks were made"};
