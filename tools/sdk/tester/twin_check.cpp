@@ -66,11 +66,11 @@ void TwinCheck::play() {
   check_selectors(old, added);
   if (run_.over() && run_.outcome_.finding->mistake == Mistake::never_settles)
     for (const Write& write : std::span(writes).subspan((first + writes.size()) / 2))
-      if (write.object.kind != original_.kind() || write.creates)
+      if (write.object != id_of(original_.tree) && write.object != id_of(twin_.tree))
         add_conflict(write.object.title(),
                      "keep undoing each other's writes of " + write.object.title());
   // A timer may remove objects at any time.
-  check_deletion(run_.requeues_.empty() ? old : std::vector<Stored>(), resources);
+  check_deletion(run_.requeues_.empty() ? created(0, first) : std::vector<Stored>(), resources);
 }
 
 // Also copies the objects that the twin would otherwise miss.
@@ -164,7 +164,8 @@ void TwinCheck::check_deletion(const std::vector<Stored>& old, const Resources& 
     const std::string title = id_of(object.tree).title();
     // Jobs and pods may disappear when they have ended.
     if (object.name.kind->kind == "Job" || object.name.kind->kind == "Pod") continue;
-    if (!stored_at(run_.cluster_.view(), key_of(object.name)))
+    const Stored now = stored_at(run_.cluster_.view(), key_of(object.name));
+    if (json::at(now.tree, {"metadata", "uid"}) != json::at(object.tree, {"metadata", "uid"}))
       add_conflict(title, "share " + title + ": the deletion of one removes it for both");
   }
 }
