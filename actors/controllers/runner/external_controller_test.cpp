@@ -377,7 +377,7 @@ TEST(ExternalController, bad_answers_hurt_only_their_objects) {
 
 TEST(ExternalController, a_reconcile_may_stop_in_a_debugger_for_ten_minutes) {
   FakeProgram program;
-  program.behaviour = [](const Call&) {};
+  program.behaviour = [](const Call&) { return Answer(); };
   program.put_widget("a");
   program.put_widget("b");
   program.connect();
