@@ -1,4 +1,5 @@
 """The controller as a program: its description, and the loop that keeps it connected."""
+import inspect
 import logging
 import math
 import os
@@ -170,6 +171,9 @@ class Controller:
     def _decide(self, context: Context) -> dict[str, Any]:
         primary = context.object if isinstance(self._primary, Kind) else self._primary.from_json(context.object)
         result = self._reconcile(primary, context)
+        if inspect.iscoroutine(result):
+            result.close()
+            raise TypeError("the reconcile function must not be `async def`; work that waits belongs in an actor")
         if not isinstance(result, (Desired, Plan)):
             raise TypeError(f"the reconcile function returned {type(result).__name__}; return shoal.Desired or shoal.Plan")
         return {"outcome": result._outcome(), "requeueAfterMs": context._requeue_after_ms, "events": context._events,
