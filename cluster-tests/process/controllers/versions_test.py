@@ -59,6 +59,7 @@ class Versions(suite.ControllerCase):
     def test_every_node_converts_defaults_and_validates(self):
         for node in self.cluster.nodes:
             api = self.cluster.client(node)
+            self.addCleanup(api.close)
             self.apply("v1alpha1", node, api, size=0, owner="ada")
             self.assertEqual(api.get(self.path("v1", node))["spec"],
                              {"replicas": 0, "owner": "ada", "contact": "ada@example.com"})
@@ -73,8 +74,8 @@ class Versions(suite.ControllerCase):
     def test_rules_scale_and_pod_spec(self):
         self.apply("v1", "a", owner="ada", pod={"containers": [{"name": "c", "image": "nginx"}]})
         until("the child", lambda: self.api.get(self.core + "/configmaps/a")["data"]["images"] == "nginx")
-        with self.refused("imagee"):
-            self.apply("v1", "b", owner="ada", pod={"containers": [{"name": "c", "imagee": "nginx"}]})
+        with self.refused("image.*string"):
+            self.apply("v1", "b", owner="ada", pod={"containers": [{"name": "c", "image": 5}]})
         scale = self.path("v1", "a/scale")
         self.patch(scale, spec={"replicas": 5})
         until("the scale", lambda: self.api.get(scale)["status"]["replicas"] == 5)
