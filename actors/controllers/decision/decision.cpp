@@ -4,11 +4,13 @@
 
 #include "actors/api/rest/print.hpp"
 #include "actors/api/writes/admission/admission.hpp"
+#include "actors/api/writes/registry/versions.hpp"
 #include "actors/api/writes/webhook/webhook_calls.hpp"
 #include "actors/controllers/decision/draft_builder.hpp"
 #include "actors/controllers/decision/fights.hpp"
 #include "actors/controllers/framework/admit.hpp"
 #include "actors/controllers/framework/ownership.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/read_check.hpp"
@@ -38,6 +40,11 @@ bool is_prerequisite(const Accepted& write) {
 
 bool begins_replacement(const Accepted& write) {
   return write.draft->operation.propagation == objects::Propagation::foreground;
+}
+
+// They are pruned if the schema lacks them.
+bool has_conditions(const Accepted& write) {
+  return !json::list_at(api::tree_of(write.planned.object), {"status", "conditions"}).empty();
 }
 
 size_t bytes_of(const Accepted& write) {
@@ -94,7 +101,7 @@ class Committer {
         drafts.finalizer == Drafts::Finalizer::unchanged && !decided_.incomplete;
     if (has_status) drafts.primary = builder_.with_condition(std::move(drafts.primary), "", "");
     const size_t others = writes.size();
-    if (drafts.primary && (has_status || (releases && has_units)))
+    if (drafts.primary && (has_status || (releases && has_units) || !drafts.primary->refused.ok()))
       decided_.incomplete |= !admit(*drafts.primary, drafts.primary->why(), writes);
     decided_.last_proposal_waits = writes.size() > others;
     propose_desired(writes);
@@ -113,7 +120,8 @@ class Committer {
       draft = builder_.with_condition(
           {}, "ReplacingChild", awaited + " is being deleted, and will then be created again");
     std::vector<Accepted> writes;
-    if (draft && admit(*draft, "", writes)) propose(writes, "", true);
+    if (draft && admit(*draft, "", writes) && std::ranges::any_of(writes, has_conditions))
+      propose(writes, "", true);
     decided_.admitted.settled = before;  // the program has not asked for this write
   }
 
