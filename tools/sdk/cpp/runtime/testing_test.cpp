@@ -16,9 +16,12 @@ void remove_selected(const core::ConfigMap& order,
 TEST(SdkTesting, reads_respect_namespaces_and_selectors) {
   TestInputs inputs;
   for (const char* namespace_ : {"", "default", "other"}) {
-    for (const char* tier : {"web", "db"})
-      inputs.object(core::Secret{
-          .metadata = {.name = tier, .namespace_ = namespace_, .labels = {{"tier", tier}}}});
+    for (const char* tier : {"web", "db"}) {
+      core::Secret secret;
+      secret.metadata.namespace_ = namespace_;
+      secret.metadata.name = secret.metadata.labels["tier"] = tier;
+      inputs.object(secret);
+    }
   }
   core::ConfigMap order;
   order.data["selector"] = "tier!=web";
