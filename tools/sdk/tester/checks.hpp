@@ -18,6 +18,19 @@ class InputCheck {
 // Returns a copy of the attempt for each variant of the scenario's objects.
 std::vector<Attempt> with_generated_objects(const Harness& harness, Attempt attempt);
 
+// Finds writes that are repeated although nothing changes.
+class RestCheck {
+ public:
+  explicit RestCheck(Run& run) : run_(run) {}
+  void play();
+
+ private:
+  void check_reconciles(Duration gap);
+  void check_timers(Duration period);
+
+  Run& run_;
+};
+
 // Finds work that becomes due without a timer: a reconcile that only the test causes writes it.
 class TimeCheck {
  public:

@@ -46,7 +46,7 @@ json::Array resources_in(const std::string& text) {
 
 }  // namespace
 
-State state_of(const Resources& resources) {
+State comparable_state(const Resources& resources) {
   State state;
   for (const auto& [kind, all] : resources) {
     std::multiset<std::pair<std::string, std::string>> sorted;

@@ -14,7 +14,7 @@ using Resources = std::map<std::string, json::Array>;
 inline constexpr const char* count_field = "the number";
 // Returns one object for each kind. Each field has the sorted values of all its resources, because
 // their ids and their order may differ between runs.
-State state_of(const Resources& resources);
+State comparable_state(const Resources& resources);
 // Returns a kind that has fewer resources than before; empty if there is none.
 std::string kind_with_loss(const Resources& before, const Resources& after);
 

@@ -65,8 +65,8 @@ std::vector<Attempt> with_generated_objects(const Harness& harness, Attempt atte
 }
 
 // The program may refuse a generated object with an error of its own. It may also pass a bad value
-// on to the API or to the outside system, but a user who only omits an optional field of the spec or makes
-// a choice is not at fault. Nested structs are often passed on as a whole.
+// on to the API or to the outside system, but a user who only omits an optional field of the spec
+// or makes a choice is not at fault. Nested structs are often passed on as a whole.
 void InputCheck::check(size_t step) {
   const Generated& generated = *run_.attempt_.generated;
   const std::string& kind = run_.harness_.description.primary.kind;

@@ -105,7 +105,7 @@ void Run::play_ending() {
     case Ending::deletion:
       return check_deletion();
     case Ending::rest:
-      return check_rest();
+      return RestCheck(*this).play();
     case Ending::replacement:
       return replace_primaries(false);
     case Ending::slow_replacement:
@@ -253,7 +253,7 @@ void Run::keep_state(size_t step) {
   outcome_.states[step] = recorder_.state();
   const Resources resources = real_actors_.resources();
   outcome_.changed_resources |= !kind_with_loss(resources, first_resources_).empty();
-  outcome_.states[step].merge(state_of(resources));
+  outcome_.states[step].merge(comparable_state(resources));
   outcome_.story_lengths[step] = outcome_.story.size();
 }
 

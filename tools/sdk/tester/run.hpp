@@ -81,6 +81,7 @@ class Run {
 
  private:
   friend class InputCheck;
+  friend class RestCheck;
   friend class TimeCheck;
   friend class TwinCheck;
 
@@ -114,9 +115,6 @@ class Run {
   void check_outside_leftovers();
 
   // run_endings.cpp
-  void check_rest();
-  void check_reconciles_at_rest(Duration gap);
-  void check_timers_at_rest(Duration period);
   void replace_primaries(bool rest_between);
   void explore();
   void change_each_field(const Stored& object);

@@ -7,7 +7,7 @@
 #include "actors/controllers/testing/properties.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "tools/chaos/plan/game_day.hpp"
-#include "tools/sdk/tester/run.hpp"
+#include "tools/sdk/tester/checks.hpp"
 
 namespace shoal::tester {
 namespace {
@@ -31,30 +31,32 @@ json::Value as_written(json::Value tree) {
   return tree;
 }
 
-void Run::check_rest() {
+void RestCheck::play() {
   Duration period = Duration::max();
-  for (const auto& primary : cluster_.primaries())
-    if (const auto requeue = requeues_.find(id_of(primary.tree)); requeue != requeues_.end())
+  for (const auto& primary : run_.cluster_.primaries())
+    if (const auto requeue = run_.requeues_.find(id_of(primary.tree));
+        requeue != run_.requeues_.end())
       period = std::min(period, requeue->second);
   // Each is a little longer than a unit in which programs write times.
   for (const Duration gap : {Duration(1370ms), Duration(61370ms), Duration(1h + 1370ms)})
-    if (!over() && gap < std::max<Duration>(period, 2s)) check_reconciles_at_rest(gap);
+    if (!run_.over() && gap < std::max<Duration>(period, 2s)) check_reconciles(gap);
   // Actors may have a schedule that the status shows.
-  if (!over() && period < 1h && !actors_.any_running() && !real_actors_.any_running())
-    check_timers_at_rest(period);
+  if (!run_.over() && period < 1h && !run_.actors_.any_running() &&
+      !run_.real_actors_.any_running())
+    check_timers(period);
 }
 
-void Run::check_reconciles_at_rest(Duration gap) {
-  const auto& writes = recorder_.writes();
-  const size_t told = outcome_.story.size();
+void RestCheck::check_reconciles(Duration gap) {
+  const auto& writes = run_.recorder_.writes();
+  const size_t told = run_.outcome_.story.size();
   std::map<std::string, size_t> counts;
-  for (size_t round = 1; round <= reconciles_at_rest && !over(); ++round) {
-    wait(gap);
-    tell("test", "causes a reconcile " + chaos::duration_text(gap - gap % 1s) +
-                     " later; nothing has changed");
+  for (size_t round = 1; round <= reconciles_at_rest && !run_.over(); ++round) {
+    run_.wait(gap);
+    run_.tell("test", "causes a reconcile " + chaos::duration_text(gap - gap % 1s) +
+                          " later; nothing has changed");
     const size_t first = writes.size();
-    for (const auto& primary : cluster_.primaries()) cluster_.touch(primary.name);
-    cluster_.world().run_for(100ms);
+    for (const auto& primary : run_.cluster_.primaries()) run_.cluster_.touch(primary.name);
+    run_.cluster_.world().run_for(100ms);
     std::set<std::string> changes;
     for (size_t i = first; i < writes.size(); ++i) {
       if (writes[i].creates) changes.insert("creates another " + writes[i].object.kind);
@@ -68,21 +70,23 @@ void Run::check_reconciles_at_rest(Duration gap) {
         });
     for (const auto& change : changes)
       if (++counts[change] == reconciles_at_rest && !renews)
-        return fail(change.starts_with("creates") ? Mistake::random_name : Mistake::never_settles,
-                    "Each reconcile " + change + ", although only time has passed");
+        return run_.fail(
+            change.starts_with("creates") ? Mistake::random_name : Mistake::never_settles,
+            "Each reconcile " + change + ", although only time has passed");
   }
-  if (counts.empty() && !over()) outcome_.story.resize(told);
+  if (counts.empty() && !run_.over()) run_.outcome_.story.resize(told);
 }
 
-void Run::check_timers_at_rest(Duration period) {
-  const auto& writes = recorder_.writes();
+void RestCheck::check_timers(Duration period) {
+  const auto& writes = run_.recorder_.writes();
   const size_t first = writes.size();
-  const uint64_t foreign = recorder_.foreign_commits();
+  const uint64_t foreign = run_.recorder_.foreign_commits();
   const Duration time = std::min<Duration>(timer_periods_max * std::max<Duration>(period, 1s), 1h);
-  tell("test", "waits for " + chaos::duration_text(time) + "; nothing changes");
-  const MonoTime began = cluster_.now();
-  wait(time);
-  if (foreign != recorder_.foreign_commits() || recorder_.wrote_at() < began + time / 2) return;
+  run_.tell("test", "waits for " + chaos::duration_text(time) + "; nothing changes");
+  const MonoTime began = run_.cluster_.now();
+  run_.wait(time);
+  if (foreign != run_.recorder_.foreign_commits() || run_.recorder_.wrote_at() < began + time / 2)
+    return;
   std::map<std::string, size_t> counts;
   for (size_t i = first; i < writes.size(); ++i) {
     if (writes[i].creates) return;
@@ -93,7 +97,7 @@ void Run::check_timers_at_rest(Duration period) {
   }
   for (const auto& [field, count] : counts)
     if (count >= timer_changes_max)
-      return fail(
+      return run_.fail(
           Mistake::never_settles,
           fmt::format("{} has changed {} times, and nothing else has happened", field, count));
 }

@@ -30,7 +30,8 @@ struct Launch {
 };
 
 // After an error, the session is of no further use. Code::timeout: the program hangs.
-// Code::unavailable: it has ended. Code::too_many_requests: the time of the test is up. Other codes: it has sent an invalid message.
+// Code::unavailable: it has ended. Code::too_many_requests: the time of the test is up.
+// Other codes: it has sent an invalid message.
 class Session {
  public:
   // Does not wait for the program.
