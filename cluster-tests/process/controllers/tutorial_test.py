@@ -48,8 +48,6 @@ def follow(page, language, scratch, root, environment):
                 continue
             if word == "interrupt":
                 assert running.end(signal.SIGINT) == 0
-            # The default limit of 10 s would make the verdict depend on the speed of the machine.
-            text = text.replace("controller test ./website", "controller test ./website --timeout 2m")
             script = f". {variables}\n" + text.replace(" /usr/", f" {root}/usr/") + f"export -p >{variables}"
             began = time.monotonic()
             subprocess.run(["bash", "-eo", "pipefail", "-c", script], check=True, stdin=subprocess.DEVNULL,

@@ -78,7 +78,7 @@ Command controller_test_command() {
       {{"scenario", "FILE", "the scenario (default: scenario.yaml of the project)"},
        {"seed", "N", "decides uids, the order of events and random faults", "1"},
        {"only", "PROPERTY", "test only this property, such as crashes"},
-       {"timeout", "TIME", "give up after this time, with exit code 3", "2m"},
+       {"timeout", "TIME", "give up after this time, with exit code 3", "5m"},
        {"verbose,v", "", "show the program's output, and the story of the run without faults"},
        output_option()},
       nullptr};

@@ -68,6 +68,11 @@ std::vector<OutsideCall> CallProxy::take_calls(CallFault fault, pid_t program) {
   return std::exchange(calls_, {});
 }
 
+bool CallProxy::has_connections() const {
+  for (int ms = 0; ms < proxy_poll_ms && connection_count_ > 0; ++ms) ::poll(nullptr, 0, 1);
+  return connection_count_ > 0;
+}
+
 void CallProxy::serve() {
   std::vector<pollfd> waits;
   for (const auto& each : connections_) {

@@ -34,7 +34,8 @@ class CallProxy {
   CallProxy();
   uint16_t port() const { return port_; }  // 0: it cannot listen
   void forward_to(uint16_t port) { server_port_ = port; }
-  bool has_connections() const { return connection_count_ > 0; }
+  // Waits briefly for those that are being closed.
+  bool has_connections() const;
 
   // Returns the calls since the last time. The fault applies to the next ones.
   std::vector<OutsideCall> take_calls(CallFault fault = {}, pid_t program = 0);

@@ -58,9 +58,8 @@ std::optional<Finding> Harness::prepare() {
   auto described = started.ok() ? session->greet() : started;
   if (!described.ok()) return finding_of(described.status());
   description = std::move(*described);
-  // A spare might call the fake while it starts, in the middle of a run.
-  for (size_t i = 0; i < spare_count && !fake; ++i)
-    if (auto spare = Session::start(launch); spare.ok()) spares.push_back(std::move(*spare));
+  calls_fake_at_start = fake && !fake->proxy().take_calls().empty();
+  start_spares();
   if (const Status status = start_reviews(*this); !status.ok()) return finding_of(status);
 
   Status undefined;
@@ -85,6 +84,11 @@ std::optional<Finding> Harness::prepare() {
     if (!std::ranges::count(description.actor_types, rule.type))
       return Finding{Mistake::bad_scenario, "The program has no actors of the type " + rule.type};
   return std::nullopt;
+}
+
+void Harness::start_spares() {
+  for (size_t i = spares.size(); i < spare_count && !calls_fake_at_start; ++i)
+    if (auto spare = Session::start(launch); spare.ok()) spares.push_back(std::move(*spare));
 }
 
 Status Harness::revive() {

@@ -35,6 +35,7 @@ struct Harness {
   std::unique_ptr<FakeSystem> fake = {};        // null without the section `outside`
   std::unique_ptr<Session> actor_session = {};  // runs the real actors; null until one starts
   bool reuses_actor_session = true;             // in the next run
+  bool calls_fake_at_start = false;             // then a spare would disturb a run
 
   std::unique_ptr<Session> review_session = {};  // null if the API does not ask the program
   std::optional<Finding> review_failure = {};    // it explains whatever else has gone wrong
@@ -53,6 +54,7 @@ struct Harness {
   Result<std::unique_ptr<Session>> fresh_session();
   // The error is that of the session, which also sets review_failure.
   Result<external::Reviewed> review(const external::Review& request);
+  void start_spares();
   void record(Call call);
   Duration time_left() const { return deadline - system_clock().mono(); }
 };

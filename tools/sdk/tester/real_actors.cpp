@@ -57,7 +57,8 @@ void RealActors::handle(const external::ToProgram& message) {
 
 void RealActors::start(external::StartActor start) {
   if (!harness_.actor_session) {
-    auto session = Session::start(harness_.launch);
+    auto session = harness_.fresh_session();
+    harness_.start_spares();
     const Status greeted = session.ok() ? (*session)->greet().status() : session.status();
     if (!greeted.ok()) return lose_process(greeted);
     harness_.actor_session = std::move(*session);

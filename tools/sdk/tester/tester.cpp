@@ -12,8 +12,8 @@ namespace {
 
 // One answer of the program may take this part of the timeout, and so may the search for a shorter
 // story.
-constexpr int timeout_parts = 12;
-constexpr Duration answer_timeout_min = 5s;
+constexpr int timeout_parts = 30;
+constexpr Duration answer_timeout_min = 8s;
 constexpr Duration exit_reserve = 300ms;
 
 // Decides whether fewer steps still show a finding.
