@@ -16,7 +16,7 @@ struct WebsiteSpec {
   # The content of the page.
   replicas @1 :Int32 = 1 $Shoal.min(0) $Shoal.max(100) $Shoal.column("Replicas");
   # The number of servers.
-  image @2 :Text = "nginx:1.27";
+  image @2 :Text = "nginx:1.27" $Shoal.min(1);
   # The image of the servers. It must serve /usr/share/nginx/html on port 80.
 }
 
