@@ -72,7 +72,9 @@ void RealActors::start(external::StartActor start) {
 }
 
 void RealActors::pass_on(uint64_t id, const external::ToProgram& message) {
-  running_[id].due = now();
+  // An actor that is stopped right after its config has no time to act on it.
+  running_[id].due = std::min(running_[id].due, now() + actor_delay);
+  world_.step_program_at(running_[id].due);
   running_[id].has_input = true;
   (void)harness_.actor_session->send(message);  // the next step notices a failure
 }
@@ -102,7 +104,7 @@ std::optional<external::FromProgram> RealActors::next() {
 
 void RealActors::run(uint64_t id, const external::ToProgram& message) {
   Session& session = *harness_.actor_session;
-  const Running actor = running_[id];
+  Running& actor = running_[id];
   CallFault fault = fault_;
   fault.call -= std::min(fault.call, record_.calls);
   if (!harness_.fake->proxy().take_calls(fault, session.pid()).empty())
@@ -165,12 +167,14 @@ bool RealActors::is_busy() const {
                                     });
 }
 
-bool RealActors::note_calls(const Running& actor) {
+bool RealActors::note_calls(Running& actor) {
+  const std::set<std::string> repeated = actor.timer_calls;
   bool interrupted = false;
   for (const auto& call : harness_.fake->proxy().take_calls()) {
     ++record_.calls;
     const std::string line = actor.path + " calls " + call.request;
-    if (!actor.has_input && !timer_calls_.insert(line).second && !call.interrupted) continue;
+    if (!actor.has_input && repeated.contains(line) && !call.interrupted) continue;
+    if (!actor.has_input) actor.timer_calls.insert(line);
     record_.distinct_calls.push_back(record_.calls);
     story_.push_back({"actor", line + (call.answer.empty() ? "" : ": " + call.answer)});
     if (!call.interrupted) continue;

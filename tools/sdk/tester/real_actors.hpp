@@ -44,11 +44,12 @@ class RealActors {
  private:
   struct Running {
     std::string path;
-    MonoTime due{};
+    MonoTime due = MonoTime::max();
     bool has_input = true;
     size_t timers = 0;  // that have fired since the last config
     std::string report = {};
     size_t steps_without_news = 0;
+    std::set<std::string> timer_calls = {};
   };
   MonoTime now() const { return world_.clock().mono(); }
   void start(external::StartActor start);
@@ -59,7 +60,7 @@ class RealActors {
   void accept(uint64_t id, const external::FromProgram& message);
   void schedule(Running& actor, uint64_t timer_ms);
   // Returns whether the fault has interrupted a call.
-  bool note_calls(const Running& actor);
+  bool note_calls(Running& actor);
   void lose_process(const Status& error);
 
   Harness& harness_;
@@ -72,7 +73,6 @@ class RealActors {
   std::map<uint64_t, Running> running_;
   std::deque<std::pair<MonoTime, external::FromProgram>> output_;  // with the time when it is due
   std::map<std::string, size_t> failures_;                         // in a row, by path
-  std::set<std::string> timer_calls_;
   MonoTime busy_until_{};
   bool awaits_lead_ = false;  // after the loss of the process
 };
