@@ -10,6 +10,7 @@
 #include "actors/api/writes/registry/metadata_rules.hpp"
 #include "actors/api/writes/registry/versions.hpp"
 #include "schema/apply/last_applied.hpp"
+#include "schema/apply/tree.hpp"
 #include "schema/base/json/member_index.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/kinds/common/behaviour.hpp"
@@ -69,6 +70,36 @@ apply::Managed live_object(const WriteContext& context, const schema::Kind& kind
   return {tree_of(object), std::move(entries)};
 }
 
+bool has_absent_field(const apply::FieldSet::Node& owned, const apply::FieldSet& present) {
+  const auto* found = present.find(owned.element);
+  return !found || std::ranges::any_of(owned.below.nodes(), [&](const auto& inner) {
+    return has_absent_field(inner, found->below);
+  });
+}
+
+// A conversion may have renamed the fields that the manager applied in another version. If no other
+// manager has lost fields in the same part, such as the status, those without an owner are its own.
+void adopt_renamed_fields(apply::Managed& live, const apply::FieldOwner& manager,
+                          const apply::Rule& rule) {
+  const auto own = apply::find_entry(live.entries, manager, apply::operation_apply);
+  if (own == live.entries.end() || own->apiVersion == manager.api_version) return;
+  std::vector<std::string> errors;
+  const apply::FieldSet present = apply::fields_of(live.object, rule, errors);
+  apply::FieldSet unowned = present, adopted;
+  std::set<std::string> renamed, contested = {"f:metadata"};
+  for (const auto& entry : live.entries) {
+    const apply::FieldSet fields = apply::fields_of(entry);
+    unowned = apply::subtract(unowned, fields);
+    for (const auto& part : fields.nodes())
+      if (entry.apiVersion != manager.api_version && has_absent_field(part, present))
+        (&entry == &*own ? renamed : contested).insert(part.element);
+  }
+  for (const auto& part : unowned.nodes())
+    if (renamed.contains(part.element) && !contested.contains(part.element)) adopted.append(part);
+  own->fieldsV1 = Json::trusted(apply::print_fields(apply::unite(apply::fields_of(*own), adopted)));
+  own->apiVersion = manager.api_version;
+}
+
 // The stored object must be readable in the version of each manager.
 Status check_versions(const apply::Managed& live, std::string_view own,
                       const apply::Versions& versions) {
@@ -107,6 +138,8 @@ Result<schema::Box> applied_object(const WriteContext& context, const Call& call
   const auto versions = versions_of(kind);
   auto live = live_object(context, kind, existing);
   SHOAL_TRY(check_versions(live, kind.api_version, *versions));
+  if (const auto* custom = custom::as_custom(kind); custom && custom->conversion)
+    adopt_renamed_fields(live, request.manager, *versions->rule(kind.api_version));
   const bool by_kubectl = options.field_manager == apply::kubectl;
   if (by_kubectl)
     request.uncontested = apply::client_side_fields(live.object, request.manager.api_version,
