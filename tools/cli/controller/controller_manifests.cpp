@@ -27,10 +27,11 @@ Result<project::Installation> deployment_choices(const Arguments& arguments) {
 }
 
 // Only a cluster that the user has named must be reachable.
-Status check_against_cluster(const Arguments& arguments, const json::Value& definition) {
+Status check_against_cluster(const Arguments& arguments, const json::Value& definition,
+                             const project::Program& program) {
   auto api = ApiSession::open(arguments.without("output"));
   if (api.ok()) api->set_timeout(10s);
-  const Status status = api.ok() ? check_stored_objects(*api, definition) : api.status();
+  const Status status = api.ok() ? check_stored_objects(*api, definition, program) : api.status();
   if (status.ok() || (api.ok() && status.code() == Code::invalid)) return status;
   for (const char* flag : {"kubeconfig", "context", "data-dir", "config", "at", "name"})
     if (arguments.has(flag)) return status;
@@ -56,7 +57,7 @@ Status run_controller_manifests(const Arguments& arguments) {
   };
   SHOAL_ASSIGN(auto objects, project::manifests_of(description, installation));
   if (!description.definition.empty() && !arguments.has("allow-breaking-change"))
-    SHOAL_TRY(check_against_cluster(arguments, objects.front()));
+    SHOAL_TRY(check_against_cluster(arguments, objects.front(), program));
   std::string text;
   if (arguments.json()) {
     json::print_pretty(json::Members{{"apiVersion", "v1"}, {"kind", "List"}, {"items", objects}},

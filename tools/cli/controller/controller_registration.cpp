@@ -66,6 +66,7 @@ Result<std::unique_ptr<ControllerRegistration>> ControllerRegistration::open(
   SHOAL_ASSIGN(auto api, ApiSession::open(arguments));
   std::unique_ptr<ControllerRegistration> made(new ControllerRegistration(std::move(api)));
   made->installation_ = installation_of(arguments);
+  SHOAL_ASSIGN(made->program_, program_named_by(arguments));
   made->force_ = arguments.has("force");
   made->allows_breaking_change_ = arguments.has("allow-breaking-change");
   std::error_code error;
@@ -109,7 +110,7 @@ Result<std::vector<json::Value>> ControllerRegistration::manifests(
   if (installation.namespace_.empty())
     installation.namespace_ = json::text_at(account_of(live), "namespace");
   SHOAL_ASSIGN(auto all, project::manifests_of(description, installation));
-  if (!allows_breaking_change_) SHOAL_TRY(check_stored_objects(api_, all.front()));
+  if (!allows_breaking_change_) SHOAL_TRY(check_stored_objects(api_, all.front(), program_));
   return all;
 }
 

@@ -10,6 +10,7 @@
 #include "tools/cli/api_session.hpp"
 #include "tools/sdk/project/manifests/manifests.hpp"
 #include "tools/sdk/project/manifests/ownership.hpp"
+#include "tools/sdk/project/program.hpp"
 
 namespace shoal::cli {
 
@@ -46,6 +47,7 @@ class ControllerRegistration {
 
   ApiSession api_;
   project::Installation installation_;
+  project::Program program_;
   bool force_ = false;
   bool allows_breaking_change_ = false;
   std::string folder_;
