@@ -30,7 +30,9 @@ Result<log::Transaction> admit_unit(api::WriteContext context, const objects::Vi
     context.seed = random.seed();
     context.manager.name = is_applied(operation) ? std::string() : manager;
     auto planned = api::plan_operation(context, view, operation);
-    if (context.webhook_calls && !context.webhook_calls->conversions()->failure().ok())
+    // A rewrite checks its own conversion, so that one bad object does not stop a migration.
+    const bool rewrites = operation.verb == objects::Operation::Verb::update && !operation.object;
+    if (!rewrites && context.webhook_calls && !context.webhook_calls->conversions()->failure().ok())
       return context.webhook_calls->conversions()->failure();
     if (!planned.ok()) return planned.status();
     if (planned->unchanged) continue;

@@ -6,7 +6,7 @@
 
 namespace shoal::sdk {
 
-// Names the controller for conversions, defaults and validation (schema/kinds/external/reviews.hpp),
+// Names the controller for the reviews that it answers (schema/kinds/external/reviews.hpp),
 // and replaces {"type": "object", "format": "PodSpec"} and the like with the schema of that struct.
 // Accepts any description.
 json::Value complete_definition(const external::Description& description);

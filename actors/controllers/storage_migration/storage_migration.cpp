@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/base/random.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/operation.hpp"
@@ -16,6 +17,7 @@ using Migration = StorageMigrationController::Primary;
 // A definition may be created a little later than its migration.
 constexpr Duration definition_wait_max = std::chrono::minutes(1);
 constexpr size_t rewrites_at_once_max = 250;
+constexpr size_t outdated_keys_max = 100'000;
 
 std::string resource_of(const Migration& migration) {
   const auto& of = migration.spec.resource;
@@ -61,14 +63,19 @@ std::vector<std::string> outdated_objects(const objects::View& view, const Defin
                        [&](const store::ObjectPtr& object) {
                          if (objects::stored_version(object->indexes) != wanted)
                            keys.push_back(object->key);
-                         return keys.size() < rewrites_at_once_max;
+                         return keys.size() < outdated_keys_max;
                        });
   return keys;
 }
 
 objects::Plan rewrite(const StorageMigrationController::Observed& observed, const Inputs& inputs) {
   objects::Plan plan{.requeue_after = Duration(0)};
-  for (const auto& key : observed.outdated) {
+  // Objects that cannot be converted must not keep the others from their turn.
+  const size_t count = observed.outdated.size();
+  const bool skips = count > rewrites_at_once_max && inputs.last.refused > 0;
+  const size_t first = skips ? Random(uint64_t(to_unix_ns(inputs.now))).next() % count : 0;
+  for (size_t i = 0; i < std::min(count, rewrites_at_once_max); ++i) {
+    const std::string& key = observed.outdated[(first + i) % count];
     const auto parts = objects::split_key(key);
     // An update without an object stores it again.
     plan.units.push_back(objects::unit_of({.verb = objects::Operation::Verb::update,

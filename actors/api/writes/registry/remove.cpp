@@ -172,14 +172,29 @@ Result<PlannedWrite> plan_change(const WriteContext& context, const objects::Vie
                      o.namespace_, o.name, std::move(next), part);
 }
 
+// All rewrites of a plan share their conversions. This tells whether one rewrite has all it needs.
+struct RewriteConverter final : custom::Converter {
+  std::shared_ptr<const schema::Box> convert(const schema::Box& object, const schema::Kind& from,
+                                             const schema::Kind& to) override {
+    auto converted = shared->convert(object, from, to);
+    is_complete &= converted != nullptr;
+    return converted;
+  }
+
+  std::shared_ptr<webhook::Conversions> shared;
+  bool is_complete = true;
+};
+
 // An update without an object stores the object again, in the present storage version. Admission
 // does not treat this as a change.
 Result<PlannedWrite> plan_rewrite(const WriteContext& context, const objects::View& view,
                                   const objects::Operation& o) {
   schema::KindPtr kind = o.kind;
+  const auto converter = std::make_shared<RewriteConverter>();
   if (custom::is_converted_by_webhook(*kind)) {
     if (!context.webhook_calls) return Status(Code::unavailable, "this node calls no webhooks");
-    kind = custom::with_converter(*kind, context.webhook_calls->conversions());
+    converter->shared = context.webhook_calls->conversions();
+    kind = custom::with_converter(*kind, converter);
   }
   const auto object = view.get(*kind, o.namespace_, o.name);
   if (!object) return not_found(resource_name(*kind), o.name);
@@ -189,7 +204,8 @@ Result<PlannedWrite> plan_rewrite(const WriteContext& context, const objects::Vi
       log::precondition::AtRevision{stored->key, stored->revision});
   planned.object = object->clone();
   put_object(view, *kind, planned.object, FreeCapacity::unchanged, planned.transaction);
-  return planned;
+  if (converter->is_complete) return planned;
+  return converter->shared->failure().ok() ? webhook::waiting() : converter->shared->failure();
 }
 
 // The decision about a request for a certificate is a part of the status with rules of its own.

@@ -1,6 +1,6 @@
 #include "actors/api/writes/webhook/conversions.hpp"
 
-#include "schema/base/json/parse.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/kinds/apiextensions/apiextensions.hpp"
@@ -66,6 +66,15 @@ Result<json::Array> objects_in(const Response& response, const std::string& id, 
   }
   const auto* converted = answer->find("convertedObjects");
   return converted && converted->is_array() ? converted->elements() : json::Array();
+}
+
+std::string failure_of(const std::string& original, std::string_view why) {
+  constexpr size_t why_bytes_max = 1024;
+  const json::Value object = json::parse_or_null(original);
+  const std::string home = json::text_at(object, {"metadata", "namespace"});
+  return " failed for " + (home.empty() ? "" : home + "/") +
+         json::text_at(object, {"metadata", "name"}) + ": " +
+         json::repair_utf8(why.substr(0, why_bytes_max));
 }
 
 // A webhook may change only the labels and annotations in the metadata.
@@ -173,14 +182,20 @@ Status Conversions::take(const std::vector<Missing>& batch, const std::string& i
   if (converted->size() != batch.size())
     return {Code::internal, prefix + " returned " + std::to_string(converted->size()) +
                                 " objects, expected " + std::to_string(batch.size())};
+  // The other objects are kept after a failure, so that a migration can store them.
+  Status first;
   for (size_t i = 0; i < batch.size(); ++i) {
-    auto box = read_object((*converted)[i], batch[i].text, *batch[i].to);
-    if (!box.ok())
-      return {Code::internal, prefix + " returned invalid converted object at index " +
-                                  std::to_string(i) + ": " + box.status().message()};
-    known_[batch[i].key] = std::make_shared<const schema::Box>(std::move(*box));
+    const json::Value& object = (*converted)[i];
+    auto box = read_object(object, batch[i].text, *batch[i].to);
+    if (box.ok()) known_[batch[i].key] = std::make_shared<const schema::Box>(std::move(*box));
+    if (box.ok() || !first.ok()) continue;
+    first = {Code::internal,
+             prefix + (is_converted_by_controller(from) && object.find("failure")
+                           ? failure_of(batch[i].text, member_text(object, "failure"))
+                           : " returned invalid converted object at index " + std::to_string(i) +
+                                 ": " + box.status().message())};
   }
-  return {};
+  return first;
 }
 
 bool Conversions::answer(const std::string& id, const Response& response) {

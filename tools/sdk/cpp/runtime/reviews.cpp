@@ -76,8 +76,14 @@ std::string Reviews::converted(const std::string& text, const std::string& api_v
 void Reviews::call(const external::Review& review, external::Reviewed& out) const {
   using Task = external::ReviewTask;
   if (review.task == Task::convert && !versions_.empty()) {
-    for (const auto& text : review.objects)
-      out.objects.push_back(converted(text, review.api_version));
+    for (const auto& text : review.objects) {
+      try {
+        out.objects.push_back(converted(text, review.api_version));
+      } catch (const std::exception& error) {
+        out.objects.push_back(
+            json::print(json::Members{{"failure", json::repair_utf8(error.what())}}));
+      }
+    }
   } else if (review.task == Task::set_defaults && defaults_) {
     schema::Box object = reviewed_object(review.objects.at(0), *primaries_.front());
     out.objects.push_back(set_fields(*primaries_.front(), object.get()));

@@ -57,7 +57,7 @@ TEST(SdkReviews, other_versions_are_converted_through_the_primary) {
     const std::string beta = R"({"apiVersion":"test.shoal.dev/v1beta1)" + rest;
     EXPECT_EQ(convert(R"({"apiVersion":"test.shoal.dev/v1alpha1)" + rest, "v1beta1").objects,
               std::vector{beta});
-    EXPECT_EQ(convert(beta, "v1alpha1").error, "exception: no way back");
+    EXPECT_EQ(convert(beta, "v1alpha1").objects.at(0), R"({"failure":"no way back"})");
   }
 }
 

@@ -2,9 +2,11 @@
 import copy
 import dataclasses
 import json
+import logging
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Generic, TypeVar
 
+from . import wire
 from ._objects import Object, Resource, to_text
 
 Other = TypeVar("Other", bound=Resource)
@@ -55,7 +57,7 @@ class Reviews:
     def answer(self, task: str, api_version: str, texts: Sequence[str]) -> dict[str, Any]:
         """Returns the fields of the message Reviewed."""
         if task == "convert" and self._conversions:
-            return {"objects": [to_text(self._convert(json.loads(text), api_version)) for text in texts]}
+            return {"objects": [self._converted_text(text, api_version) for text in texts]}
         new, *old = (self._primary.from_json(json.loads(text)) for text in texts)
         if task == "setDefaults" and self._defaults:
             before = to_text(new)
@@ -67,6 +69,13 @@ class Reviews:
                 raise TypeError("the validation must yield its problems, or return a list of them")
             return {"problems": [str(problem) for problem in found or ()]}
         raise LookupError("the program lacks a function that its CustomResourceDefinition needs")
+
+    def _converted_text(self, text: str, api_version: str) -> str:
+        try:
+            return to_text(self._convert(json.loads(text), api_version))
+        except Exception as error:
+            logging.getLogger("shoal").exception("a conversion to %s failed", api_version)
+            return to_text({"failure": wire.describe_failure(error)})
 
     def _conversion(self, api_version: str) -> Conversion[Any, Any] | None:
         if api_version not in (*self._conversions, self._primary.KIND.api_version):
