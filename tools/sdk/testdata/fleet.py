@@ -20,6 +20,9 @@ def reconcile(fleet: Fleet, context: shoal.Context) -> shoal.Desired:
 def to_v1(old: AlphaFleet | BetaFleet, new: Fleet) -> None:
     contact = new.metadata.annotations.pop("contact", "")
     new.spec = Fleet.Spec(replicas=old.spec.size, owner=old.spec.owner, pod=old.spec.pod, contact=contact)
+    assert old.spec.owner != "unconvertible"
+    if MISTAKE == "invalid":
+        new.spec.owner = "root"
     if MISTAKE != "status":
         new.status = old.status
 

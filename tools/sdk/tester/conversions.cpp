@@ -86,7 +86,7 @@ class RoundTrips {
       object = json::parse_or_null(error.empty() && answer->objects.size() == 1 ? answer->objects[0]
                                                                                 : "");
       if (error.empty() && json::at(object, {"metadata", "name"}) != name)
-        error = "the name has changed";
+        error = json::text_at(object, "failure", "the name has changed");
       if (!error.empty())
         finding_ = Finding{Mistake::failing_review,
                            "The conversion to " + version + " fails: " + error, story_};
@@ -112,6 +112,20 @@ class RoundTrips {
     return finding_ || !answer->problems.empty();
   }
 
+  // The API checks only the version of the request, but reconcile relies on the primary's schema.
+  bool is_storable(const json::Value& object) {
+    if (through_ != version_in(harness_.description.primary.api_version)) return true;
+    std::vector<Cause> causes;
+    custom::validate(object, nullptr, *compiled_.at(through_), causes);
+    for (const Cause& cause : causes)
+      if (!finding_ && !ignores(cause.field))
+        finding_ = Finding{Mistake::failing_review,
+                           fmt::format("A valid object of {} is invalid in {}: {}: {}", from_,
+                                       through_, cause.field, cause.message),
+                           story_};
+    return !finding_;
+  }
+
   // Returns false if the API would refuse the object.
   bool try_object(json::Value original) {
     story_.clear();
@@ -120,7 +134,7 @@ class RoundTrips {
     custom::validate(original, nullptr, *compiled_.at(from_), causes);
     json::Value object = original;
     if (!causes.empty() || program_refuses(object) || !convert(object, through_) ||
-        program_refuses(object) || !convert(object, from_))
+        program_refuses(object) || !is_storable(object) || !convert(object, from_))
       return false;
     compare(original, object, schema_, "", false);
     return true;

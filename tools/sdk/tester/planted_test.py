@@ -77,6 +77,7 @@ class Versions(Case):
     def test_bad_conversions(self):
         self.finds("field", "lossy-conversion", "spec.contact of v1 ")
         self.finds("status", "lossy-conversion", "status.replicas")
+        self.finds("invalid", "failing-review", "is invalid in v1")
         self.finds("zero", "lossy-conversion", "is 0, but")
         self.finds("exception", "failing-review", "AssertionError")
 
