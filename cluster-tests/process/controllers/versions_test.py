@@ -71,6 +71,12 @@ class Versions(suite.ControllerCase):
         with self.refused("spec.owner: Required"):
             self.apply("v1", "ownerless")
 
+    def test_a_manager_keeps_its_renamed_fields(self):
+        for name in "ab":
+            self.apply("v1alpha1", name, owner="ada", size=5)
+        self.patch(self.path("v1alpha1", "b"), spec={"size": 6})
+        self.assertEqual([self.apply("v1", name, owner="ada")["spec"]["replicas"] for name in "ab"], [1, 6])
+
     def test_rules_scale_and_pod_spec(self):
         self.apply("v1", "a", owner="ada", pod={"containers": [{"name": "c", "image": "nginx"}]})
         until("the child", lambda: self.api.get(self.core + "/configmaps/a")["data"]["images"] == "nginx")
@@ -120,10 +126,15 @@ class Versions(suite.ControllerCase):
         for version in versions:
             version["storage"] = version["name"] == "v1alpha1"
         self.patch(DEFINITION, metadata={"annotations": None}, spec={"versions": versions})
+        self.apply("v1alpha1", "bad", owner="unconvertible")
         for number in range(300):
             self.apply("v1alpha1", f"f{number}", owner="ada", size=7)
         self.patch(DEFINITION, metadata={"annotations": wanted["metadata"]["annotations"]}, spec=wanted["spec"])
         self.start()
+        until("the others", lambda: len(self.api.get(self.core + "/configmaps")["items"]) >= 300)
+        with self.refused(f"failed for {self.name}/bad: AssertionError"):
+            self.api.get(self.path("v1"))
+        self.api.call("DELETE", self.path("v1alpha1", "bad"))
         until("the migration", lambda: self.api.get(DEFINITION)["status"]["storedVersions"] == ["v1"])
         until("the statuses", lambda: all(each["status"]["replicas"] == 7 for each in self.api.get(self.path("v1"))["items"]))
         self.controller.close()
@@ -144,6 +155,12 @@ class Versions(suite.ControllerCase):
             done = command("contact @3", "mail @3", *words)
             self.assertEqual((done.returncode, done.stdout), (1, ""))
             self.assertIn('would lose "spec.contact"', done.stderr)
+        # The program now stores v2, and its conversion breaks a rule.
+        source = pathlib.Path(program)
+        source.write_text(source.read_text().replace("old.spec.size, ", "13, "))
+        newer = schema.replace('dev") $Shoal.scale', 'dev", version = "v2") $Shoal.scale').replace('"v1beta1"', '"v1"')
+        done = command(schema, newer.replace(":AlphaFleet.Spec", ":Fleet.Spec"), *manifests)
+        self.assertRegex(done.stderr, "invalid after its conversion.*unlucky")
         self.assertIn("would be invalid", command("!= 17", "!= 9", *manifests).stderr)
         self.assertTrue(json.loads(command("!= 17", "!= 18", *manifests).stdout))
         self.assertTrue(json.loads(command("!= 17", "!= 9", *manifests, "--allow-breaking-change").stdout))
