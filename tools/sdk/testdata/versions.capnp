@@ -8,8 +8,8 @@ struct AlphaFleet $Shoal.resource(group = "test.shoal.dev", version = "v1alpha1"
   spec @0 :Spec $Shoal.required;
   status @1 :FleetStatus;
   struct Spec {
-    size @0 :Int32 = 1;
-    owner @1 :Text $Shoal.required;
+    size @0 :Int32 = 1 $Shoal.rule(cel = "!(self in [13, 17])");
+    owner @1 :Text $Shoal.required $Shoal.rule(cel = "self != 'root'");
     pod @2 :Shoal.PodSpec;
   }
 }
