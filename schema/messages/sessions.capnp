@@ -24,7 +24,7 @@ struct ReviewsMail $Mail.mailbox {
 }
 
 struct StartReview {
-  url @0 :Text;  # Names the Controller and the task.
+  url @0 :Text $Mail.secret;  # Names the Controller and the task.
   body @1 :Text $Mail.secret;  # A ConversionReview or an AdmissionReview.
   reply @2 :Mail.Reply(ReviewResponse);  # The error names the controller.
 }
