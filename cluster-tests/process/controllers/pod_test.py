@@ -20,6 +20,7 @@ def deploy(cluster, program, *flags, error=None):
                           capture_output=True, text=True, check=False)
     print(done.stderr, flush=True)
     assert (done.returncode == 1 and error in done.stderr) if error else done.returncode == 0
+    assert error or "is active on n1" in done.stderr
     return done.stdout
 
 
@@ -46,10 +47,13 @@ def check_first_version(cluster, program):
 
 
 def check_upgrades(cluster, script):
-    """The script reads a file when it starts, so it fails in an image that lacks the file."""
+    """The script reads a file when it starts, so it fails in an image that lacks the file.
+
+    The old program could not answer the validation that the new definition asks for."""
     script.with_name("footer").write_text("!")
     script.write_text(script.read_text().replace("site.spec.html", "site.spec.html + FOOTER").replace(
         "import shoal\n", "import pathlib, shoal\nFOOTER = pathlib.Path(__file__).with_name('footer').read_text()\n"))
+    script.write_text(script.read_text().replace("children=owned", "children=owned, validate=lambda site, old: []"))
     deploy(cluster, script, *WATCH, error="keeps ending")
     expect_page(cluster, "third", "third")
     deploy(cluster, script, *WATCH, "--include", "footer")

@@ -9,6 +9,7 @@
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/controller/controller_commands.hpp"
 #include "tools/cli/controller/controller_registration.hpp"
+#include "tools/cli/controller/controller_view.hpp"
 #include "tools/cli/push.hpp"
 #include "tools/operations/deploy/steps.hpp"
 #include "tools/sdk/project/describe.hpp"
@@ -20,7 +21,7 @@ std::span<const std::string_view> image_script();  // generated from the file bu
 
 namespace {
 
-constexpr Duration image_build_timeout = 15min;
+constexpr Duration image_build_timeout = 15min, first_reconciles_time = 3s;
 
 Result<push::Archive> build_image(const project::Program& program, const std::string& name,
                                   const std::string& folder, const Arguments& arguments) {
@@ -46,42 +47,70 @@ void bind_to_image(json::Value& deployment, const push::Image& image) {
                         json::Members{{"kubernetes.io/arch", *image.architectures.begin()}});
 }
 
-Status apply_deployed(ApiSession& session, const project::WantedObject& object) {
-  const auto name = project::kubectl_name(object.manifest);
-  for (const auto manager : project::deploying_managers(object.live)) {
-    const auto answer =
-        cluster_api(session, std::string(manager))
-            .apply(project::path_of(object.manifest), json::print(object.manifest), false);
-    if (!answer.ok())
-      return {Code::invalid, "cannot apply " + name + ": " + answer.status().message()};
+// Changes the cluster in an order that lets an earlier version work for as long as possible.
+struct ControllerRollout {
+  ApiSession& session;
+  const std::vector<project::WantedObject>& objects;  // the Controller and the Deployment are last
+  deploy::Rollout pods;
+  Duration timeout;
+
+  Status run(const push::Archive& archive) {
+    for (const auto& object : objects)
+      if (json::text_at(object.manifest, "kind") == "Namespace") SHOAL_TRY(apply(object));
+    SHOAL_TRY(push_images(cluster_api(session, "shoal-push"), archive, pods.namespace_));
+    const bool upgrades = !objects.back().live.is_null();
+    if (upgrades) SHOAL_TRY(try_new_image());
+    for (const auto& object : std::span(objects).first(objects.size() - upgrades))
+      if (json::text_at(object.manifest, "kind") != "Namespace") SHOAL_TRY(apply(object));
+    SHOAL_TRY(await_pods(false, "All objects were applied, and the controller may be down"));
+    return show_status();
   }
-  say("Applied " + name);
-  return {};
-}
 
-// The image is pushed before the first object that could affect a running version.
-Status push_and_apply(ApiSession& session, const push::Archive& archive,
-                      const std::vector<project::WantedObject>& objects,
-                      const std::string& namespace_) {
-  for (const auto& object : objects)
-    if (json::text_at(object.manifest, "kind") == "Namespace")
-      SHOAL_TRY(apply_deployed(session, object));
-  SHOAL_TRY(push_images(cluster_api(session, "shoal-push"), archive, namespace_));
-  for (const auto& object : objects)
-    if (json::text_at(object.manifest, "kind") != "Namespace")
-      SHOAL_TRY(apply_deployed(session, object));
-  return {};
-}
+  // The old pods may be unable to work with the new definition, so a new pod must start first.
+  Status try_new_image() {
+    for (const auto& object : objects)
+      if (json::text_at(object.manifest, "kind") == "CustomResourceDefinition")
+        SHOAL_TRY(apply(object, /*dry_run=*/true));
+    SHOAL_TRY(apply(objects.back()));
+    return await_pods(true, "Only the Deployment was changed, and its earlier pods keep running");
+  }
 
-Status await_controller(ApiSession& session, const deploy::Rollout& rollout, Duration timeout) {
-  const Status status =
-      deploy::await_rollout(cluster_api(session, ""), rollout, system_clock().mono() + timeout);
-  if (status.ok()) return status;
-  return {status.code(),
-          fmt::format("{}\nThe objects stay, and so do the pods of an earlier version. "
-                      "`shoal why -n {} deployment/{}` explains more",
-                      status.message(), rollout.namespace_, rollout.deployment)};
-}
+  Status apply(const project::WantedObject& object, bool dry_run = false) {
+    const auto name = project::kubectl_name(object.manifest);
+    const auto path = project::path_of(object.manifest);
+    for (const auto manager : project::deploying_managers(object.live)) {
+      const auto api = cluster_api(session, std::string(manager));
+      if (const auto answer = api.apply(path, json::print(object.manifest), dry_run); !answer.ok())
+        return {Code::invalid, "cannot apply " + name + ": " + answer.status().message()};
+    }
+    if (!dry_run) say("Applied " + name);
+    return {};
+  }
+
+  Status await_pods(bool until_one_starts, std::string_view consequence) {
+    pods.until_one_starts = until_one_starts;
+    const Status status =
+        deploy::await_rollout(cluster_api(session, ""), pods, system_clock().mono() + timeout);
+    if (status.ok()) return status;
+    return {status.code(),
+            fmt::format("{}\n{}. `shoal why -n {} deployment/{}` explains more. Correct the cause, "
+                        "and repeat the command",
+                        status.message(), consequence, pods.namespace_, pods.deployment)};
+  }
+
+  // A ready pod has only connected. Its reconciles may still fail.
+  Status show_status() {
+    const auto api = cluster_api(session, "");
+    api.pause(first_reconciles_time);
+    SHOAL_ASSIGN(const auto controller,
+                 deploy::get_object(api, project::path_of(objects.end()[-2].manifest)));
+    for (const auto& line : ControllerChanges().since_last(controller)) say(line);
+    if (json::at(controller, {"status", "active"}).is_null())
+      say(fmt::format("warning: no process is active yet; see `shoal why controller/{}`",
+                      pods.name));
+    return {};
+  }
+};
 
 Status deploy_controller(const Arguments& arguments) {
   if (!arguments.rest().empty())
@@ -103,14 +132,14 @@ Status deploy_controller(const Arguments& arguments) {
   if (!arguments.has("force")) SHOAL_TRY(project::check_deployable(objects));
   bind_to_image(objects.back().manifest, image);
   const auto namespace_ = json::text_at(json::at(objects.back().manifest, "metadata"), "namespace");
-  SHOAL_TRY(push_and_apply(session, archive, objects, namespace_));
   const auto hint =
       fmt::format("it has not connected to the API. `kubectl -n {} logs deployment/{}` shows why",
                   namespace_, name);
-  SHOAL_TRY(await_controller(
-      session, deploy::Rollout{namespace_, name, description.name, image.root.digest, hint},
-      std::chrono::seconds(seconds)));
-  say(fmt::format("`kubectl get controller {}` shows the active process.", description.name));
+  ControllerRollout rollout{session,
+                            objects,
+                            {namespace_, name, description.name, image.root.digest, hint},
+                            std::chrono::seconds(seconds)};
+  SHOAL_TRY(rollout.run(archive));
   const json::Value result = json::Members{
       {"name", description.name}, {"namespace", namespace_}, {"image", image.pinned_name()}};
   print((arguments.json() ? json::print(result) : image.pinned_name()) + "\n");
@@ -128,7 +157,7 @@ Command controller_deploy_command() {
       "these are the interpreter, its installed packages, and the .py and .capnp files of the\n"
       "project. You need neither Docker nor a registry. The command pushes the image to the\n"
       "cluster, applies the objects of `shoal controller manifests`, and waits for the pods.\n\n"
-      "Repeat it to roll out a new version. An old pod stops only when a new one has connected.\n\n"
+      "Repeat it to roll out a new version. If that cannot start, the old one keeps working.\n\n"
       "PROGRAM is the program or its folder. The default is the current folder, or the only\n"
       "controller in it.\n\n"
       "  shoal controller deploy ./website\n"

@@ -13,6 +13,7 @@ constexpr Duration silence_hint_after = 15s;
 
 struct Progress {
   int ready = 0;
+  bool started = false;
   bool silent = false;  // a container runs, but does not listen
   std::string failure;
 };
@@ -41,6 +42,10 @@ Progress progress_of(const json::Value& pods, const std::string& version) {
     const json::Array& containers = json::list_at(json::at(pod, "status"), "containerStatuses");
     const auto is_unready = [](const json::Value& each) { return json::at(each, "ready") != true; };
     const auto unready = std::ranges::find_if(containers, is_unready);
+    const auto has_started = [](const json::Value& each) {
+      return json::at(each, "started") == true;
+    };
+    progress.started |= !containers.empty() && std::ranges::all_of(containers, has_started);
     progress.ready += !containers.empty() && unready == containers.end();
     if (unready == containers.end()) continue;
     progress.silent |= !json::at(*unready, {"state", "running"}).is_null();
@@ -83,6 +88,7 @@ Status await_rollout(const ClusterApi& api, const Rollout& rollout, MonoTime dea
     if (deployment.is_null()) return {Code::not_found, "somebody has deleted the Deployment"};
     SHOAL_ASSIGN(const json::Value pods, get_object(api, pods_url));
     const Progress progress = progress_of(pods, rollout.version);
+    if (rollout.until_one_starts && progress.started) return {};
     const std::string count = fmt::format("{} of {} pods are ready", progress.ready,
                                           json::integer_at(deployment, {"spec", "replicas"}));
     if (std::exchange(reported, progress.ready) != progress.ready) api.say("  " + count);

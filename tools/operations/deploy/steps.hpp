@@ -32,8 +32,9 @@ Status await_rollout(const ClusterApi& api, const Application& application, Mono
 // The same for any Deployment whose pods have the name_label and the version_annotation.
 struct Rollout {
   std::string namespace_, deployment;
-  std::string name, version;  // the values of the label and of the annotation
-  std::string hint;           // the likely reason why a running pod is not ready
+  std::string name, version;      // the values of the label and of the annotation
+  std::string hint;               // the likely reason why a running pod is not ready
+  bool until_one_starts = false;  // Waits only until a pod has passed its startup probe.
 };
 Status await_rollout(const ClusterApi& api, const Rollout& rollout, MonoTime deadline);
 

@@ -76,6 +76,10 @@ template:
 constexpr std::string_view container_probes = R"(
       env:
       - {name: SHOAL_PROBE_PORT, value: "8081"}
+      startupProbe:
+        httpGet: {path: /healthz, port: 8081}
+        periodSeconds: 1
+        failureThreshold: 120
       readinessProbe:
         httpGet: {path: /readyz, port: 8081}
         periodSeconds: 2
