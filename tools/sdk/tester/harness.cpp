@@ -70,7 +70,9 @@ std::optional<Finding> Harness::prepare() {
     return resource;
   };
   auto all = project::manifests_of(description, installation);
-  if (!undefined.ok()) return Finding{Mistake::bad_scenario, undefined.message()};
+  // An optional kind may be undefined.
+  if (!all.ok() && all.status().message() == undefined.message())
+    return Finding{Mistake::bad_scenario, undefined.message()};
   if (!all.ok()) return Finding{Mistake::nonsense, all.status().message()};
   for (auto& manifest : *all) {
     if (json::text_at(manifest, "apiVersion") != "shoal.dev/v1alpha1") {
