@@ -56,7 +56,7 @@ TEST(SdkContext, only_fields_that_were_set_are_sent) {
 
 TEST(SdkContext, zero_is_sent_if_the_default_differs_or_the_field_is_required) {
   ::Library library;
-  EXPECT_EQ(set_fields(::Library::descriptor(), &library), "{}");
+  EXPECT_EQ(set_fields(::Library::descriptor(), &library), R"({"spec":{"title":"","rooms":0}})");
   library.spec.floors = 0;
   library.spec.city = "";
   EXPECT_EQ(set_fields(::Library::descriptor(), &library),
