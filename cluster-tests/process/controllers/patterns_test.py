@@ -78,6 +78,16 @@ class Patterns(suite.ControllerCase):
         expect_metric(True)
         self.api.get(group + "/monitors/job")
 
+    def test_an_old_program_under_the_spec_of_a_new_one(self):
+        self.start('shoal.Controller("old", kinds.ConfigMap, lambda *_: shoal.Desired(finalizer=True), labels="old").run()')
+        self.api.call("PATCH", COLLECTIONS["Controller"] + "/old", {"spec": {
+            "labelSelector": None, "children": [{"apiVersion": "v1", "kind": "Secret"}]}}, suite.MERGE)
+        self.wait_for_status("the spec is in force", lambda status: "ProgramDiffers" in str(status))
+        for name in "new", "old":
+            self.api.call("POST", self.core + "/configmaps", {"metadata": {"name": name, "labels": {name: "yes"}}})
+        until("it works without a permission for Secrets", lambda: self.api.get(self.core + "/configmaps/old")["metadata"]["finalizers"])
+        self.assertNotIn("finalizers", self.api.get(self.core + "/configmaps/new")["metadata"])
+
     def test_a_reflector_for_2000_namespaces(self):
         for number in range(2000):
             self.api.call("POST", "/api/v1/namespaces", {"metadata": {"name": f"target-{number}", "labels": {"target": "yes"}}})

@@ -31,6 +31,24 @@ std::vector<controllers::FailingObject> suspects_in(const external::ControllerSt
   return suspects;
 }
 
+// During an upgrade, the old program must not get objects that it does not expect, and must not
+// cause the deletion of children of a kind that only the new one knows.
+external::ControllerSpec narrowed(external::ControllerSpec spec,
+                                  const external::Description& program) {
+  if (program.primary.kind.empty()) return spec;  // it has sent no description
+  if (!program.label_selector.empty() && program.label_selector != spec.labelSelector)
+    spec.labelSelector += (spec.labelSelector.empty() ? "" : ",") + program.label_selector;
+  const auto lists = [](const std::vector<external::Kind>& kinds,
+                        const external::ControllerKind& child) {
+    return std::ranges::any_of(kinds, [&](const external::Kind& each) {
+      return each.kind == child.kind && each.api_version == child.apiVersion;
+    });
+  };
+  std::erase_if(spec.children, [&](const auto& child) { return !lists(program.children, child); });
+  for (auto& child : spec.children) child.replace &= lists(program.replaced_children, child);
+  return spec;
+}
+
 // During an upgrade, the old program would misread the objects, and damage their children.
 std::optional<external::Goodbye> check_version(const external::Kind& described,
                                                const external::ControllerKind& wanted) {
@@ -195,7 +213,7 @@ void ControllerSessions::activate(const objects::View& view, const Controller& c
   const OpenSession& opened = chosen->opened;
   controllers::ExternalOptions options;
   options.name = name_;
-  options.spec = controller->spec;
+  options.spec = narrowed(controller->spec, chosen->state.hello->description);
   const auto& account = controller->spec.serviceAccount;
   if (opened.access.caller.user == api::account_user(account.namespace_, account.name))
     options.account_uid = opened.access.caller.uid;
