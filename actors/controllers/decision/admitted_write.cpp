@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/api/rest/disk_space.hpp"
+#include "actors/api/writes/admission/admission.hpp"
 #include "actors/controllers/decision/fights.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "storage/objects/codec.hpp"
@@ -85,6 +86,14 @@ Status check_owners(const Access& access, const Draft& draft, const meta::Object
   return {};
 }
 
+api::WriteContext without_plugin(api::WriteContext context, std::string name) {
+  auto disabled =
+      *(context.disabled_plugins ? context.disabled_plugins : *api::choose_plugins({}, {}));
+  disabled.push_back(std::move(name));
+  context.disabled_plugins = std::make_shared<const std::vector<std::string>>(std::move(disabled));
+  return context;
+}
+
 }  // namespace
 
 Result<api::PlannedWrite> admit_draft(const Access& access, api::WriteContext context,
@@ -111,10 +120,17 @@ Result<api::PlannedWrite> admit_draft(const Access& access, api::WriteContext co
 }
 
 Result<Draft> draft_replacement(const Access& access, api::WriteContext context,
-                                const Draft& update) {
+                                const Draft& update, const Status& refusal) {
   const RequestTarget& target = update.target;
   const auto& stored = objects::metadata_of(*target.kind, *update.stored);
   const auto& next = objects::metadata_of(*target.kind, update.operation.object);
+  context.dry_run = true;
+  context.audit = nullptr;
+  // A replacement must not evade a policy or a webhook that refuses the update.
+  api::WriteContext lenient = without_plugin(context, "ValidatingAdmissionPolicy");
+  lenient.webhook_calls = nullptr;
+  if (admit_draft(access, std::move(lenient), update, "").status().code() != Code::invalid)
+    return refusal;
   Draft draft{target};
   // The child has this configuration already, and admission has changed it, as it does with the
   // tolerations of a Pod. The same would happen to each replacement.
@@ -122,11 +138,10 @@ Result<Draft> draft_replacement(const Access& access, api::WriteContext context,
       !taken_field(target, stored, next, access.scope().manager()))
     return draft;
   SHOAL_TRY(access.check(target.request("create")));
-  context.dry_run = true;
-  context.audit = nullptr;
   draft.operation = objects::create_of(*target.kind, update.replacement.clone());
-  // The name is checked last.
-  const Status created = admit_draft(access, std::move(context), draft, "").status();
+  // The name is checked last. A quota would count both the old and the new child.
+  const Status created =
+      admit_draft(access, without_plugin(context, "ResourceQuota"), draft, "").status();
   if (created.code() != Code::already_exists) SHOAL_TRY(created);
   draft.wanted = target.request("delete");
   draft.refused = access.check(draft.wanted);

@@ -192,7 +192,7 @@ class Committer {
                        ? admit_draft(access_, context_, draft, builder_.primary_uid())
                        : Result<api::PlannedWrite>(draft.refused);
     if (planned.status().code() == Code::invalid && draft.replacement) {
-      auto removal = draft_replacement(access_, context_, draft);
+      auto removal = draft_replacement(access_, context_, draft, planned.status());
       if (removal.ok()) {
         draft = std::move(*removal);
         return !matters(draft) || admit(draft, draft.why(), writes);

@@ -124,7 +124,8 @@ Result<api::PlannedWrite> admit_draft(const Access& access, api::WriteContext co
 
 // For a draft with a replacement whose update is invalid. Returns the deletion of the child, or a
 // draft that does not matter if the child can stay. Fails if the replacement would be refused too.
+// Returns `refusal`, that of the update, if it does not come from the rules of the kind.
 Result<Draft> draft_replacement(const Access& access, api::WriteContext context,
-                                const Draft& update);
+                                const Draft& update, const Status& refusal);
 
 }  // namespace shoal::decision
