@@ -14,7 +14,7 @@ namespace {
 
 constexpr size_t peer_bytes_max = 1024;  // shoald ends the session at a longer path
 constexpr Duration start_gap = 10ms, start_delay_max = 5s;
-constexpr Duration turn_warning = 1min;
+constexpr Duration starvation_time = 1min;
 constexpr Duration timer_delay_max = std::chrono::years(100);  // sums must not overflow
 
 Duration jitter_up_to(Duration most) {
@@ -74,6 +74,7 @@ void ConcurrencyLimit::admit() {
     }
     at = waiting_.erase(at);
     working_.push_back(&next);
+    ++turns_;
     const std::lock_guard lock(next.mutex_);
     next.has_turn_ = true;
     next.woken_.notify_one();
@@ -182,9 +183,14 @@ bool ActorThread::rest(MonoTime until, bool ends_at_input) {
   lock.unlock();
   type_.limit->enter(*this);
   lock.lock();
-  while (!woken_.wait_for(lock, turn_warning, [this] { return has_turn_ || stopping_; }))
-    print_line("the actor " + start_.path +
-               " still waits for others of its type; see `concurrency`");
+  uint64_t turns = type_.limit->turns();
+  while (!woken_.wait_for(lock, starvation_time, [this] { return has_turn_ || stopping_; })) {
+    if (turns == type_.limit->turns())
+      throw std::runtime_error(
+          "it gets no turn, because the working actors of its type do not return; use timers "
+          "instead of loops, or raise the type's `concurrency`");
+    turns = type_.limit->turns();
+  }
   return !stopping_;
 }
 

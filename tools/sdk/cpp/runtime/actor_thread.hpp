@@ -21,6 +21,7 @@ class ConcurrencyLimit {
   Duration start_delay();
   void enter(ActorThread& actor);
   void leave(ActorThread& actor);
+  uint64_t turns() const { return turns_; }  // that have begun
 
  private:
   void admit();
@@ -28,6 +29,7 @@ class ConcurrencyLimit {
   const size_t count_;
   std::mutex mutex_;
   std::deque<ActorThread*> working_, waiting_;
+  std::atomic<uint64_t> turns_ = 0;
   MonoTime starts_end_{};
 };
 

@@ -174,6 +174,14 @@ class ActorTest(unittest.TestCase):
             self.shoald.start_actor(actor_id, "Waiter", 0.05)
         self.assertLessEqual(max(self.shoald.report() for _ in range(30)), 3)
 
+    def test_an_actor_that_gets_no_turn_fails(self):
+        shoald = FakeShoald(self, PUPPET, STARVATION_S="0.05")
+        for actor_id in (1, 2, 3):
+            shoald.start_actor(actor_id, "Waiter", 3600)
+            shoald.report()
+        shoald.start_actor(4, "Waiter", 0)
+        self.assertIn("gets no turn", shoald.expect("actorEnded")["failure"])
+
     def test_only_a_burst_of_starts_is_delayed(self):
         limit = ConcurrencyLimit(1)
         delays = [limit.start_delay_s() for _ in range(2000)]

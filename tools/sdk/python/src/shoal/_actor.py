@@ -19,7 +19,7 @@ from ._objects import to_text
 MAILBOX_MESSAGES_MAX = 1024
 PREDECESSOR_WAIT_S = 10.0
 WAIT_S_MAX = 3600.0
-TURN_WARNING_S = 60.0
+STARVATION_S = 60.0
 PERIOD_JITTER = 0.1
 
 Duration: TypeAlias = datetime.timedelta | float
@@ -259,9 +259,14 @@ class ActorRunner:
                     self._changed.wait(min(left_s, WAIT_S_MAX))
                 else:
                     break
+            handovers, deadline = -1, 0.0
             while not self._stopping.is_set() and not self._limit.enter(self._wake):
-                if not self._changed.wait(TURN_WARNING_S):
-                    log.warning("the actor %s still waits for others of its type; see Actor.concurrency", self.path)
+                if handovers != self._limit.handovers:
+                    handovers, deadline = self._limit.handovers, time.monotonic() + STARVATION_S
+                elif time.monotonic() >= deadline:
+                    raise TimeoutError("it gets no turn, because the working actors of its type do not return; "
+                                       "use timers instead of loops, or raise the type's `concurrency`")
+                self._changed.wait(deadline - time.monotonic())
 
     def _call(self, function: Callable[..., object], *arguments: object) -> None:
         if inspect.isawaitable(result := function(*arguments)):

@@ -20,6 +20,7 @@ class ConcurrencyLimit:
     def __init__(self, count: int) -> None:
         if not isinstance(count, int) or count < 1:
             raise ValueError("the concurrency of an actor type must be a whole number of at least 1")
+        self.handovers = 0  # to actors that have waited
         self._count = count
         self._lock = threading.Lock()
         self._working: set[Callable[[], None]] = set()
@@ -51,6 +52,7 @@ class ConcurrencyLimit:
                 return
             wake_next, _ = self._waiting.popitem(last=False)
             self._working.add(wake_next)
+            self.handovers += 1
         wake_next()
 
 

@@ -8,6 +8,8 @@ import time
 import shoal
 from shoal import kinds
 
+shoal._actor.STARVATION_S = float(os.environ.get("STARVATION_S", 60))
+
 
 def wait_for_file(path):
     while not os.path.exists(path):
