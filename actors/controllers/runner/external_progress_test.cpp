@@ -76,6 +76,30 @@ TEST(ExternalController, does_not_slow_a_workflow_or_the_copy_of_a_busy_source) 
   }
 }
 
+TEST(ExternalController, only_dependents_of_a_written_object_count_as_reactions) {
+  for (const std::string owner : {"written", "other"}) {
+    FakeProgram program;
+    program.options.bounds.write_burst_max = 1;
+    program.reads = {{0, {"v1", "ServiceAccount"}, "default", "source"}};
+    program.behaviour = [&](const Call&) {
+      const int step = std::min(program.calls["a"], 20);
+      if (step < 20)
+        program.put("{kind: ServiceAccount, metadata: {name: source, labels: {a: n" +
+                    std::to_string(step) +
+                    "}, ownerReferences: [{apiVersion: v1, kind: Namespace, uid: u, controller: "
+                    "true, name: " +
+                    owner + "}]}}");
+      return applying(R"({"apiVersion":"v1","kind":"Namespace","metadata":)"
+                      R"({"name":"written","labels":{"a":")" +
+                      std::to_string(step % 2) + R"("}}})");
+    };
+    program.put_widget("a");
+    program.connect();
+    program.world.run_for(2s);
+    EXPECT_EQ(program.failing(), owner == "written" ? "a: WritesWithoutEnd" : "");
+  }
+}
+
 TEST(ExternalController, stores_status_events_and_metrics_only_after_all_other_writes) {
   for (const bool is_overtaken : {false, true}) {
     FakeProgram program;

@@ -4,13 +4,16 @@
 
 #include <algorithm>
 
+#include "actors/controllers/framework/ownership.hpp"
 #include "schema/base/rate_limiter.hpp"
+#include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 
 namespace shoal::controllers {
 namespace {
 
 constexpr size_t remembered_decisions_max = 512;
+constexpr int owner_depth_max = 3;
 constexpr Duration undecidable_rest_step = 20ms;
 
 uint64_t chained_hash(std::string_view text, uint64_t seed = 0) {
@@ -66,6 +69,22 @@ void add_writes(const decision::Decided& decided, const store::Snapshot& before,
   std::ranges::sort(step.written_specs);
 }
 
+// Whether one of `owners` controls the object, directly or through others.
+bool descends_from(const objects::View& view, std::string key,
+                   const std::vector<uint64_t>& owners) {
+  for (int depth = 0; depth < owner_depth_max && !owners.empty(); ++depth) {
+    const auto kind = kind_of_key(view, key);
+    const auto parts = objects::split_key(key);
+    const auto object = view.get(*kind, parts.namespace_, parts.name);
+    const auto* owner = object ? controller_of(objects::metadata_of(*kind, *object)) : nullptr;
+    const auto owner_kind = owner ? kind_of_owner(view, *owner) : nullptr;
+    if (!owner_kind) return false;
+    key = objects::key_of(*owner_kind, parts.namespace_, owner->name);
+    if (std::ranges::binary_search(owners, chained_hash(key))) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 LoopStep loop_step_of(const decision::Reader& reader, const std::string& primary_key,
@@ -74,15 +93,16 @@ LoopStep loop_step_of(const decision::Reader& reader, const std::string& primary
   LoopStep step{reader.view().revision()};
   if (decided.admitted.proposals.empty() && sent.actors.empty() && task.actors.empty()) return step;
   const store::Snapshot& snapshot = reader.view().snapshot();
-  for (const auto& [key, controlled] : reader.returned())
+  add_writes(decided, snapshot, step);
+  for (const auto& [key, has_owner] : reader.returned())
     if (const auto object = snapshot.get(key))
-      step.inputs.push_back(
-          {chained_hash(key), object->revision, controlled && key != primary_key});
+      step.inputs.push_back({chained_hash(key), object->revision,
+                             has_owner && key != primary_key &&
+                                 descends_from(reader.view(), key, step.written_specs)});
   for (const auto& actor : task.actors)
     step.actor_states = chained_hash(actor.report + actor.failure, step.actor_states);
   // A plan that creates objects one by one with generateName is the same each time, but sees more.
   step.decision = hash_without_time(sent, now) + step.inputs.size();
-  add_writes(decided, snapshot, step);
   // Unlike children, the objects that units create have no bound.
   const auto* desired = std::get_if<external::Desired>(&sent.outcome);
   step.adds_children &= desired && desired->units.empty();
@@ -96,9 +116,8 @@ uint64_t LoopDetector::Chain::hash_foreign_inputs(const LoopStep& step) const {
   for (const LoopInput& input : step.inputs) {
     const bool is_own =
         input.revision <= written && std::ranges::binary_search(last.written, input.key);
-    const bool may_react = input.controlled
-                               ? !last.written_specs.empty()
-                               : std::ranges::binary_search(last.written_specs, input.key);
+    const bool may_react =
+        input.controlled || std::ranges::binary_search(last.written_specs, input.key);
     if (!is_own && !may_react)
       hash += XXH3_64bits_withSeed(&input.key, sizeof input.key, input.revision.value);
   }
