@@ -269,7 +269,7 @@ struct LoopStep {
 struct LoopInput {
   key @0 :UInt64;  # The hash of the object's key.
   revision @1 :Mail.Revision;  # Its last change.
-  controlled @2 :Bool;  # It has a controlling owner, and is not the primary object.
+  controlled @2 :Bool;  # One of `writtenSpecs` controls it, and it is not the primary object.
 }
 
 struct DecisionMemory $Mail.cpp("decision::Memory") {

@@ -56,7 +56,7 @@ struct Hello {
   # Names this process in the Controller's status: a pod, or host and pid.
   sdk @2 :Text $Mail.max(128);  # For people: "python/0.1".
   description @3 :Description;
-  # Always sent. shoald obeys only the Controller object, and warns if the two differ.
+  # Always sent. It can only narrow the spec of the Controller. shoald warns if the two differ.
 }
 
 struct Description {
