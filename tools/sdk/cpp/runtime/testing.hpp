@@ -56,7 +56,7 @@ std::vector<std::string> decided_objects(const external::Decision& decision,
                                          const schema::Kind& kind,
                                          std::optional<external::Verb> verb);
 
-// The decision of one reconcile. Its base has `events`, `metrics` and `requeue_after_ms`. A function
+// The decision of one reconcile. Its base has `events`, `metrics` and `requeue_after_ms`. A method
 // throws std::out_of_range if the decision lacks the part that it returns.
 template <class Primary>
 class TestResult : public external::Decision {

@@ -87,7 +87,7 @@ def _meets(labels: Mapping[str, str], requirement: str) -> bool:
         raise ValueError(f"shoal.testing cannot evaluate {requirement!r} in a label selector")
     absent, key, comparison, value, membership, values = match.groups()
     if comparison:
-        return (labels.get(key) == value) != (comparison == "!=")
+        return bool((labels.get(key) == value) != (comparison == "!="))
     if membership:
-        return (labels.get(key) in map(str.strip, values.split(","))) == (membership == "in")
+        return bool((labels.get(key) in map(str.strip, values.split(","))) == (membership == "in"))
     return (key in labels) != bool(absent)
