@@ -101,7 +101,7 @@ class SettingsTest(unittest.TestCase):
     def test_a_silent_server_ends_the_session(self):
         ours, theirs = socket.socketpair()
         with ours, self.assertRaisesRegex(SessionError, "silent"):
-            Session(theirs, dict, ActorTable({})).run(encode(hello={}), silence_s_max=0)
+            Session(theirs, dict, ActorTable({}), None).run(encode(hello={}), silence_s_max=0)
 
 
 if __name__ == "__main__":
