@@ -16,6 +16,8 @@
 namespace shoal::network {
 namespace {
 
+constexpr int dump_attempts_max = 20;
+
 // A route that an administrator has added for the same range takes precedence.
 constexpr uint32_t route_metric = 1150;
 
@@ -62,6 +64,43 @@ Address address_in(Payload tuple, uint16_t ip, uint16_t port) {
 }
 
 }  // namespace
+
+int Netlink::exchange(std::string_view request, Visit visit) {
+  if (!socket_) return EBADF;
+  if (mnl_socket_sendto(socket_.get(), request.data(), request.size()) < 0) return errno;
+  const mnl_cb_t callback = [](const nlmsghdr* message, void* function) {
+    (*static_cast<Visit*>(function))(message);
+    return MNL_CB_OK;
+  };
+  for (;;) {
+    const ssize_t size = mnl_socket_recvfrom(socket_.get(), buffer_, sizeof buffer_);
+    const int result = size < 0 ? MNL_CB_ERROR : mnl_cb_run(buffer_, size, 0, 0, callback, &visit);
+    if (result != MNL_CB_OK) return result == MNL_CB_STOP ? 0 : errno;
+  }
+}
+
+int Netlink::send(const Visit& visit) {
+  const std::string request(buffer_, request_->nlmsg_len);
+  // A dump of connections is never interrupted, and may be too large to keep.
+  if ((request_->nlmsg_flags & NLM_F_DUMP) != NLM_F_DUMP ||
+      NFNL_SUBSYS_ID(request_->nlmsg_type) == NFNL_SUBSYS_CTNETLINK)
+    return exchange(request, visit);
+  for (int attempt = 0; attempt < dump_attempts_max; ++attempt) {
+    std::vector<std::string> messages;
+    const int error = exchange(request, [&](const nlmsghdr* message) {
+      messages.emplace_back(reinterpret_cast<const char*>(message),
+                            NLMSG_ALIGN(message->nlmsg_len));
+    });
+    if (error != EINTR) {
+      for (const auto& message : messages) visit(reinterpret_cast<const nlmsghdr*>(message.data()));
+      return error;
+    }
+    // The rest of this dump must not answer the next request.
+    while (recv(mnl_socket_get_fd(socket_.get()), buffer_, sizeof buffer_, MSG_DONTWAIT) > 0)
+      continue;
+  }
+  return EINTR;
+}
 
 Result<Interface> interface_with(uint32_t ip) {
   ifaddrs* all = nullptr;

@@ -30,24 +30,14 @@ class Netlink {
     return request_;
   }
 
-  // Returns 0 or an errno. The request must have NLM_F_ACK or NLM_F_DUMP.
+  // Returns 0 or an errno. The request must have NLM_F_ACK or NLM_F_DUMP. The kernel interrupts a
+  // dump if its table changes meanwhile. It is then repeated, and `visit` sees only the last one.
   using Visit = std::function<void(const nlmsghdr*)>;
-  int send(Visit visit = [](const nlmsghdr*) {}) {
-    if (!socket_) return EBADF;
-    if (mnl_socket_sendto(socket_.get(), request_, request_->nlmsg_len) < 0) return errno;
-    const mnl_cb_t callback = [](const nlmsghdr* message, void* function) {
-      (*static_cast<Visit*>(function))(message);
-      return MNL_CB_OK;
-    };
-    for (;;) {
-      const ssize_t size = mnl_socket_recvfrom(socket_.get(), buffer_, sizeof buffer_);
-      const int result =
-          size < 0 ? MNL_CB_ERROR : mnl_cb_run(buffer_, size, 0, 0, callback, &visit);
-      if (result != MNL_CB_OK) return result == MNL_CB_STOP ? 0 : errno;
-    }
-  }
+  int send(const Visit& visit = [](const nlmsghdr*) {});
 
  private:
+  int exchange(std::string_view request, Visit visit);
+
   std::unique_ptr<mnl_socket, int (*)(mnl_socket*)> socket_;
   alignas(nlmsghdr) char buffer_[32768] = {};
   nlmsghdr* request_ = nullptr;
