@@ -4,6 +4,7 @@
 
 #include "actors/api/rest/disk_space.hpp"
 #include "actors/api/writes/admission/admission.hpp"
+#include "actors/api/writes/admission/quota_usage.hpp"
 #include "actors/controllers/decision/fights.hpp"
 #include "actors/controllers/framework/ownership.hpp"
 #include "storage/objects/codec.hpp"
@@ -94,6 +95,14 @@ api::WriteContext without_plugin(api::WriteContext context, std::string name) {
   return context;
 }
 
+bool needs_more_quota(const Draft& update) {
+  auto before = api::quota_usage(*update.target.kind, *update.stored);
+  for (const auto& [resource, amount] :
+       api::quota_usage(*update.target.kind, update.operation.object))
+    if (amount > before[resource]) return true;
+  return false;
+}
+
 }  // namespace
 
 Result<api::PlannedWrite> admit_draft(const Access& access, api::WriteContext context,
@@ -139,9 +148,9 @@ Result<Draft> draft_replacement(const Access& access, api::WriteContext context,
     return draft;
   SHOAL_TRY(access.check(target.request("create")));
   draft.operation = objects::create_of(*target.kind, update.replacement.clone());
-  // The name is checked last. A quota would count both the old and the new child.
-  const Status created =
-      admit_draft(access, without_plugin(context, "ResourceQuota"), draft, "").status();
+  // A quota counts both the old and the new child, although one that is not larger will fit.
+  if (!needs_more_quota(update)) context = without_plugin(context, "ResourceQuota");
+  const Status created = admit_draft(access, context, draft, "").status();  // checks the name last
   if (created.code() != Code::already_exists) SHOAL_TRY(created);
   draft.wanted = target.request("delete");
   draft.refused = access.check(draft.wanted);
