@@ -27,6 +27,14 @@ Status beyond(size_t bound, std::string_view unit) {
                                std::string(unit) + "; read by name, or list in one namespace"};
 }
 
+// During an upgrade, the Controller may select more than the scope of an old program does. That
+// program must not clean up after these objects.
+bool is_for_other_program(const objects::View& view, const Scope& scope,
+                          const meta::ObjectMeta& primary) {
+  const auto controller = view.get<external::Controller>("", scope.name);
+  return controller && Scope{scope.name, controller->spec}.selects(primary);
+}
+
 }  // namespace
 
 struct Reader::State {
@@ -146,7 +154,9 @@ Result<PrimaryObject> Reader::subject(const std::string& namespace_, const std::
     const auto& stored = objects::metadata_of(*target.kind, *box);
     subject.has_finalizer = std::ranges::count(stored.finalizers, scope.finalizer()) != 0;
     subject.deselected = !scope.selects(stored);
-    if (subject.deselected && !subject.has_finalizer) return subject;
+    if (subject.deselected &&
+        (!subject.has_finalizer || is_for_other_program(view(), scope, stored)))
+      return subject;
   }
   Items items;
   const auto found = state_->get(target, items);

@@ -79,14 +79,16 @@ class Patterns(suite.ControllerCase):
         self.api.get(group + "/monitors/job")
 
     def test_an_old_program_under_the_spec_of_a_new_one(self):
-        self.start('shoal.Controller("old", kinds.ConfigMap, lambda *_: shoal.Desired(finalizer=True), labels="old").run()')
+        self.start('shoal.Controller("old", kinds.ConfigMap, lambda _, c: shoal.Desired(finalizer=c.selected), labels="old").run()')
         self.api.call("PATCH", COLLECTIONS["Controller"] + "/old", {"spec": {
             "labelSelector": None, "children": [{"apiVersion": "v1", "kind": "Secret"}]}}, suite.MERGE)
         self.wait_for_status("the spec is in force", lambda status: "ProgramDiffers" in str(status))
+        self.api.call("POST", self.core + "/configmaps", {"metadata": {"name": "kept", "finalizers": ["controllers.shoal.dev/old"]}})
         for name in "new", "old":
             self.api.call("POST", self.core + "/configmaps", {"metadata": {"name": name, "labels": {name: "yes"}}})
         until("it works without a permission for Secrets", lambda: self.api.get(self.core + "/configmaps/old")["metadata"]["finalizers"])
         self.assertNotIn("finalizers", self.api.get(self.core + "/configmaps/new")["metadata"])
+        self.assertIn("finalizers", self.api.get(self.core + "/configmaps/kept")["metadata"])
 
     def test_a_reflector_for_2000_namespaces(self):
         for number in range(2000):
