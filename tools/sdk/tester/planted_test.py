@@ -150,6 +150,10 @@ class Correct(Case):
         for seed, variant in enumerate(variants):
             self.passes("correct_" + variant, "--seed", str(seed))
 
+    def test_a_workflow_that_ends_has_settled(self):
+        self.passes("correct_long_workflow", "--only", "rest")
+        self.passes("correct_timed_workflow", "--only", "rest")
+
     def test_the_scenario_can_allow_what_looks_like_a_mistake(self):
         self.edit_scenario("actors:", "keeps: [{kind: ConfigMap}]\nignore: [{kind: Widget, field: status.count}]\nactors:")
         self.passes("finalizer_absent_for_object", "--only", "early-deletion")

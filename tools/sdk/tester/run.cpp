@@ -21,7 +21,7 @@ constexpr Duration foreign_activity_max = 60s;
 // Limits the wait for the timers and the retries of real actors.
 constexpr Duration actor_activity_max = 15min;
 // The rounds of a burst. Each primary object adds to both limits.
-constexpr size_t rounds_alone_max = 100, rounds_max = 300, rounds_per_object = 10;
+constexpr size_t rounds_alone_max = 256, rounds_max = 300, rounds_per_object = 10;
 // Changes each digit of a date and a time.
 constexpr Duration variation_shift = 397 * 24h + 7h + 13min + 20s;
 

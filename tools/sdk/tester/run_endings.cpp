@@ -16,7 +16,7 @@ namespace {
 constexpr size_t reconciles_at_rest = 3;
 // A status does not settle if timers change it this often in an hour, and change nothing else.
 constexpr size_t timer_changes_max = 10;
-constexpr int timer_periods_max = 40;
+constexpr int timer_periods_max = 40, workflow_steps_max = 256;
 constexpr size_t explored_fields_max = 40;  // of one object
 constexpr size_t explored_objects_max = 6;
 
@@ -95,11 +95,17 @@ void RestCheck::check_timers(Duration period) {
       ++counts[field + " of " + writes[i].object.title()];
     }
   }
-  for (const auto& [field, count] : counts)
-    if (count >= timer_changes_max)
-      return run_.fail(
-          Mistake::never_settles,
-          fmt::format("{} has changed {} times, and nothing else has happened", field, count));
+  for (const auto& [field, count] : counts) {
+    if (count < timer_changes_max) continue;
+    // A workflow with timed steps looks the same, but it ends.
+    const size_t told = run_.outcome_.story.size();
+    run_.wait(workflow_steps_max * std::max<Duration>(period, 1s));
+    if (run_.over() || run_.recorder_.wrote_at() < run_.cluster_.now() - time) return;
+    run_.outcome_.story.resize(told);
+    return run_.fail(
+        Mistake::never_settles,
+        fmt::format("{} has changed {} times, and nothing else has happened", field, count));
+  }
 }
 
 void Run::replace_primaries(bool rest_between) {

@@ -100,6 +100,17 @@ def correct_polling(widget, context):
     return correct(widget, context)
 
 
+def correct_long_workflow(widget, context):
+    return Desired([page(widget)], {"count": min(widget.status.count + 1, 150)})
+
+
+def correct_timed_workflow(widget, context):
+    step = min(int((context.now - widget.metadata.creation_timestamp).total_seconds()) // 300, 40)
+    if step < 40:
+        context.requeue_after(300)
+    return Desired([page(widget)], {"count": step})
+
+
 def correct_account(widget, context):
     return Desired([page(widget)], finalizer=not is_removed(context), actors=account(not context.terminating))
 
