@@ -58,6 +58,8 @@ def check_upgrades(cluster, script):
     expect_page(cluster, "third", "third")
     deploy(cluster, script, *WATCH, "--include", "footer")
     expect_page(cluster, "fourth", "fourth!")
+    script.write_text(script.read_text().replace("+ FOOTER", "+ (None if site.spec.html == 'fourth' else FOOTER)"))
+    deploy(cluster, script, *WATCH, "--include", "footer", error="failing objects has risen to 1")
     cluster.kubectl("set", "env", "-n", "website-system", "deployment/website-controller", "SHOAL_SERVERS=https://127.0.0.1:1")
     deploy(cluster, script, *WATCH, "--include", "footer", "--timeout", "15s", error="has not connected")
     expect_page(cluster, "fifth", "fifth!")

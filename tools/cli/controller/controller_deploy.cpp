@@ -108,7 +108,11 @@ struct ControllerRollout {
     if (json::at(controller, {"status", "active"}).is_null())
       say(fmt::format("warning: no process is active yet; see `shoal why controller/{}`",
                       pods.name));
-    return {};
+    const int64_t failing = json::integer_at(controller, {"status", "failingCount"});
+    if (failing <= json::integer_at(objects.end()[-2].live, {"status", "failingCount"})) return {};
+    return {Code::invalid, fmt::format("the new version runs, but the number of failing objects "
+                                       "has risen to {}; see `shoal why controller/{}`",
+                                       failing, pods.name)};
   }
 };
 
