@@ -110,11 +110,12 @@ class RealHaproxy : public ::testing::Test {
     std::filesystem::create_directories(setup_.data_dir);
     if (const char* other = getenv("SHOAL_TEST_HAPROXY")) setup_.program = other;
     setup_.reload_interval = 0s;
-    setup_.addresses[{}] = listen_on(Fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)));
     for (const std::string file : {"definitions", "routes"})
       ASSERT_EQ(stage_.run("given\n" + read_file("testdata/" + file + ".yaml")), "");
     for (const std::string id : {"default/one", "default/two", "default/three", "other/four"})
       wanted_.services[id] = {{.number = 80, .endpoints = {servers_.emplace_back(id).address}}};
+    // Last, because a server could otherwise get the same free port.
+    setup_.addresses[{}] = listen_on(Fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)));
   }
   void TearDown() override {
     proxy_.reset();
