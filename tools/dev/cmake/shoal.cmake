@@ -9,7 +9,10 @@ set(CMAKE_POSITION_INDEPENDENT_CODE OFF)
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Develop CACHE STRING "Develop (default), Release, Debug, Asan, Tsan" FORCE)
 endif()
-set(CMAKE_CXX_FLAGS_DEVELOP "-Og -DNDEBUG -D_GLIBCXX_ASSERTIONS")
+# -Og without the passes that cost the most time (docs/decisions/0014-batches.md).
+set(CMAKE_CXX_FLAGS_DEVELOP "-Og -DNDEBUG -D_GLIBCXX_ASSERTIONS -fno-guess-branch-probability -fno-tree-fre \
+-fno-forward-propagate -fno-cprop-registers -fno-shrink-wrap -fno-reorder-blocks -fno-dce -fno-ipa-pure-const \
+-fno-ipa-reference -fno-ipa-profile")
 # CHECK stays on in every build type, so NDEBUG only removes the standard library's own asserts.
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG -fstack-protector-strong -D_FORTIFY_SOURCE=2 -D_GLIBCXX_ASSERTIONS")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
