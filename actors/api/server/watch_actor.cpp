@@ -14,6 +14,8 @@ namespace shoal::api {
 namespace {
 
 constexpr shoal::Duration check_every = std::chrono::milliseconds(500);
+constexpr size_t running_conversions_max = 16;    // of one user
+constexpr size_t waiting_conversions_max = 1024;  // then the user's new watches are refused
 
 // A watch outlives changes of its CustomResourceDefinition. With the old kind, it could not read
 // objects that are stored in a new version.
@@ -51,6 +53,12 @@ void WatchActor::on(const OpenWatch& m) {
   // Set this before reading the view, so that this actor is notified about all later changes.
   setup_->watches->store(watches_.size() + 1);
   if (!needs_conversion(*setup_, m.call)) return open(m, setup_->view(), nullptr);
+  if (const auto queue = conversions_.find(std::string(tenant_of(m.call.caller.user)));
+      queue != conversions_.end() && queue->second.waiting.size() >= waiting_conversions_max) {
+    const Status full(Code::too_many_requests,
+                      "too many watches of this user wait for a conversion; try again later");
+    return respond(*m.exchange, status_answer(full, m.call.response_format));
+  }
   const auto webhook_calls = setup_->webhooks.new_webhook_calls();
   OpenWatch converted = m;
   converted.call.kind = custom::with_converter(*m.call.kind, webhook_calls->conversions());
@@ -61,8 +69,9 @@ void WatchActor::open(const OpenWatch& m, const objects::View& view,
                       const std::shared_ptr<webhook::WebhookCalls>& webhook_calls) {
   auto session = WatchSession::open(m.call, view);
   if (webhook_calls && webhook_calls->is_waiting())
-    return webhook::ask_all(setup_->webhooks.webhook_dispatcher, webhook_calls, context().reentry(),
-                            [this, m, view, webhook_calls] { open(m, view, webhook_calls); });
+    return convert(m.call.caller.user, {m.exchange, webhook_calls, [this, m, view, webhook_calls] {
+                                          open(m, view, webhook_calls);
+                                        }});
   if (webhook_calls && !webhook_calls->conversions()->failure().ok())
     session = webhook_calls->conversions()->failure();
   if (session.ok() && !places_.take(tenant_of(m.call.caller.user), 1))
@@ -115,7 +124,7 @@ Result<std::string> WatchActor::next(Watch& watch) {
 
 // Returns an empty chunk until the webhook has answered. The same events are then computed again.
 Result<std::string> WatchActor::next_converted(uint64_t id, Watch& watch) {
-  if (watch.webhook_calls && watch.webhook_calls->is_asking()) return std::string();
+  if (watch.converting) return std::string();
   if (!watch.webhook_calls) {
     watch.webhook_calls = setup_->webhooks.new_webhook_calls();
     watch.until = setup_->store->window().last();
@@ -127,11 +136,14 @@ Result<std::string> WatchActor::next_converted(uint64_t id, Watch& watch) {
   auto chunk = session.next(setup_->store->window(), *setup_->cache, watch_chunk_bytes,
                             context().wall(), watch.until);
   if (webhook_calls->is_waiting()) {
-    webhook::ask_all(setup_->webhooks.webhook_dispatcher, webhook_calls, context().reentry(),
-                     [this, id] {
-                       if (auto found = watches_.find(id); found != watches_.end())
-                         pump(id, found->second);
-                     });
+    watch.converting = true;
+    const auto converted = [this, id] {
+      const auto found = watches_.find(id);
+      if (found == watches_.end()) return;
+      found->second.converting = false;
+      pump(id, found->second);
+    };
+    convert(session.call().caller.user, {watch.exchange, webhook_calls, converted});
     return std::string();
   }
   watch.webhook_calls = nullptr;
@@ -139,6 +151,29 @@ Result<std::string> WatchActor::next_converted(uint64_t id, Watch& watch) {
   session.set_kind(kind);
   watch.session = std::move(session);
   return chunk;
+}
+
+void WatchActor::convert(const std::string& user, Conversion conversion) {
+  const std::string tenant(tenant_of(user));
+  conversions_[tenant].waiting.push_back(std::move(conversion));
+  start_conversions(tenant);
+}
+
+void WatchActor::start_conversions(const std::string& tenant) {
+  ConversionQueue& queue = conversions_[tenant];
+  while (queue.running < running_conversions_max && !queue.waiting.empty()) {
+    Conversion next = std::move(queue.waiting.front());
+    queue.waiting.pop_front();
+    if (next.client->closed()) continue;
+    ++queue.running;
+    webhook::ask_all(setup_->webhooks.webhook_dispatcher, next.calls, context().reentry(),
+                     [this, tenant, then = std::move(next.then)] {
+                       --conversions_[tenant].running;
+                       start_conversions(tenant);
+                       then();
+                     });
+  }
+  if (queue.running == 0) conversions_.erase(tenant);
 }
 
 void WatchActor::pump(uint64_t id, Watch& watch) {

@@ -5,6 +5,7 @@
 // next events. After a restart of the actor, clients have to start their watches again; they
 // continue where they were.
 
+#include <deque>
 #include <map>
 #include <memory>
 
@@ -44,7 +45,20 @@ class WatchActor final : public Actor<WatchActor, WatchMail> {
     // Set while a webhook converts the objects of the next events, see next_converted().
     std::shared_ptr<webhook::WebhookCalls> webhook_calls;
     Revision until;  // the last change that these events include
+    bool converting = false;
   };
+  // Watches take no seats of flow control, so only a few of each user may ask a converter at once.
+  struct Conversion {
+    std::shared_ptr<http::Exchange> client;
+    std::shared_ptr<webhook::WebhookCalls> calls;
+    std::function<void()> then;
+  };
+  struct ConversionQueue {
+    size_t running = 0;
+    std::deque<Conversion> waiting;
+  };
+  void convert(const std::string& user, Conversion conversion);
+  void start_conversions(const std::string& tenant);
   void open(const OpenWatch& m, const objects::View& view,
             const std::shared_ptr<webhook::WebhookCalls>& webhook_calls);
   Result<std::string> next(Watch& watch);
@@ -60,6 +74,7 @@ class WatchActor final : public Actor<WatchActor, WatchMail> {
   std::shared_ptr<const ApiSetup> setup_;
   std::map<uint64_t, Watch> watches_;
   http::SharedLimit places_{watches_max};
+  std::map<std::string, ConversionQueue> conversions_;  // by tenant
   std::vector<uint64_t> closed_;
   uint64_t next_id_ = 1;
   Revision seen_;

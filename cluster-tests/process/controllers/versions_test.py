@@ -71,6 +71,14 @@ class Versions(suite.ControllerCase):
         with self.refused("spec.owner: Required"):
             self.apply("v1", "ownerless")
 
+    def test_many_watches_in_an_old_version_take_turns(self):
+        self.apply("v1", "a", owner="ada")
+        watches = [self.enterContext(contextlib.closing(self.api.watch(self.path("v1alpha1") + "?watch=1"))) for _ in range(700)]
+        self.assertEqual({next(watch)["type"] for watch in watches}, {"ADDED"})
+        self.apply("v1", "a", owner="ada", replicas=2)
+        self.apply("v1", "b", owner="ada")
+        self.assertEqual({next(watch)["type"] for watch in watches}, {"MODIFIED"})
+
     def test_a_manager_keeps_its_renamed_fields(self):
         for name in "ab":
             self.apply("v1alpha1", name, owner="ada", size=5)

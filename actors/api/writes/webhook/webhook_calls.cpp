@@ -16,12 +16,10 @@ std::vector<ReviewRequest> WebhookCalls::take_reviews() {
   std::vector<ReviewRequest> reviews = conversions_->take_reviews();
   for (auto& [id, review_request] : open_) reviews.push_back(std::move(review_request));
   open_.clear();
-  asking_ += reviews.size();
   return reviews;
 }
 
 void WebhookCalls::answer(const std::string& id, Response response) {
-  if (asking_ > 0) --asking_;
   if (conversions_->answer(id, response)) return;
   answers_.insert_or_assign(id, std::move(response));
 }

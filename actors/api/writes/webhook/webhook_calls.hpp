@@ -32,8 +32,6 @@ class WebhookCalls {
 
   // Returns the response. If it is not known yet, records the review and returns null.
   const Response* ask(ReviewRequest review_request);
-  // Whether reviews that were taken are still waiting for their responses.
-  bool is_asking() const { return asking_ > 0; }
   bool is_waiting() const { return !open_.empty() || conversions_->is_waiting(); }
   // Returns the reviews without a response, each once.
   std::vector<ReviewRequest> take_reviews();
@@ -50,7 +48,6 @@ class WebhookCalls {
  private:
   std::shared_ptr<HookTable> hooks_;
   std::shared_ptr<Conversions> conversions_ = std::make_shared<Conversions>();
-  size_t asking_ = 0;
   std::map<std::string, ReviewRequest> open_;
   std::map<std::string, Response> answers_;
   std::optional<std::pair<Status, Refusal>> refusal_;
