@@ -10,7 +10,7 @@
 
 namespace shoal::tester {
 
-// What the actors of a run have done.
+// The record of the actors of a run.
 struct OutsideRecord {
   size_t calls = 0;
   std::vector<size_t> distinct_calls;  // their numbers; timers that repeat a call are left out

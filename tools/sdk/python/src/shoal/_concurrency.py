@@ -1,4 +1,4 @@
-"""What the actors of a process share: the limit of each type, and the event loop for `async def`."""
+"""The shared state of the actors of a process: the limit of each type, and the event loop for `async def`."""
 import collections
 import random
 import threading
