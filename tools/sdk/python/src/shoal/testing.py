@@ -89,5 +89,5 @@ def _meets(labels: Mapping[str, str], requirement: str) -> bool:
     if comparison:
         return bool((labels.get(key) == value) != (comparison == "!="))
     if membership:
-        return bool((labels.get(key) in map(str.strip, values.split(","))) == (membership == "in"))
+        return bool((labels.get(key) in [each.strip() for each in values.split(",")]) == (membership == "in"))
     return (key in labels) != bool(absent)
