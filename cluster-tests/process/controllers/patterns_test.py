@@ -1,5 +1,6 @@
 """The patterns of real operators: a Job that is replaced, an optional kind, and a reflector."""
 import base64
+import re
 
 import suite
 from harness.controllers import COLLECTIONS, Registered
@@ -39,15 +40,31 @@ def reconcile(secret, context):
 
 shoal.Controller("reflector", kinds.Secret, reconcile, labels="reflect", reads=[kinds.Namespace], writes=[kinds.Secret]).run()
 """
+PROVISIONER = """
+import asyncio
+
+class Bucket(shoal.Actor):
+    calls = 0
+
+    async def configure(self, config):
+        Bucket.calls += 1
+        print(f"calls at once: {Bucket.calls}", flush=True)
+        await asyncio.sleep(0.3)
+        Bucket.calls -= 1
+
+shoal.Controller("provisioner", kinds.ConfigMap, lambda *_: shoal.Desired(actors=[shoal.DesiredActor("bucket", Bucket, {})]),
+                 labels="bucket", actors=[Bucket]).run()
+"""
 
 
 class Patterns(suite.ControllerCase):
-    def start(self, source):
+    def start(self, source, prepare=lambda: None):
         program = self.folder / "program.py"
         program.write_text("#!/usr/bin/env python3\nimport shoal\nfrom shoal import kinds\n" + source)
         program.chmod(0o755)
         self.controller = Registered(self.cluster, program, self.folder)
         self.addCleanup(self.controller.close)
+        prepare()
         self.controller.start("n1")
         self.wait_for_status("it runs as described", lambda status: {"Running", "SameKinds"} <= {
             each["reason"] for each in status["conditions"]})
@@ -89,6 +106,29 @@ class Patterns(suite.ControllerCase):
         until("it works without a permission for Secrets", lambda: self.api.get(self.core + "/configmaps/old")["metadata"]["finalizers"])
         self.assertNotIn("finalizers", self.api.get(self.core + "/configmaps/new")["metadata"])
         self.assertIn("finalizers", self.api.get(self.core + "/configmaps/kept")["metadata"])
+
+    def test_actors_take_turns_and_outlive_their_first_token(self):
+        system = "/api/v1/namespaces/provisioner-system"
+
+        def renew_token(name):
+            """The deletion of the Secret revokes the token."""
+            self.api.call("POST", system + "/secrets", {"metadata": {"name": name}})
+            request = {"spec": {"boundObjectRef": {"apiVersion": "v1", "kind": "Secret", "name": name}}}
+            issued = self.api.call("POST", system + "/serviceaccounts/provisioner-controller/token", request)
+            (self.folder / "token").write_text(issued["status"]["token"])
+
+        for number in range(300):
+            self.api.call("POST", self.core + "/configmaps", {"metadata": {"name": f"b{number}", "labels": {"bucket": ""}}})
+        self.start(PROVISIONER, lambda: renew_token("first"))
+        replica, epoch = self.controller.replicas[0], self.controller.status()["epoch"]
+        renew_token("second")
+        replica.wait_for("calls at once", 200)
+        self.api.call("DELETE", system + "/secrets/first")
+        replica.wait_for("calls at once", 300)
+        self.assertLessEqual(max(map(int, re.findall(r"at once: (\d+)", replica.output()))), 10)
+        self.assertEqual(self.controller.status()["epoch"], epoch)
+        self.api.call("DELETE", system + "/secrets/second")
+        replica.wait_for("Unauthorized")
 
     def test_a_reflector_for_2000_namespaces(self):
         for number in range(2000):
