@@ -92,18 +92,17 @@ class Committer {
     const bool has_children = admit_children(drafts, writes);
     // A refused child must not keep an object from being deleted.
     const bool releases = drafts.finalizer == Drafts::Finalizer::removed;
-    bool has_units = true;
-    if (has_children || releases)
-      for (Batch& batch : drafts.units) has_units &= unit(batch);
+    const bool has_units = (has_children || releases) && units(drafts.units);
     decided_.incomplete |= !has_children || !has_units;
     drop_paused(writes);
     const bool has_status =
         drafts.finalizer == Drafts::Finalizer::unchanged && !decided_.incomplete;
-    if (has_status) drafts.primary = builder_.with_condition(std::move(drafts.primary), "", "");
+    if (has_status && !decided_.last_proposal_waits)
+      drafts.primary = builder_.with_condition(std::move(drafts.primary), "", "");
     const size_t others = writes.size();
     if (drafts.primary && (has_status || (releases && has_units) || !drafts.primary->refused.ok()))
       decided_.incomplete |= !admit(*drafts.primary, drafts.primary->why(), writes);
-    decided_.last_proposal_waits = writes.size() > others;
+    decided_.last_proposal_waits |= writes.size() > others;
     propose_desired(writes);
   }
 
@@ -139,6 +138,25 @@ class Committer {
   }
 
  private:
+  // A unit with the status of the primary object comes last, and needs all others.
+  bool units(std::vector<Batch>& batches) {
+    const auto is_status = [key = builder_.primary().key()](const Draft& draft) {
+      return draft.operation.verb == Writing::update_status && draft.target.key() == key;
+    };
+    bool complete = true;
+    std::vector<Batch*> last;
+    for (Batch& batch : batches) {
+      if (std::ranges::any_of(batch.drafts, is_status))
+        last.push_back(&batch);
+      else
+        complete &= unit(batch);
+    }
+    const size_t others = decided_.admitted.proposals.size();
+    for (Batch* batch : last) complete = complete && unit(*batch);
+    decided_.last_proposal_waits = decided_.admitted.proposals.size() > others;
+    return complete;
+  }
+
   bool unit(Batch& batch) {
     std::vector<Accepted> writes;
     bool complete = true;
@@ -289,15 +307,6 @@ bool updates_hosts(const Drafts& drafts) {
          (drafts.primary && of_draft(*drafts.primary));
 }
 
-// Such a plan would remove shoald's condition again.
-bool replaces_status(const Drafts& drafts, const RequestTarget& primary) {
-  for (const Batch& batch : drafts.units)
-    for (const Draft& draft : batch.drafts)
-      if (draft.operation.verb == Writing::update_status && draft.target.key() == primary.key())
-        return true;
-  return false;
-}
-
 Decided refused_decision(const Status& status, const Memory& memory) {
   Decided decided;
   decided.memory = memory;
@@ -348,9 +357,8 @@ Decided decide(const Scope& scope, const objects::View& view, const Latest& late
   decided.reads = std::move(builder.reads());
   expire_histories(decided.memory, context.now);
   Committer committer(access, builder, context, decided);
-  const bool explains = !replaces_status(*drafts, builder.primary());
   if (!std::holds_alternative<std::string>(decision.outcome)) committer.commit(*drafts, decision);
-  if (explains && !decided.last_proposal_waits) committer.explain(drafts->awaited);
+  if (!decided.last_proposal_waits) committer.explain(drafts->awaited);
   if (!decided.incomplete) decided.plan.reports = std::move(drafts->reports);
   if (drafts->events) committer.events(*drafts->events);
   if (!decoded.ok()) return refused_decision(decoded.status(), memory);

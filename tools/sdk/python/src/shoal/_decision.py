@@ -63,7 +63,7 @@ class Plan:
         self._units: list[Unit] = []
 
     def unit(self, why: str = "") -> Unit:
-        """Adds a unit. Units are independent of each other."""
+        """Adds a unit. Units are independent, but one with the status of the primary object needs all others."""
         self._units.append(Unit(why))
         return self._units[-1]
 
