@@ -101,7 +101,7 @@ def correct_polling(widget, context):
 
 
 def correct_long_workflow(widget, context):
-    return Desired([page(widget)], {"count": min(widget.status.count + 1, 150)})
+    return Desired([page(widget)], {"count": min((widget.status.count or 0) + 1, 150)})
 
 
 def correct_timed_workflow(widget, context):
