@@ -46,7 +46,7 @@ import asyncio
 class Bucket(shoal.Actor):
     calls = 0
 
-    async def configure(self, config):
+    async def configure(self):
         Bucket.calls += 1
         print(f"calls at once: {Bucket.calls}", flush=True)
         await asyncio.sleep(0.3)
