@@ -44,7 +44,7 @@ class LoopDetector {
     Revision began;
     std::set<uint64_t> decisions = {};
     uint32_t repeats = 0, undecidable = 0;
-    // Of the last step.
+    // The remaining fields describe the last step.
     LoopStep last = {};  // without its inputs
     uint64_t foreign_inputs = 0;
     Revision written = {};
