@@ -10,6 +10,7 @@
 #include "schema/model/walk/access_path.hpp"
 #include "schema/model/walk/validate.hpp"
 #include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::api {
 namespace {
@@ -26,6 +27,10 @@ std::string selected_text(const schema::Kind& kind, const schema::Box& object,
     return event.source.component.empty() ? event.reportingComponent : event.source.component;
   }
   return schema::text_at(*kind.structure, object.get(), path);
+}
+
+bool is_about_name(const schema::FieldRequirement& requirement) {
+  return requirement.path == std::string_view("metadata.name");
 }
 
 Status unsupported_field(const schema::Kind& kind, const std::string& path) {
@@ -60,6 +65,19 @@ Result<Filter> Filter::make(const schema::Kind& kind, const ListOptions& options
       return unsupported_field(kind, one.path);
   SHOAL_TRY(filter.fields_.check(known));
   return filter;
+}
+
+bool Filter::may_match(std::string_view key) const {
+  if (everything()) return true;
+  const std::string_view name = objects::split_key(key).name;
+  if (!name_.empty() && name != name_) return false;
+  return std::ranges::all_of(fields_.requirements(), [&](const auto& requirement) {
+    return !is_about_name(requirement) || (name == requirement.value) == requirement.equal;
+  });
+}
+
+bool Filter::needs_content() const {
+  return !labels_.empty() || !std::ranges::all_of(fields_.requirements(), is_about_name);
 }
 
 bool Filter::matches(const schema::Kind& kind, const schema::Box& object) const {

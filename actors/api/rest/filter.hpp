@@ -17,6 +17,10 @@ class Filter {
   void only(std::string name) { name_ = std::move(name); }
 
   bool matches(const schema::Kind& kind, const schema::Box& object) const;
+  // False if the name in this key of the store rules the object out, which saves decoding it.
+  bool may_match(std::string_view key) const;
+  // False if may_match() alone decides.
+  bool needs_content() const;
   bool everything() const {
     return labels_.empty() && fields_.requirements().empty() && name_.empty();
   }

@@ -116,7 +116,8 @@ void ListWriter::consider(const store::ObjectPtr& object) {
     ++remaining_;
     return;
   }
-  if (!filter_.everything()) {
+  if (!filter_.may_match(object->key)) return;
+  if (filter_.needs_content()) {
     work_ += store::body_size(*object);
     const auto box = sources_.cache.get(*call_.kind, object);
     if (!box || !filter_.matches(*call_.kind, *box)) return;

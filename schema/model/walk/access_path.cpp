@@ -178,6 +178,9 @@ Status set_at(const Struct& type, void* value, std::string_view path, const json
 }
 
 std::string text_at(const Struct& type, const void* value, std::string_view path) {
+  if (const auto at = walk<const void*>(&type, value, path);
+      at && at->element && at->field->type == Type::text)
+    return element_as<std::string>(at->element);
   const auto found = get_at(type, value, path);
   if (!found || found->is_null()) return "";
   return found->is_text() ? found->text() : json::print(*found);
