@@ -6,6 +6,7 @@
 #include <future>
 #include <thread>
 
+#include "actors/net/http/cork.hpp"
 #include "actors/net/http/gzip.hpp"
 #include "actors/net/http/listener.hpp"
 #include "actors/net/http/testing/gunzip.hpp"
@@ -280,6 +281,24 @@ TEST(Server, a_dropped_exchange_answers_500) {
 
 // Behaves like a watch: started on the I/O thread, written from another thread, closed by the
 // client.
+TEST(Server, a_cork_holds_output_back_until_it_ends) {
+  std::promise<std::shared_ptr<Exchange>> held;
+  TestServer test([&](Request&& request, std::shared_ptr<Exchange> exchange) {
+    request.path == "/hold" ? held.set_value(exchange) : echo(std::move(request), exchange);
+  });
+  Client client(test.client_options()), other(test.client_options());
+  auto answer = std::async(std::launch::async, [&] { return get(client, "/hold"); });
+  const auto exchange = held.get_future().get();
+  EXPECT_TRUE(get(other, "/").ok());  // the I/O thread has finished the first request's turn
+  {
+    const Cork cork;
+    exchange->respond({200, {}, Bytes::copy("corked")});
+    EXPECT_TRUE(get(other, "/").ok());
+    EXPECT_EQ(exchange->buffered(), 6u);
+  }
+  EXPECT_EQ(answer.get()->body.view(), "corked");
+}
+
 TEST(Server, a_stream_arrives_in_pieces_and_its_end_is_reported) {
   std::promise<std::shared_ptr<Exchange>> started;
   std::promise<void> closed;

@@ -2,13 +2,17 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
 
+#include "actors/net/http/cork.hpp"
 #include "actors/net/http/refusal.hpp"
 
 namespace shoal::http {
 namespace {
 
 constexpr size_t small_response_bytes_max = 16 * 1024;  // is sent even if the buffers are full
+
+thread_local Cork* cork_of_thread = nullptr;
 
 std::optional<size_t> announced_size(const Headers& headers) {
   const auto text = headers.find("content-length");
@@ -18,6 +22,18 @@ std::optional<size_t> announced_size(const Headers& headers) {
 }
 
 }  // namespace
+
+Cork::Cork() : outer_(std::exchange(cork_of_thread, this)) {}
+
+Cork::~Cork() {
+  cork_of_thread = outer_;
+  std::map<std::shared_ptr<IoLoop>, std::vector<std::shared_ptr<Stream>>> by_loop;
+  for (const auto& stream : streams_) by_loop[stream->loop_].push_back(stream);
+  for (auto& [loop, streams] : by_loop)
+    loop->post([ready = std::move(streams)] {
+      for (const auto& stream : ready) stream->on_woken();
+    });
+}
 
 Stream::Stream(const ConnectionContext& context, StreamHost* host, const Request& request)
     : loop_(context.loop),
@@ -43,13 +59,16 @@ void Stream::wake() {
     if (woken_ || closed_) return;
     woken_ = true;
   }
-  loop_->post([self = shared_from_this()] {
-    {
-      std::lock_guard lock(self->mutex_);
-      self->woken_ = false;
-    }
-    if (self->host_) self->host_->on_ready(*self);
-  });
+  if (cork_of_thread) return cork_of_thread->streams_.push_back(shared_from_this());
+  loop_->post([self = shared_from_this()] { self->on_woken(); });
+}
+
+void Stream::on_woken() {
+  {
+    std::lock_guard lock(mutex_);
+    woken_ = false;
+  }
+  if (host_) host_->on_ready(*this);
 }
 
 void Stream::pack(Response& response) const {

@@ -70,8 +70,10 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   int32_t id = 0;  // the stream's id in HTTP/2
 
  private:
+  friend class Cork;
   enum class State : uint8_t { unanswered, started, finished, aborted };
   void wake();
+  void on_woken();
   void abandon();
   bool shared_buffer_full() const { return of_connection_->full() || of_user_->full(); }
   void push(Bytes chunk);  // these three need the lock
