@@ -325,6 +325,23 @@ TEST_F(RequestActorTest, a_watch_that_resumes_waits_for_nothing) {
   EXPECT_EQ(group_.questions, 0u);
 }
 
+TEST_F(RequestActorTest, many_watches_get_the_first_change_at_once_and_the_next_after_a_pause) {
+  std::shared_ptr<RecordingExchange> watch;
+  for (int i = 0; i < 100; ++i) watch = ask(call("GET", maps, "", {{"watch", "true"}}));
+  const auto events = [&] { return std::ranges::count(watch->body, '\n'); };
+  const auto create = [&] {
+    ask(call("POST", maps, R"({"metadata":{"generateName":"v"}})"));
+    (void)watches_.send(Changed{group_.replica.window().last()});
+    system_->run_ready();
+  };
+  for (int i = 0; i < 3; ++i) create();
+  EXPECT_EQ(events(), 1);
+  pass(std::chrono::milliseconds(50));
+  EXPECT_EQ(events(), 3);
+  create();
+  EXPECT_EQ(events(), 4);
+}
+
 TEST_F(RequestActorTest, the_service_accounts_of_a_namespace_get_half_of_the_watches) {
   Call watch = call("GET", maps, "", {{"watch", "true"}, {"resourceVersion", "100000"}});
   const auto open_as = [&](const std::string& user) {

@@ -6,6 +6,7 @@
 #include "actors/api/server/answer.hpp"
 #include "actors/api/server/request_metrics.hpp"
 #include "actors/api/writes/webhook/client/ask_all.hpp"
+#include "actors/net/http/cork.hpp"
 #include "actors/net/http/exchange.hpp"
 #include "schema/actor/poll_delay.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
@@ -16,6 +17,12 @@ namespace {
 constexpr shoal::Duration check_every = std::chrono::milliseconds(500);
 constexpr size_t running_conversions_max = 16;    // of one user
 constexpr size_t waiting_conversions_max = 1024;  // then the user's new watches are refused
+
+// A round over all watches costs about the same for one change as for ten. With many watches, the
+// actor therefore pauses after a round, and lets changes accumulate.
+constexpr size_t pausing_watches_min = 100;
+constexpr shoal::Duration round_pause_per_watch = std::chrono::microseconds(20);
+constexpr shoal::Duration round_pause_max = std::chrono::milliseconds(50);
 
 // A watch outlives changes of its CustomResourceDefinition. With the old kind, it could not read
 // objects that are stored in a new version.
@@ -104,21 +111,33 @@ void WatchActor::open(const OpenWatch& m, const objects::View& view,
 
 void WatchActor::on(const Changed& m) {
   // If there are many changes, several notifications wait; the first one handles all of them.
-  if (m.revision <= seen_) return;
-  seen_ = setup_->store->window().last();
-  pump_all();
+  if (m.revision > seen_ && !pausing_) send_changes();
 }
 
-bool WatchActor::pump_all() {
+void WatchActor::send_changes() {
+  seen_ = setup_->store->window().last();
+  pump_all();
+  if (watches_.size() < pausing_watches_min) return;
+  pausing_ = true;
+  const auto end_pause = [this] {
+    pausing_ = false;
+    if (setup_->store->window().last() > seen_) send_changes();
+  };
+  context().later(std::min(round_pause_per_watch * std::ssize(watches_), round_pause_max),
+                  end_pause, "end_pause");
+}
+
+void WatchActor::pump_all() {
+  const http::Cork cork;
   for (auto& [id, watch] : watches_) pump(id, watch);
+  encoded_ = {};
   for (uint64_t id : closed_) close(id);
   closed_.clear();
   setup_->watches->store(watches_.size());
-  return !watches_.empty();
 }
 
 Result<std::string> WatchActor::next(Watch& watch) {
-  return watch.session.next(setup_->store->window(), *setup_->cache, watch_chunk_bytes,
+  return watch.session.next(setup_->store->window(), *setup_->cache, encoded_, watch_chunk_bytes,
                             context().wall());
 }
 
@@ -133,7 +152,8 @@ Result<std::string> WatchActor::next_converted(uint64_t id, Watch& watch) {
   const schema::KindPtr kind = watch.session.call().kind;
   WatchSession session = watch.session;
   session.set_kind(custom::with_converter(*kind, webhook_calls->conversions()));
-  auto chunk = session.next(setup_->store->window(), *setup_->cache, watch_chunk_bytes,
+  EventCache unshared;  // these events depend on the answers of the webhook
+  auto chunk = session.next(setup_->store->window(), *setup_->cache, unshared, watch_chunk_bytes,
                             context().wall(), watch.until);
   if (webhook_calls->is_waiting()) {
     watch.converting = true;

@@ -66,7 +66,8 @@ class WatchActor final : public Actor<WatchActor, WatchMail> {
   bool prepare_chunk(uint64_t id, Watch& watch);
   void pump(uint64_t id, Watch& watch);
   void resume(uint64_t id);
-  bool pump_all();
+  void pump_all();
+  void send_changes();
   void close(uint64_t id);
   void check_timeouts();
   void check_later();
@@ -77,7 +78,9 @@ class WatchActor final : public Actor<WatchActor, WatchMail> {
   std::map<std::string, ConversionQueue> conversions_;  // by tenant
   std::vector<uint64_t> closed_;
   uint64_t next_id_ = 1;
+  EventCache encoded_;  // emptied after each round over all watches
   Revision seen_;
+  bool pausing_ = false;      // between two rounds
   bool reconciling_ = false;  // a timer is set
 };
 

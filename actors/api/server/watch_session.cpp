@@ -24,6 +24,24 @@ bool is_of_another_restore(uint64_t version, const objects::View& view) {
 
 }  // namespace
 
+EventCache::Key EventCache::key_of(const Call& watch, Revision change, std::string_view type) {
+  const auto& [media, as, version] = watch.response_format;
+  return {change.value, watch.kind.get(), media, as, version, type};
+}
+
+const std::string* EventCache::find(const Call& watch, Revision change,
+                                    std::string_view type) const {
+  const auto found = events_.find(key_of(watch, change, type));
+  return found == events_.end() ? nullptr : &found->second.text;
+}
+
+void EventCache::add(const Call& watch, Revision change, std::string_view type,
+                     std::string_view text) {
+  if (bytes_ > bytes_max) *this = {};
+  events_.emplace(key_of(watch, change, type), Event{watch.kind, std::string(text)});
+  bytes_ += text.size();
+}
+
 Result<WatchSession> WatchSession::open(const Call& call, const objects::View& view) {
   SHOAL_ASSIGN(auto options, list_options(call.query, true));
   SHOAL_ASSIGN(auto filter, Filter::make(*call.kind, options));
@@ -71,27 +89,50 @@ void WatchSession::append_initial(std::string& out, size_t bytes_max, WallTime n
   }
 }
 
-// Determines the type of the event. An object can start or stop matching the filter without being
-// created or deleted. If it stops matching, the event contains its previous state with the version
-// of the change.
+// Returns an empty type if the watch does not see the change. An object can start or stop matching
+// the filter without being created or deleted.
+std::string_view WatchSession::event_type(const store::Change& change,
+                                          objects::Cache& cache) const {
+  if (!filter_.may_match(change.key())) return {};
+  const auto matches = [&](const store::ObjectPtr& object) {
+    if (!filter_.needs_content()) return object != nullptr;
+    const auto box = cache.get(*call_.kind, object);
+    return box && filter_.matches(*call_.kind, *box);
+  };
+  const bool matched = matches(change.before);
+  if (matches(change.after)) return matched ? "MODIFIED" : "ADDED";
+  return matched ? "DELETED" : "";
+}
+
 void WatchSession::append_change(const store::Change& change, objects::Cache& cache,
-                                 std::string& out, WallTime now) {
-  const auto& kind = *call_.kind;
-  auto after = cache.get(kind, change.after);
-  if (after && filter_.everything())
-    return append(change.before ? "MODIFIED" : "ADDED", *after, out, now);
-  auto before = cache.get(kind, change.before);
-  bool was = before && filter_.matches(kind, *before);
-  bool is = after && filter_.matches(kind, *after);
-  if (is) return append(was ? "MODIFIED" : "ADDED", *after, out, now);
-  if (!was) return;
-  schema::Box last = before->clone();
-  objects::metadata_of(kind, last).resourceVersion = std::to_string(change.revision.value);
-  append("DELETED", last, out, now);
+                                 EventCache& encoded, std::string& out, WallTime now) {
+  const std::string_view type = event_type(change, cache);
+  if (type.empty()) return;
+  if (const std::string* text = encoded.find(call_, change.revision, type)) {
+    ++events_;
+    out += *text;
+    return;
+  }
+  const bool deleted = type == "DELETED";
+  const auto object = cache.get(*call_.kind, deleted ? change.before : change.after);
+  if (!object) return;  // the caller's ReadCheck has the error
+  const size_t start = out.size();
+  if (deleted) {
+    // The event contains the previous state, with the version of the change.
+    schema::Box last = object->clone();
+    objects::metadata_of(*call_.kind, last).resourceVersion = std::to_string(change.revision.value);
+    append(type, last, out, now);
+  } else {
+    append(type, *object, out, now);
+  }
+  // The rows of a table depend on the time and on the watch.
+  if (call_.response_format.as != As::table)
+    encoded.add(call_, change.revision, type, std::string_view(out).substr(start));
 }
 
 Result<std::string> WatchSession::next(const store::WatchWindow& window, objects::Cache& cache,
-                                       size_t bytes_max, WallTime now, Revision until) {
+                                       EventCache& encoded, size_t bytes_max, WallTime now,
+                                       Revision until) {
   std::string out;
   append_initial(out, bytes_max, now);
   if (!initial_.empty()) return out;
@@ -107,7 +148,7 @@ Result<std::string> WatchSession::next(const store::WatchWindow& window, objects
                      std::to_string(window.horizon().value) + ")");
     for (const auto& change : changes->changes) {
       if (change.revision > until) break;
-      append_change(change, cache, out, now);
+      append_change(change, cache, encoded, out, now);
       SHOAL_TRY(reads.status());
       if (out.size() < bytes_max) continue;
       position_ = change.revision;

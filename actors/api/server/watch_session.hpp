@@ -3,8 +3,10 @@
 // if requested, and then every change that matches the filter, once and in order. It has no socket
 // and no clock; WatchActor calls it. Pure.
 
+#include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "actors/api/access/request/options.hpp"
@@ -19,6 +21,29 @@ namespace shoal::api {
 inline constexpr shoal::Duration watch_timeout_min = std::chrono::minutes(30);
 inline constexpr shoal::Duration bookmark_every = std::chrono::seconds(60);
 
+// Keeps encoded events, so that the watches of a node encode each of them only once.
+class EventCache {
+ public:
+  static constexpr size_t bytes_max = 8u << 20;  // beyond this, the next event empties the cache
+
+  // `type` must be a string literal. find() returns null for an unknown event.
+  const std::string* find(const Call& watch, Revision change, std::string_view type) const;
+  void add(const Call& watch, Revision change, std::string_view type, std::string_view text);
+  size_t bytes() const { return bytes_; }
+
+ private:
+  using Key =
+      std::tuple<uint64_t, const schema::Kind*, Media, As, std::string_view, std::string_view>;
+  struct Event {
+    schema::KindPtr kind;  // keeps its address from being reused
+    std::string text;
+  };
+  static Key key_of(const Call& watch, Revision change, std::string_view type);
+
+  std::map<Key, Event> events_;
+  size_t bytes_ = 0;
+};
+
 class WatchSession {
  public:
   // Returns an error for invalid options, or `expired` if the requested version is not available
@@ -30,7 +55,8 @@ class WatchSession {
   // more. Then send error_chunk() and end the watch.
   // Changes after `until` are left for later.
   Result<std::string> next(const store::WatchWindow& window, objects::Cache& cache,
-                           size_t bytes_max, WallTime now, Revision until = {UINT64_MAX});
+                           EventCache& encoded, size_t bytes_max, WallTime now,
+                           Revision until = {UINT64_MAX});
   // Returns a bookmark with the current position, or an empty string if the client did not request
   // bookmarks.
   std::string bookmark(WallTime now);
@@ -48,8 +74,9 @@ class WatchSession {
       : call_(call), options_(std::move(options)), filter_(std::move(filter)) {}
   void take_initial(const objects::View& view);
   void append_initial(std::string& out, size_t bytes_max, WallTime now);
-  void append_change(const store::Change& change, objects::Cache& cache, std::string& out,
-                     WallTime now);
+  std::string_view event_type(const store::Change& change, objects::Cache& cache) const;
+  void append_change(const store::Change& change, objects::Cache& cache, EventCache& encoded,
+                     std::string& out, WallTime now);
   void append(std::string_view type, const schema::Box& object, std::string& out, WallTime now);
   std::string print_bookmark(bool initial_end, WallTime now);
 

@@ -20,9 +20,74 @@ TEST(WatchSession, an_unreadable_object_is_an_error_and_not_a_deletion) {
   log::Transaction damage;
   damage.writes.push_back({.key = "/secrets/default/s", .uid = "u", .body = Bytes::copy("x")});
   ASSERT_TRUE(log.commit(std::move(damage)).committed());
-  EXPECT_EQ(session->next(log.store().window(), *log.cache(), 1000, {}).status().code(),
+  EventCache encoded;
+  EXPECT_EQ(session->next(log.store().window(), *log.cache(), encoded, 1000, {}).status().code(),
             Code::internal);
   EXPECT_EQ(WatchSession::open(watch_secrets_from(0), log.view()).status().code(), Code::internal);
+}
+
+// The Secret a is created, gains and loses a label, and is deleted. Then b is created.
+class SecretWatchTest : public ::testing::Test {
+ protected:
+  SecretWatchTest() {
+    const std::string secrets = "/api/v1/namespaces/default/secrets";
+    log_.write(testing::call("POST", secrets, R"({"metadata":{"name":"a"}})"));
+    log_.write(testing::call("PATCH", secrets + "/a", R"({"metadata":{"labels":{"l":"1"}}})"));
+    log_.write(testing::call("PATCH", secrets + "/a", R"({"metadata":{"labels":null}})"));
+    log_.write(testing::call("DELETE", secrets + "/a"));
+    log_.write(testing::call("POST", secrets, R"({"metadata":{"name":"b"}})"));
+  }
+  std::string events(EventCache& encoded, const char* labels, const char* fields = "",
+                     ResponseFormat format = {}) {
+    Call watch = testing::call("GET", "/api/v1/secrets", "",
+                               {{"watch", "true"},
+                                {"resourceVersion", start_},
+                                {"labelSelector", labels},
+                                {"fieldSelector", fields}});
+    watch.response_format = format;
+    return *WatchSession::open(watch, log_.view())
+                ->next(log_.store().window(), *log_.cache(), encoded, SIZE_MAX, {});
+  }
+
+  testing::Log log_;
+  const std::string start_ = std::to_string(log_.view().revision().value);
+  EventCache shared_;
+};
+
+TEST_F(SecretWatchTest, other_watches_do_not_change_the_events_of_a_watch) {
+  for (const char* labels : {"", "l=1", "!l"})
+    for (const ResponseFormat& format : {ResponseFormat{},
+                                         {Media::protobuf},
+                                         {Media::json, As::table},
+                                         {Media::json, As::partial_metadata},
+                                         {Media::json, As::partial_metadata, meta_v1beta1}}) {
+      EventCache own;
+      EXPECT_EQ(events(shared_, labels, "", format), events(own, labels, "", format)) << labels;
+    }
+}
+
+TEST_F(SecretWatchTest, a_second_watch_encodes_nothing) {
+  const std::string first = events(shared_, "");
+  EXPECT_EQ(events(shared_, ""), first);
+  EXPECT_EQ(shared_.bytes(), first.size());
+}
+
+TEST_F(SecretWatchTest, a_name_selects_alone_and_with_other_requirements) {
+  EXPECT_EQ(std::ranges::count(events(shared_, "", "metadata.name=a"), '\n'), 4);
+  EXPECT_EQ(std::ranges::count(events(shared_, "", "metadata.name!=a"), '\n'), 1);
+  EXPECT_EQ(std::ranges::count(events(shared_, "l=1", "metadata.name=a"), '\n'), 2);
+  EXPECT_EQ(events(shared_, "", "metadata.name=a,type=other"), "");
+}
+
+TEST(EventCache, is_emptied_beyond_its_limit) {
+  const Call watch = watch_secrets_from(1);
+  EventCache encoded;
+  encoded.add(watch, {1}, "ADDED", std::string(EventCache::bytes_max, 'x'));
+  encoded.add(watch, {2}, "ADDED", "x");
+  EXPECT_TRUE(encoded.find(watch, {1}, "ADDED"));
+  encoded.add(watch, {3}, "ADDED", "x");
+  EXPECT_FALSE(encoded.find(watch, {1}, "ADDED"));
+  EXPECT_EQ(encoded.bytes(), 1u);
 }
 
 TEST(WatchSession, a_version_from_a_restore_with_a_later_clock_has_expired) {
