@@ -133,6 +133,9 @@ Status run(int argc, char** argv) {
 }  // namespace
 }  // namespace shoal::node
 
+// Writes the profile, which _Exit() would drop. Null except in the training of tools/dev/optimize.
+extern "C" [[gnu::weak]] void __gcov_dump();
+
 // Static objects are not destroyed: RocksDB's wait for its background threads, which may never end
 // after the disk was full.
 int main(int argc, char** argv) {
@@ -140,5 +143,6 @@ int main(int argc, char** argv) {
   shoal::flush_log();
   const int code = status.ok() ? 0 : shoal::node::fail(status);
   std::fflush(nullptr);
+  if (__gcov_dump) __gcov_dump();
   std::_Exit(code);
 }

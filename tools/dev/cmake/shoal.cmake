@@ -24,8 +24,18 @@ set(CMAKE_CXX_FLAGS_TSAN "-Og -g1 -fsanitize=thread")
 # As a shared library beside ASan, UBSan ignores log_path, on which tools/dev/release/sanitized relies.
 set(CMAKE_EXE_LINKER_FLAGS_ASAN "-static-libasan -static-libubsan")
 
+# The two builds of tools/dev/optimize. They share a folder, because g++ keeps each profile beside its object file.
+set(SHOAL_PROFILE "" CACHE STRING "generate: the programs record a profile; use: optimize with it, and at link time")
+if(SHOAL_PROFILE STREQUAL generate)
+  string(APPEND CMAKE_CXX_FLAGS " -fprofile-generate")
+  add_link_options(-Wl,--undefined=__gcov_dump)  # for node/main.cpp
+elseif(SHOAL_PROFILE STREQUAL use)
+  # Threads race for the counters, so the profile needs correction.
+  string(APPEND CMAKE_CXX_FLAGS " -fprofile-use -fprofile-correction -Wno-missing-profile -flto=auto")
+endif()
+
 find_program(SHOAL_MOLD mold)
-if(SHOAL_MOLD)
+if(SHOAL_MOLD AND NOT SHOAL_PROFILE STREQUAL use)
   add_link_options(-fuse-ld=mold)
 endif()
 find_program(SHOAL_CCACHE ccache)
