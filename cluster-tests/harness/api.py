@@ -1,4 +1,4 @@
-"""An API client for tests. It authenticates with the certificate of a kubeconfig and keeps one connection open."""
+"""An API client for tests. It authenticates with the certificate of a kubeconfig or a token, and keeps one connection open."""
 import base64
 import contextlib
 import http.client
@@ -62,7 +62,8 @@ def tls_of(kubeconfig, as_admin=True):
 class Api:
     """A client of one node. It is not thread-safe."""
 
-    def __init__(self, address, tls, timeout_s=AUTOMATIC):
+    def __init__(self, address, tls, timeout_s=AUTOMATIC, token=None):
+        self.headers = {"Authorization": f"Bearer {token}"} if token else {}
         self.host = address.split("//")[1]
         self.tls, self.timeout_s = tls, timeout_s
         self.link = None
@@ -89,7 +90,7 @@ class Api:
         try:
             link = self._connection()
             text = None if body is None else json.dumps(body)
-            link.request(method, path, text, {"Content-Type": kind} if text else {})
+            link.request(method, path, text, {**self.headers, "Content-Type": kind} if text else self.headers)
             answer = link.getresponse()
             data = answer.read()
         except (OSError, http.client.HTTPException) as error:
@@ -108,7 +109,7 @@ class Api:
         link = http.client.HTTPSConnection(self.host, context=self.tls, timeout=self._timeout_s())
         with contextlib.closing(link):
             try:
-                link.request("GET", path)
+                link.request("GET", path, headers=self.headers)
                 answer = link.getresponse()
                 if answer.status >= 300:
                     raise Refused(answer.status, answer.read().decode(errors="replace"))

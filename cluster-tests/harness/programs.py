@@ -34,6 +34,14 @@ def find_programs(folder, names, release=False):
     return os.path.abspath(folder)
 
 
+def optimized_programs():
+    """Builds the shoald that a release ships, and returns its folder."""
+    built = subprocess.run([ROOT / "tools/dev/optimize"], stdout=subprocess.PIPE, text=True, check=False)
+    if built.returncode != 0:
+        sys.exit(f"{os.path.basename(sys.argv[0])}: cannot build the optimized shoald; see the messages above")
+    return built.stdout.strip()
+
+
 def build_type(folder):
     """Returns CMake's build type of a folder with programs, or None if it is not in a build folder."""
     cache = pathlib.Path(folder).resolve().parent / "CMakeCache.txt"

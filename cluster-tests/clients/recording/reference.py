@@ -21,14 +21,17 @@ PACKAGES = {"kube-apiserver": "k8s.io/kubernetes/cmd/kube-apiserver",
 GARBAGE_PERCENT = "400"  # Go's default of 100 saves memory, but costs CPU time
 
 
-def build(optimized=False):
-    """Returns the folder with both programs. Only benchmarks need the slower build with optimization."""
+def build(optimized=False, commands=()):
+    """Returns the folder with both programs, and with further `commands` of Kubernetes.
+
+    Only benchmarks need the slower build with optimization."""
+    packages = PACKAGES | {name: f"k8s.io/kubernetes/cmd/{name}" for name in commands}
     folder = suite.cache_folder() / ("optimized" if optimized else "")
     folder.mkdir(exist_ok=True)
-    if all((folder / name).exists() for name in PACKAGES):
+    if all((folder / name).exists() for name in packages):
         return folder  # without the lock, which a build of the suite holds for many minutes
     with suite.locked(folder):
-        for name, package in PACKAGES.items():
+        for name, package in packages.items():
             if (folder / name).exists():
                 continue
             print(f"building {name} into {folder}; this takes several minutes, once",
@@ -58,6 +61,15 @@ def is_ready(server, client, log):
         return False
 
 
+def server_flags(etcd, port, certificates, tokens, key):
+    return [f"--etcd-servers={etcd}", f"--cert-dir={certificates}",
+            "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", f"--secure-port={port}",
+            "--authorization-mode=RBAC", "--allow-privileged=true", f"--token-auth-file={tokens}",
+            "--service-cluster-ip-range=10.96.0.0/16", "--endpoint-reconciler-type=none",
+            "--service-account-issuer=https://kubernetes.default.svc",
+            f"--service-account-key-file={key}", f"--service-account-signing-key-file={key}"]
+
+
 def start(programs, folder, cleanup, fast=True):
     """Starts both in `folder`, and returns their processes and a client. The ExitStack `cleanup` ends them.
 
@@ -69,13 +81,8 @@ def start(programs, folder, cleanup, fast=True):
          "--listen-client-urls", etcd, "--advertise-client-urls", etcd,
          "--listen-peer-urls", f"http://127.0.0.1:{free_port()}"], folder / "etcd.log", cleanup, fast)
     server = spawn(
-        [programs / "kube-apiserver", f"--etcd-servers={etcd}", f"--cert-dir={folder}",
-         "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", f"--secure-port={port}",
-         "--authorization-mode=RBAC", "--allow-privileged=true", f"--token-auth-file={tokens}",
-         "--service-cluster-ip-range=10.96.0.0/16", "--endpoint-reconciler-type=none",
-         "--etcd-compaction-interval=0",  # a compaction would end the watch of a history
-         "--service-account-issuer=https://kubernetes.default.svc",
-         f"--service-account-key-file={key}", f"--service-account-signing-key-file={key}"],
+        [programs / "kube-apiserver", *server_flags(etcd, port, folder, tokens, key),
+         "--etcd-compaction-interval=0"],  # a compaction would end the watch of a history
         folder / "log", cleanup, fast)
     client = Client(f"https://127.0.0.1:{port}", REQUEST_TIMEOUT_S)
     cleanup.callback(client.close)
