@@ -90,7 +90,7 @@ def apt_sources(codename):
     return sorted({line.replace(f" {own}", f" {codename}") for line in lines})
 
 
-def build_package_on(release, package):
+def build_package_on(release, package, flags):
     """Builds the package in a chroot with that release of Debian. The objects stay in build-debianRELEASE/."""
     system = CACHE / f"builder-{release}"
     if not system.exists():
@@ -108,7 +108,7 @@ def build_package_on(release, package):
         chmod +x usr/sbin/policy-rc.d
         export SHOAL_BUILD_DIR=build-debian{release} HOME=/root TMPDIR=/tmp LC_ALL=C.UTF-8
         chroot . /source/tools/setup
-        chroot . /source/tools/package --no-sdk "/source/$1" """
+        chroot . /source/tools/package {" ".join(flags)} "/source/$1" """
     if subprocess.call(["unshare", "--mount", "sh", "-ec", script, ROOT, package.relative_to(ROOT)], cwd=system,
                        stdin=subprocess.DEVNULL, stdout=sys.stderr) != 0:
         raise OSError(f"cannot build the package on Debian {release}; see the messages above")

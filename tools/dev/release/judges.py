@@ -53,6 +53,11 @@ def seeds(count):
     return rf"^{count} seeds, [1-9]\d* operations answered"
 
 
+def on_package(command, argument='--programs "$programs"'):
+    """Returns a command that tests the programs of the package, as a release ships them."""
+    return f"tools/setup --for long; programs=$(tools/dev/release/shipped); {command} {argument}"
+
+
 def sanitizer(name, title):
     run = f"tools/dev/release/sanitized {name}"
     return [
@@ -66,7 +71,7 @@ def sanitizer(name, title):
 
 
 def debian(release):
-    run = f"cluster-tests/machine/run --debian {release}"
+    run = f"cluster-tests/machine/run --optimize --debian {release}"
     return [
         Judge(f"debian{release}-machines", 45,
               f"the package on containers with Debian {release}; on one of them, apt has to fetch the dependencies",
@@ -103,36 +108,37 @@ JUDGES = [
 
     Judge("conformance-kubernetes", 30,
           "the conformance tests of Kubernetes, except for that of image volumes, which needs containerd 2.2",
-          "tools/setup --for long; cd cluster-tests/conformance; "
-          "./run simulated.txt containers.txt --containers --processes 20 "
-          "--only '^(?!.* ImageVolume )' --output \"$OUT\"", SUITE),
+          on_package("cd cluster-tests/conformance; ./run simulated.txt containers.txt --containers --processes 20 "
+                     "--only '^(?!.* ImageVolume )' --output \"$OUT\""), SUITE),
     Judge("conformance-storage", 15,
           "the external storage tests of Kubernetes with the class replicated, except for three that grow a mounted "
           "volume, one that needs a volume populator, and one that needs a whole machine",
-          "tools/setup --for long; cd cluster-tests/conformance; ./run storage.txt --storage --processes 4 "
-          "--only '^(?!.*(while pod is using it|expansion of pvcs created|any volume data|unused volumes))' "
-          "--output \"$OUT\"", SUITE),
+          on_package("cd cluster-tests/conformance; ./run storage.txt --storage --processes 4 "
+                     "--only '^(?!.*(while pod is using it|expansion of pvcs created|any volume data|unused volumes))' "
+                     "--output \"$OUT\""), SUITE),
     Judge("conformance-gateway", 6, "the conformance tests of the Gateway API",
-          'cluster-tests/gateway-api/run --output "$OUT"', SUITE),
+          on_package('cluster-tests/gateway-api/run --output "$OUT"'), SUITE),
     Judge("differential", 12, "ten minutes of the same requests to kube-apiserver and to shoal",
-          'cluster-tests/clients/differential --minutes 10 --save-to "$OUT"',
+          on_package('cluster-tests/clients/differential --minutes 10 --save-to "$OUT"'),
           r"[1-9]\d* of \d+ steps are equal; 0 new and \d+ known differences"),
     *(Judge(f"addons-{name}", 3, f"{name} works, also after the leader's node is killed",
-            f"cluster-tests/addons/run {name}", rf"^{name}: passed")
+            on_package(f"cluster-tests/addons/run {name}"), rf"^{name}: passed")
       for name in ADDONS),
 
     Judge("soak", 62, "an hour of steady load, in which the use of resources must stop growing",
-          "cluster-tests/process/soak --hours 1", r"^\d+ minutes, \d+ nodes"),
+          on_package("cluster-tests/process/soak --hours 1"), r"^\d+ minutes, \d+ nodes"),
     Judge("chaos-hour", 63, "an hour of chaos on three nodes with containerd",
-          'cluster-tests/process/long_chaos --minutes 60 --out "$OUT"', CHAOS),
+          on_package('cluster-tests/process/long_chaos --minutes 60 --out "$OUT"'), CHAOS),
     Judge("explore", 130, "two hours of drawn faults, with workers and PostgreSQL on a replicated volume",
-          'tools/setup --for long; cluster-tests/storage/explore --minutes 120 --out "$OUT"',
+          on_package('cluster-tests/storage/explore --minutes 120 --out "$OUT"'),
           r"[1-9]\d* properties held under [\d,]+ faults"),
+    Judge("chaos-examples", 10, "the examples for databases give the verdicts that their page describes",
+          on_package("python3 cluster-tests/process/databases_test.py", '"$programs/shoal"'), UNITTEST),
     Judge("chaos-faults-end", 10, "faults end on time, whichever processes are killed",
-          "cluster-tests/process/faults_end", r"^200 of 200 trials passed"),
+          on_package("cluster-tests/process/faults_end"), r"^200 of 200 trials passed"),
 
     Judge("storage-failover", 35, "PostgreSQL on a replicated volume loses no commit in 100 faults",
-          "tools/setup --for long; cluster-tests/storage/run", r"^100 of 100 trials passed"),
+          on_package("cluster-tests/storage/run"), r"^100 of 100 trials passed"),
 
     *debian(12),
     *debian(13),

@@ -51,7 +51,7 @@ def write_atomically(path, text):
 
 
 def is_code(path):
-    if path.startswith(FOLDER + "/"):
+    if path.startswith((FOLDER + "/", "docs/images/")):
         return False
     return not path.endswith(".md") or bool(PAGES_THAT_ARE_CODE.fullmatch(path))
 

@@ -4,7 +4,7 @@ A run leaves out the judges that have passed on the current code, so you can int
 judges together take most of a day. They need root, a network, Go, npm and micromamba, and an otherwise idle machine.
 
 Commit your changes first, and leave the tree alone while a judge runs; a worktree of its own is best. A result stays
-current until the code changes. Changes of prose (*.md) and of the results do not count.
+current until the code changes. Changes of prose (*.md), pictures and results do not count.
 
 examples:
   tools/release-check --list             which judges have passed, have failed, are stale or are missing
