@@ -1,4 +1,4 @@
-# Tests each change and builds the packages. For a tag such as v1.2.3, it also drafts a release.
+# Tests each change and builds the packages. For a tag such as v1.2.3, it also publishes them as a release.
 # The long tests run every night, for tags, and when somebody starts the workflow by hand.
 # The judges of tools/release-check run once a week, and by hand if the box is ticked.
 name: CI
@@ -34,7 +34,9 @@ jobs:
         debian: ["12", "13"]
         arch: [amd64, arm64]
     runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
-    timeout-minutes: 180
+    # No judge has run on arm64, so a release neither waits for its success nor ships its packages.
+    continue-on-error: ${{ matrix.arch == 'arm64' }}
+    timeout-minutes: 340
     container:
       image: debian:${{ matrix.debian }}
       # The tests create namespaces and cgroups. containerd cannot mount images on an overlay, so /tmp is a volume.
@@ -56,11 +58,12 @@ jobs:
       - name: Build the packages
         env:
           PACKAGE: shoal-debian${{ matrix.debian }}-${{ matrix.arch }}.deb
+          OPTIMIZE: ${{ github.ref_type == 'tag' && 'yes' || '' }}
         run: |
           git config --global --add safe.directory "$PWD"
           tools/setup
           mkdir -p build/packages
-          tools/package "build/packages/$PACKAGE"
+          tools/package ${OPTIMIZE:+--optimize} "build/packages/$PACKAGE"
       - uses: actions/upload-artifact@v4
         with:
           name: packages-debian${{ matrix.debian }}-${{ matrix.arch }}
@@ -183,10 +186,10 @@ jobs:
           persist-credentials: false
       - uses: actions/download-artifact@v4
         with:
-          pattern: packages-*
+          pattern: packages-*-amd64
           path: packages
           merge-multiple: true
-      - name: Draft the release
+      - name: Publish the release
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
@@ -194,6 +197,12 @@ jobs:
             echo "The tag $GITHUB_REF_NAME is not the version in CMakeLists.txt" >&2
             exit 1
           fi
+          heading=$(grep -m 1 '^## ' CHANGELOG.md)
+          if [[ $heading != "## ${GITHUB_REF_NAME#v} ("????-??-??")" ]]; then
+            echo "The first section of CHANGELOG.md must have the version and the date, but it is: $heading" >&2
+            exit 1
+          fi
           (cd packages && sha256sum -- *.deb >SHA256SUMS)
-          awk '/^## / { section++; next } section == 1' CHANGELOG.md >notes.md
-          gh release create "$GITHUB_REF_NAME" --draft --notes-file notes.md packages/*
+          awk '/^## / { section++; next } section == 1' CHANGELOG.md |
+            sed -E "s|\]\(([^):]+)\)|]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/\1)|g" >notes.md
+          gh release create "$GITHUB_REF_NAME" --verify-tag --title "shoal ${GITHUB_REF_NAME#v}" --notes-file notes.md packages/*
