@@ -163,8 +163,8 @@ class RealJudges(unittest.TestCase):
 
     def test_the_scripts_exist(self):
         for judge in JUDGES:
-            for path in re.findall(r"\b(?:tools|cluster-tests)/[\w/-]+", judge.command):
-                self.assertTrue(os.access(ROOT / path, os.X_OK), path)
+            for path in re.findall(r"\b(?:tools|cluster-tests)/[\w/.-]+", judge.command):
+                self.assertTrue(os.access(ROOT / path, os.R_OK if path.endswith(".py") else os.X_OK), path)
 
     def test_each_group_leaves_time_for_builds_in_a_job_of_six_hours(self):
         for group in {judge.group for judge in JUDGES}:
