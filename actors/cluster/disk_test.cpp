@@ -1,4 +1,5 @@
 // Members report the state of their disks to each other and react to it.
+#include "actors/cluster/context/disk_reports.hpp"
 #include "actors/cluster/three_nodes.hpp"
 
 namespace shoal::cluster {
@@ -18,6 +19,13 @@ struct DisksOfMembers : Three {
     });
   }
 };
+
+// A link can come up before the first check. A leader yields only to a member whose report it has.
+TEST(Disk, the_first_report_is_news_even_if_the_disk_has_room) {
+  DiskReportTable table;
+  EXPECT_TRUE(table.note("n1", {}));
+  EXPECT_FALSE(table.note("n1", {}));
+}
 
 TEST(Disk, a_leader_with_a_full_disk_is_known_to_all_nodes_until_space_is_freed) {
   DisksOfMembers disks;

@@ -14,11 +14,12 @@ namespace shoal::cluster {
 
 class DiskReportTable {
  public:
-  // Returns true if the state of the member's disk has changed.
+  // Returns true for the member's first report, and if the state of its disk has changed.
   bool note(const NodeName& member, const DiskReport& report) {
     std::lock_guard lock(mutex_);
+    const bool first = !reported_.contains(member);
     const auto before = std::exchange(reported_[member], report);
-    return before.state != report.state;
+    return first || before.state != report.state;
   }
   void forget(const NodeName& member) {
     std::lock_guard lock(mutex_);

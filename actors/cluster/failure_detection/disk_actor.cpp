@@ -50,7 +50,7 @@ void DiskActor::check_own() {
   if (now.state != DiskState::ok && cleanups_.once_per(context().now(), free_disk_space_every))
     cluster_->setup.disk->free_disk_space();
   const bool news = cluster_->disks.note(cluster_->name(), now);
-  if (news) {
+  if (now.state != before.state) {
     log_info("disk_room", {{"state", disk_pressure::to_string(now.state)},
                            {"free_bytes", now.space.free},
                            {"needed_bytes", now.needed}});
