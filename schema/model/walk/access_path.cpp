@@ -1,5 +1,6 @@
 #include "schema/model/walk/access_path.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 #include "schema/base/json/parse.hpp"
@@ -125,12 +126,16 @@ std::optional<json::Value> get_in_json(const json::Value& root, std::string_view
   return *at;
 }
 
-// Creates the missing objects along the path.
+// Creates the missing objects along the path. Members stay sorted, because stored JSON is compared
+// as text.
 void set_in_json(json::Value& root, std::string_view path, const json::Value& content) {
   json::Value* at = &root;
   while (const auto step = next_step(path)) {
-    json::Value* next = at->find(step->name);
-    at = next ? next : &at->set(step->name, json::Value());
+    if (!at->find(step->name)) {
+      at->set(step->name, json::Value());
+      std::ranges::sort(at->members(), {}, &json::Member::key);
+    }
+    at = at->find(step->name);
   }
   *at = content;
 }
