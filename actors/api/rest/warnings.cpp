@@ -25,4 +25,10 @@ Status strict_error(const std::vector<std::string>& warnings) {
   return {Code::bad_request, "strict decoding error: " + all};
 }
 
+Answer error_with_warnings(const Call& call, const Status& error) {
+  Answer answer = status_answer(error, call.response_format);
+  add_kind_warnings(call, answer);
+  return answer;
+}
+
 }  // namespace shoal::api

@@ -6,6 +6,8 @@
 namespace shoal::api {
 
 void add_kind_warnings(const Call& call, Answer& answer);
+// Returns the answer for an error, with these warnings.
+Answer error_with_warnings(const Call& call, const Status& error);
 
 // Combines the warnings about a body's fields into the error for FieldValidation::strict.
 Status strict_error(const std::vector<std::string>& warnings);

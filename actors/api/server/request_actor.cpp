@@ -248,8 +248,7 @@ void RequestActor::on(const DoRead& m) {
   if (!m.call.kind) return read_document(m);
   if (is_connect(m.call)) return connect(m);
   auto needed = freshness(m.call);
-  if (!needed.ok())
-    return respond(*m.exchange, status_answer(needed.status(), m.call.response_format));
+  if (!needed.ok()) return respond(*m.exchange, error_with_warnings(m.call, needed.status()));
   if (!needed->linearizable) return read_at(m, needed->at_least);
   if (const auto still = held_state()) {
     if (!still->readable) return refuse_while_held(m.call, *m.exchange, *still);

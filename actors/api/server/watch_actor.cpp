@@ -84,8 +84,7 @@ void WatchActor::open(const OpenWatch& m, const objects::View& view,
   if (session.ok() && !places_.take(tenant_of(m.call.caller.user), 1))
     session = Status(Code::too_many_requests,
                      "this node has no room for another watch of this user; close some watches");
-  if (!session.ok())
-    return respond(*m.exchange, status_answer(session.status(), m.call.response_format));
+  if (!session.ok()) return respond(*m.exchange, error_with_warnings(m.call, session.status()));
   if (webhook_calls) session->set_kind(custom::as_custom(*m.call.kind)->origin);
   uint64_t id = next_id_++;
   auto seconds = session->timeout_s();
