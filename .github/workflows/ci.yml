@@ -50,6 +50,19 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - name: Check the tag
+        if: github.ref_type == 'tag'
+        shell: bash
+        run: |
+          if ! grep -qF "project(shoal VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt; then
+            echo "The tag $GITHUB_REF_NAME is not the version in CMakeLists.txt" >&2
+            exit 1
+          fi
+          heading=$(grep -m 1 '^## ' CHANGELOG.md)
+          if [[ $heading != "## ${GITHUB_REF_NAME#v} ("????-??-??")" ]]; then
+            echo "The first section of CHANGELOG.md must have the version and the date, but it is: $heading" >&2
+            exit 1
+          fi
       - uses: actions/cache@v4
         with:
           path: /var/cache/ccache
@@ -193,15 +206,6 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          if ! grep -qF "project(shoal VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt; then
-            echo "The tag $GITHUB_REF_NAME is not the version in CMakeLists.txt" >&2
-            exit 1
-          fi
-          heading=$(grep -m 1 '^## ' CHANGELOG.md)
-          if [[ $heading != "## ${GITHUB_REF_NAME#v} ("????-??-??")" ]]; then
-            echo "The first section of CHANGELOG.md must have the version and the date, but it is: $heading" >&2
-            exit 1
-          fi
           (cd packages && sha256sum -- *.deb >SHA256SUMS)
           awk '/^## / { section++; next } section == 1' CHANGELOG.md |
             sed -E "s|\]\(([^):]+)\)|]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/\1)|g" >notes.md
