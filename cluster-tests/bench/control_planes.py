@@ -5,6 +5,7 @@ import contextlib
 import json
 import pathlib
 import re
+import socket
 import ssl
 import subprocess
 import sys
@@ -28,6 +29,11 @@ CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
 
 def version_of(program):
     return re.search(r"\d+\.\d+\.\d+", subprocess.check_output([program, "--version"], text=True))[0]
+
+
+def listens(url):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", int(url.rpartition(":")[2]))) == 0
 
 
 class ControlPlane(contextlib.ExitStack):
@@ -132,6 +138,7 @@ class Kubernetes(ControlPlane):
             f"--listen-client-urls={store}", f"--advertise-client-urls={store}",
             f"--listen-peer-urls={peer}", f"--initial-advertise-peer-urls={peer}",
             "--initial-cluster=" + ",".join(f"m{each}={url}" for each, url in enumerate(self.peers))])
+        until("etcd listens", lambda: listens(store))  # otherwise kube-apiserver would back off
         self.spawn(member, [self.programs / "kube-apiserver", *reference.server_flags(
             store, self.ports[member], self.folder / f"certificates-{member}", self.tokens, self.key)])
 
