@@ -75,6 +75,17 @@ TEST(ReplicaChecker, two_leaders_in_one_term_are_reported) {
   EXPECT_EQ(violations.all().at(0).checker, "one_leader_per_term");
 }
 
+TEST(ReplicaChecker, only_a_new_member_may_start_in_an_earlier_term) {
+  Violations violations;
+  ReplicaChecker replicas(violations, on_quorum);
+  replicas.started("n1", MemberId{1}, Term{3});
+  replicas.started("n1", MemberId{1}, Term{3});
+  replicas.started("n1", MemberId{2}, Term{0});
+  EXPECT_TRUE(violations.empty());
+  replicas.started("n1", MemberId{1}, Term{2});
+  EXPECT_EQ(violations.all().at(0).checker, "term_is_kept");
+}
+
 TEST(ReplicaChecker, different_entries_or_states_at_one_index_are_reported) {
   Violations violations;
   ReplicaChecker replicas(violations, on_quorum);

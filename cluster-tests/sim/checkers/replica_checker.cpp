@@ -30,6 +30,14 @@ void ReplicaChecker::led(const std::string& node, Term term) {
                     "term " + std::to_string(term.value) + ": " + found->second + " and " + node);
 }
 
+void ReplicaChecker::started(const std::string& node, MemberId id, Term term) {
+  const Term before = std::exchange(started_in_[id], term);
+  if (term < before)
+    violations_.add("term_is_kept", node + " has gone back from term " +
+                                        std::to_string(before.value) + " to " +
+                                        std::to_string(term.value) + ", so it could vote twice");
+}
+
 void ReplicaChecker::applied(const std::string& node, const raft::Entry& entry,
                              const store::Applied& applied, uint64_t state_hash) {
   Seen seen{applied.term, payload_hash(entry), state_hash};

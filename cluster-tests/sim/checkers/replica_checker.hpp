@@ -1,8 +1,8 @@
 #pragma once
 // ReplicaChecker compares the members with each other during a run. It checks one_leader_per_term,
-// logs_match, replicas_identical, memberships_match, committed_is_durable and no_write_twice. It
-// also records their common history of changes, which the checkers of clients and watches use.
-// Pure.
+// term_is_kept, logs_match, replicas_identical, memberships_match, committed_is_durable and
+// no_write_twice. It also records their common history of changes, which the checkers of clients
+// and watches use. Pure.
 
 #include <cstdint>
 #include <functional>
@@ -45,6 +45,8 @@ class ReplicaChecker {
   }
 
   void led(const std::string& node, Term term);
+  // Reports the term that a member has found on its disk at a start.
+  void started(const std::string& node, MemberId id, Term term);
   // Reports an applied entry. `state_hash` is the hash of the resulting state.
   void applied(const std::string& node, const raft::Entry& entry, const store::Applied& applied,
                uint64_t state_hash);
@@ -84,6 +86,7 @@ class ReplicaChecker {
   LogIndex memberships_known_;                        // entries up to this index were checked
   Revision horizon_;
   std::map<Term, std::string> leaders_;
+  std::map<MemberId, Term> started_in_;
   std::map<LogIndex, Seen> entries_;
   std::map<std::pair<LogIndex, Term>, uint64_t> logged_;  // payloads, including uncommitted ones
   std::map<uint64_t, CommittedChange> history_;

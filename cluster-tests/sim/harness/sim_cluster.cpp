@@ -67,6 +67,9 @@ NodeEvents SimCluster::events() {
   };
   events.started = [this](const std::string& node) {
     worker_states_.worker_started(node);
+    for (const auto& each : nodes_)
+      if (each->name() == node && !each->worker())
+        replicas_.started(node, each->id(), each->log().state().hard_state.term);
     on_started_(node);
   };
   events.has_state = [this](const cluster::Member& node, const store::Snapshot& state) {
