@@ -15,9 +15,10 @@ template <class T>
 class Shared : public std::enable_shared_from_this<Shared<T>> {
  public:
   using Ask = std::function<void(Reply<T>)>;
+  using Callback = std::function<void(Result<T>)>;
   Shared(Ask ask, const HealthSetup& setup) : ask_(std::move(ask)), later_(setup.later) {}
 
-  void ask(typename Reply<T>::Callback callback) {
+  void ask(Callback callback) {
     {
       std::lock_guard lock(mutex_);
       if (waiting_.size() >= health_waiters_max)
@@ -33,7 +34,7 @@ class Shared : public std::enable_shared_from_this<Shared<T>> {
 
  private:
   void answer(const Result<T>& result) {
-    std::vector<typename Reply<T>::Callback> waiting;
+    std::vector<Callback> waiting;
     {
       std::lock_guard lock(mutex_);
       waiting.swap(waiting_);
@@ -44,7 +45,7 @@ class Shared : public std::enable_shared_from_this<Shared<T>> {
   Ask ask_;
   Later later_;
   std::mutex mutex_;
-  std::vector<typename Reply<T>::Callback> waiting_;
+  std::vector<Callback> waiting_;
 };
 
 Result<Done> reported(bool good, const std::string& otherwise) {

@@ -43,8 +43,8 @@ ActorSpec worker(std::string id, Ref<typename ActorClass::Mail> ref, Args... arg
   spec.rules.id = std::move(id);
   spec.kind = type_name<ActorClass>();
   spec.mailbox = ref.mailbox();
-  spec.make = [args...](Context& context) -> std::unique_ptr<ActorBase> {
-    return std::make_unique<ActorClass>(context, args...);
+  spec.make = [args...](Context& context) {
+    return std::unique_ptr<ActorBase>(new ActorClass(context, args...));
   };
   return spec;
 }

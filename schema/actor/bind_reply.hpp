@@ -12,7 +12,7 @@ template <class As>
 struct ReplyOf {
   template <class T>
   static constexpr bool takes = requires {
-    typename T::Callback;
+    &T::answer;
   };
 
   template <class Value>

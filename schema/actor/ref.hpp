@@ -27,9 +27,10 @@ std::string_view arm_name(const std::variant<Arms...>& mail) {
 
 template <class Mail>
 std::unique_ptr<Letter> letter_of(Mail mail) {
-  auto made = std::make_unique<MailLetter<Mail>>(std::move(mail));
+  // make_unique would compile one more kind of unique_ptr for each mailbox.
+  auto* made = new MailLetter<Mail>(std::move(mail));
   made->name = arm_name(made->mail);
-  return made;
+  return std::unique_ptr<Letter>(made);
 }
 }  // namespace detail
 

@@ -7,8 +7,8 @@
 // with Actor::reply_as to an actor.
 
 #include <atomic>
-#include <functional>
 #include <memory>
+#include <type_traits>
 #include <utility>
 
 #include "schema/base/result.hpp"
@@ -17,14 +17,29 @@ namespace shoal {
 
 struct Done {};  // the answer to a request that returns no value
 
+namespace detail {
+// It does not depend on the type of the answer, so that only one kind of shared_ptr is compiled.
+struct ReplyState {
+  virtual ~ReplyState() = default;
+  virtual void call(void* result) = 0;  // moves from a Result<T>
+  std::atomic<bool> answered = false;
+  bool forwards = false;
+};
+}  // namespace detail
+
 template <class T>
 class Reply {
  public:
-  using Callback = std::function<void(Result<T>)>;
   Reply() = default;  // the sender expects no answer
-  explicit Reply(Callback callback) : state_(std::make_shared<State>(std::move(callback))) {}
+  template <class Callback>
+  requires(!std::is_same_v<Callback, Reply> &&
+           requires(Callback callback) {
+             callback(std::declval<Result<T>>());
+           }) explicit Reply(Callback callback)
+      : state_(static_cast<detail::ReplyState*>(new State<Callback>(std::move(callback)))) {}
   // Creates a reply whose callback forwards the answer to another reply. If it is destroyed without
   // an answer, it reports no error, because other copies of the original may still be answered.
+  template <class Callback>
   static Reply forwarding(Callback callback) {
     Reply reply(std::move(callback));
     reply.state_->forwards = true;
@@ -32,25 +47,22 @@ class Reply {
   }
 
   void answer(Result<T> result) const {
-    if (state_) state_->answer(std::move(result));
+    if (state_ && !state_->answered.exchange(true)) state_->call(&result);
   }
   explicit operator bool() const { return state_ != nullptr; }
 
  private:
-  struct State {
-    explicit State(Callback c) : callback(std::move(c)) {}
-    ~State() {
+  template <class Callback>
+  struct State final : detail::ReplyState {
+    explicit State(Callback&& c) : callback(std::move(c)) {}
+    ~State() override {
       if (!forwards && !answered)
-        answer(Status(Code::unavailable, "the actor ended before it answered"));
+        callback(Result<T>(Code::unavailable, "the actor ended before it answered"));
     }
-    void answer(Result<T> result) {
-      if (!answered.exchange(true)) callback(std::move(result));
-    }
+    void call(void* result) override { callback(std::move(*static_cast<Result<T>*>(result))); }
     Callback callback;
-    std::atomic<bool> answered = false;
-    bool forwards = false;
   };
-  std::shared_ptr<State> state_;
+  std::shared_ptr<detail::ReplyState> state_;
 };
 
 }  // namespace shoal

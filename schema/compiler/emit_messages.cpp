@@ -1,5 +1,7 @@
 #include "schema/compiler/emit.hpp"
 
+#include <fmt/format.h>
+
 #include "schema/compiler/names.hpp"
 
 namespace shoal::schema::compiler {
@@ -22,11 +24,25 @@ std::string enumerator(const std::string& enumerant) {
   return member_name(snake_case(enumerant));
 }
 
+// Moving and destroying a large variant is slow to compile, so only the tables define both.
+std::string special_member_declarations(const std::string& name) {
+  return fmt::format(
+      "  {0}() = default;\n  {0}(const {0}&) = default;\n  {0}({0}&&) noexcept;\n"
+      "  {0}& operator=(const {0}&) = default;\n  {0}& operator=({0}&&) = default;\n  ~{0}();\n",
+      name);
+}
+
+std::string special_member_definitions(const MessageStruct& type) {
+  return fmt::format("{0}::{1}({1}&&) noexcept = default;\n{0}::~{1}() = default;\n", type.cpp,
+                     type.name);
+}
+
 std::string struct_definition(const MessageStruct& type) {
   if (type.choice)
     return "struct " + type.name + " : std::variant<" +
            comma_list(type.fields, [](const MessageField& arm) { return arm.cpp; }) +
-           "> {\n  using variant::variant;\n};\n";
+           "> {\n  using variant::variant;\n" +
+           (type.mailbox ? special_member_declarations(type.name) : "") + "};\n";
   std::string out = "struct " + type.name + " {\n";
   for (const MessageField& field : type.fields)
     out += "  " + field.cpp + " " + field.member + field.initial + ";\n";
@@ -138,7 +154,10 @@ std::string emit_message_tables(const MessageFile& file) {
   for (const MessageEnum& type : file.enums) out += enum_table(type);
   for (const MessageStruct& type : file.structs)
     if (!type.fields.empty()) out += struct_table(type, file);
-  return out + "\n}\n";
+  out += "\n}\n\nnamespace shoal {\n";
+  for (const MessageStruct& type : file.structs)
+    if (type.mailbox && !type.name.empty()) out += special_member_definitions(type);
+  return out + "}\n";
 }
 
 }  // namespace shoal::schema::compiler

@@ -30,6 +30,13 @@ schema::KindPtr View::find_stored_kind(std::string_view group, std::string_view 
   return cache_->defined_kind(snapshot_, group, {}, plural);
 }
 
+std::function<bool(const BoxPtr&)> View::append_to(std::vector<BoxPtr>& boxes) {
+  return [&boxes](const BoxPtr& box) {
+    boxes.push_back(box);
+    return true;
+  };
+}
+
 Revision View::revision_of(std::string_view text) {
   Revision revision;
   std::from_chars(text.data(), text.data() + text.size(), revision.value);

@@ -113,30 +113,21 @@ class View {
   }
   template <class T>
   std::vector<Typed<T>> list(std::string_view namespace_) const {
-    std::vector<Typed<T>> out;
-    each(kind_of<T>(), namespace_, [&](const BoxPtr& box) {
-      out.push_back(typed<T>(box));
-      return true;
-    });
-    return out;
+    std::vector<BoxPtr> boxes;
+    each(kind_of<T>(), namespace_, append_to(boxes));
+    return all_typed<T>(std::move(boxes));
   }
   template <class T>
   std::vector<Typed<T>> by_index(std::string_view index, std::string_view value) const {
-    std::vector<Typed<T>> out;
-    each_by_index(kind_of<T>(), index, value, [&](const BoxPtr& box) {
-      out.push_back(typed<T>(box));
-      return true;
-    });
-    return out;
+    std::vector<BoxPtr> boxes;
+    each_by_index(kind_of<T>(), index, value, append_to(boxes));
+    return all_typed<T>(std::move(boxes));
   }
   template <class T>
   std::vector<Typed<T>> owned_by(Owner owner) const {
-    std::vector<Typed<T>> out;
-    each_owned_by(kind_of<T>(), owner, [&](const BoxPtr& box) {
-      out.push_back(typed<T>(box));
-      return true;
-    });
-    return out;
+    std::vector<BoxPtr> boxes;
+    each_owned_by(kind_of<T>(), owner, append_to(boxes));
+    return all_typed<T>(std::move(boxes));
   }
 
   // Returns a value that is computed from all objects of some resources, and computed again only
@@ -166,6 +157,13 @@ class View {
     Revision revision = revision_of(value->metadata.resourceVersion);
     return {std::shared_ptr<const T>(std::move(box), value), revision};
   }
+  template <class T>
+  static std::vector<Typed<T>> all_typed(std::vector<BoxPtr> boxes) {
+    std::vector<Typed<T>> out(boxes.size());
+    for (size_t i = 0; i < boxes.size(); ++i) out[i] = typed<T>(std::move(boxes[i]));
+    return out;
+  }
+  static std::function<bool(const BoxPtr&)> append_to(std::vector<BoxPtr>& boxes);
   static Revision revision_of(std::string_view text);
   Revision last_change(std::span<const std::string_view> prefixes) const;
 
