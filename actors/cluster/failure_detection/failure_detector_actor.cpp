@@ -154,6 +154,7 @@ void FailureDetectorActor::probe_disks() {
 // A leader that does not apply the log decides about an old state.
 void FailureDetectorActor::hand_over(const Members& members,
                                      const std::vector<NodeName>& keeping_up) {
+  if (planted::on(planted::Bug::leadership_kept_with_hung_disk)) return;
   if (context().now() - leader_state_->handed_over < hand_over_gap) return;
   const auto successor = std::ranges::find_if(keeping_up, [&](const NodeName& name) {
     return leader_state_->leader.group.is_voter(members.at(name).id);

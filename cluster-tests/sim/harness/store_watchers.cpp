@@ -7,6 +7,16 @@ namespace {
 
 constexpr Duration reconcile_max = 120ms;
 
+// The watchers rarely fall behind a compaction. This client returns with a compacted revision, and
+// must get either an error or all events since then.
+void resume_late(const store::WatchWindow& window, SimCluster& cluster) {
+  if (window.horizon().value == 0) return;
+  WatchGuarantees late("late watch", "");
+  late.listed({window.horizon().value / 2});
+  if (const auto changes = window.changes_since(late.position(), "", 1); changes.ok())
+    late.saw(*changes, cluster.replicas(), cluster.violations());
+}
+
 }  // namespace
 
 StoreWatchers::StoreWatchers(SimCluster& cluster, size_t roaming) : cluster_(cluster) {
@@ -38,6 +48,7 @@ void StoreWatchers::reconcile(Watcher& watcher) {
   auto& node = cluster_.node(watcher.node);
   if (!node.serves()) return;
   const auto& window = node.store().window();
+  if (watcher.roams) resume_late(window, cluster_);
   auto& guarantees = watcher.guarantees;
   auto changes =
       window.changes_since(guarantees.position(), watcher.prefix, 1 + watcher.random.below(64));
