@@ -32,8 +32,10 @@ void PlacementActor::log_stalls(const Members& members) {
     if (member.stalled) stalled_.insert(name);
     if (member.stalled == before.contains(name)) continue;
     if (member.stalled)
-      log_warning("node_stalled",
-                  {{"node", name}, {"reason", "it does not apply the log; check its disk"}});
+      log_warning(
+          "node_stalled",
+          {{"node", name},
+           {"reason", "it does not apply the log; check its disk and its link to the leader"}});
     else
       log_info("node_makes_progress", {{"node", name}});
   }

@@ -35,8 +35,9 @@ std::string why_no_leader(const Members& members, const raft::Membership& group,
         "repair the network between them; if their disks are lost, see `shoal recover --help`",
         self, there, voters->size(), needed, choice(missing, needed - there));
   }
-  return "the cluster has no leader, although " + self +
-         " reaches enough voters; `shoal raft status` shows the state of each";
+  return "the cluster has no leader that " + self +
+         " can reach, although it reaches enough voters; try another node, and see "
+         "`shoal raft status`";
 }
 
 }  // namespace shoal::cluster

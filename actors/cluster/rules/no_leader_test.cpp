@@ -26,7 +26,7 @@ TEST(NoLeader, names_the_voters_that_are_missing_and_how_many_are_needed) {
             "n1 reaches 1 of 5 voters, and 3 are needed. Start 2 of n2, n3, n4, n5,"},
            {{{2}}, {}, {}, "n1 reaches 0 of 1 voters, and 1 are needed. Start n2,"},
            {{{1}}, {{1}, {2}, {3}}, {}, "n1 reaches 1 of 3 voters"},
-           {{{1}, {2}, {3}}, {}, {"n2"}, "although n1 reaches enough voters"},
+           {{{1}, {2}, {3}}, {}, {"n2"}, "no leader that n1 can reach"},
            {{{1}, {9}}, {}, {}, "Start member 9,"}}) {
     const auto why = why_no_leader(members, {voters, outgoing, {}, {}, {}, false}, "n1", reached);
     EXPECT_NE(why.find(reported), why.npos) << why;
