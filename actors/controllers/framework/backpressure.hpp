@@ -33,6 +33,8 @@ class Backpressure {
  public:
   // `created` is the revision at which the pod was created. An outline suffices.
   void see_pod(Revision created, const ObjectChange& change, MonoTime now);
+  // While this is false, see_pod() does nothing.
+  bool counts_pods() const { return creates_pods_; }
 
   // Call these three in order for each reconcile. begin() returns how many pods it may create.
   uint32_t begin(const ObjectName& name, MonoTime now);

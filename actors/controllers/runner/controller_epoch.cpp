@@ -54,11 +54,13 @@ bool can_skip_pods(const ControllerRow& row, const objects::View& view,
 
 // Nothing starts the pods of a Node that has no agent, and therefore no Lease. For backpressure,
 // they are gone once they are bound.
-ObjectChange for_backpressure(const ObjectChange& pod, const objects::View& view) {
+void count_pod(Backpressure& backpressure, Revision created, const ObjectChange& pod,
+               const objects::View& view, MonoTime now) {
+  if (!backpressure.counts_pods()) return;
   const std::string node = pod.after ? pod.after->as<core::Pod>().spec.nodeName : "";
   const bool can_start =
       node.empty() || view.snapshot().get("coordination.k8s.io/leases/kube-node-lease/" + node);
-  return {pod.kind, pod.before, can_start ? pod.after : nullptr};
+  backpressure.see_pod(created, {pod.kind, pod.before, can_start ? pod.after : nullptr}, now);
 }
 
 }  // namespace
@@ -290,7 +292,7 @@ void ControllerActor::enqueue(const store::Change& change, const objects::View& 
   ObjectChange seen = decoded_as(is_pod ? objects::pod_outline_kind() : *kind);
   if (is_pod) seen.whole = [&] { return decoded_as(*kind); };
   if (!seen.before && !seen.after) return;
-  if (is_pod) backpressure_.see_pod(object->created, for_backpressure(seen, view), context().now());
+  if (is_pod) count_pod(backpressure_, object->created, seen, view, context().now());
   for (const auto& name :
        external_ ? external_->keys_to_enqueue(seen) : keys_to_enqueue(row_, seen, view))
     enqueue_changed(name, change.revision);
