@@ -70,6 +70,10 @@ class ChaosApplication(unittest.TestCase):
         until("an Event reports the crash",
               lambda: self.api.get("/api/v1/namespaces/default/events?fieldSelector=reason=ContainerCrashed")["items"])
 
+        three = self.folder / "three.yaml"
+        three.write_text("steps: [{fault: KillPod, pods: app=fragile, count: 3, duration: 1s}]")
+        until("the crashed pod is no target",
+              lambda: "the selector matches only 2" in self.cluster.attempt("chaos", "run", three, "--dry-run").stderr)
         self.assertIn("has only 2 of 3 pods ready; repair it", self.cluster.attempt("chaos", "shrink", self.folder).stderr)
         record = self.folder / "run.json"
         record.write_text(record.read_text().replace(self.cluster.name, "staging"))

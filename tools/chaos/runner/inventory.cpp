@@ -70,6 +70,14 @@ Status fetch_actors(Connections& connections, ClusterInventory& cluster) {
   return {};
 }
 
+// A pod in a crash loop has the phase Running too, but its node would refuse a fault.
+bool runs_a_container(const json::Value& pod) {
+  for (const auto& container : json::list_at(pod, {"status", "containerStatuses"}))
+    if (json::at(container, "state").find("running"))
+      return json::text_at(pod, {"status", "phase"}) == "Running";
+  return false;
+}
+
 Status fetch_pods(Connections& connections, const std::string& namespace_,
                   const std::string& selector, ClusterInventory& cluster) {
   SHOAL_ASSIGN(const auto items,
@@ -79,8 +87,7 @@ Status fetch_pods(Connections& connections, const std::string& namespace_,
   for (const auto& item : items) {
     const json::Value& metadata = json::at(item, "metadata");
     const std::string uid = json::text_at(metadata, "uid");
-    if (json::text_at(json::at(item, "status"), "phase") == "Running" &&
-        !metadata.find("deletionTimestamp") &&
+    if (runs_a_container(item) && !metadata.find("deletionTimestamp") &&
         !std::ranges::count(cluster.pods, uid, &InventoryPod::uid))
       cluster.pods.push_back({namespace_, name_in(item), uid,
                               json::text_at(json::at(item, "spec"), "nodeName"), labels_in(item),
