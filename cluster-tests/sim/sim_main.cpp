@@ -34,7 +34,7 @@ Examples
   cluster-tests/sim/sim --seeds 1 --from 42 --only 3,7   the same seed with two of its faults
   cluster-tests/sim/sim --plant all                 are bugs that are known to be there found?
 A seed is one cluster: 60 simulated seconds or more under at least 1,000 client operations and 10
-faults, then three trials, then quiet, in which all must agree. The same seed and options
+faults, then four trials, then quiet, in which all must agree. The same seed and options
 are the same run, bit for bit: --trace prints a hash of all that happened. What fails is run again
 with fewer faults, and printed with the command that repeats it. Exit status: 0 no violation,
 1 violations, 2 a wrong option.)";

@@ -185,6 +185,8 @@ void live(ClusterUnderTest& tested, const RunOptions& options, const std::vector
   lose_a_node(cluster);
   if (!agree(tested)) return;
   hang_a_follower(cluster);
+  if (!agree(tested)) return;
+  hide_a_commit(cluster, tested.store_clients);
   tested.rollouts.stop();
   if (agree(tested)) converges_when_quiet(tested);
 }

@@ -7,6 +7,9 @@ constexpr Duration probe_every = 50ms;
 constexpr Duration loss_lasts_min = 3500ms;
 constexpr Duration loss_lasts_more_max = 4s;
 constexpr Duration hang_lasts = 8s;
+constexpr Duration append_arrives = 50ms;
+constexpr Duration election_max = 5s;
+constexpr uint64_t slower_disks = 20;
 constexpr size_t chain_max = 5;  // in a longer line, no node reaches a majority
 constexpr std::string_view names[trials] = {"hung_disk", "broken_link", "everybody_reaches_one",
                                             "chain"};
@@ -98,6 +101,29 @@ void hang_a_follower(SimCluster& cluster) {
   auto& node = cluster.node(any_member_but(cluster, cluster.leader()));
   node.speed().hung_until = cluster.loop().now() + hang_lasts;
   cluster.run_for(hang_lasts);
+}
+
+void hide_a_commit(SimCluster& cluster, StoreClients& store_clients) {
+  const std::string key = "/sim/hidden/k";
+  SimNode& leader = *cluster.leader();
+  std::vector<SimNode*> others;
+  for (size_t i = 0; i < cluster.size(); ++i)
+    if (&cluster.node(i) != &leader) others.push_back(&cluster.node(i));
+  // The followers receive the entry before the cut, and save and acknowledge it after the cut.
+  for (SimNode* node : others)
+    node->speed().paused_until = cluster.loop().now() + 2 * append_arrives;
+  store_clients.write(leader, Action::put, key, 0, {}, [](const Operation&) {});
+  cluster.run_for(append_arrives);
+  for (SimNode* node : others) {
+    cluster.network().set_blocked(leader.name(), node->name(), true);
+    node->speed().slowness = slower_disks;
+  }
+  const auto is_replaced = [&] { return cluster.leader() && cluster.leader() != &leader; };
+  if (cluster.run_until(election_max, is_replaced) && cluster.leader()->serves())
+    store_clients.read(*cluster.leader(), key, [](const Operation&) {});
+  cluster.run_for(append_arrives);
+  cluster.network().heal();
+  for (SimNode* node : others) node->heal_disks();
 }
 
 void run_trial(Trial trial, SimCluster& cluster, StoreClients& store_clients) {

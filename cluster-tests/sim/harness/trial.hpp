@@ -26,4 +26,8 @@ void run_trial(Trial trial, SimCluster& cluster, StoreClients& store_clients);
 void lose_a_node(SimCluster& cluster);
 void hang_a_follower(SimCluster& cluster);
 
+// The leader commits and acknowledges a write, but cannot tell the followers. A client reads the
+// object from the next leader as soon as that is elected. `history_linearizable` judges the answer.
+void hide_a_commit(SimCluster& cluster, StoreClients& store_clients);
+
 }  // namespace shoal::sim
