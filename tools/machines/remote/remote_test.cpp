@@ -39,6 +39,20 @@ TEST(Ssh, ExplainsAFailedLogin) {
   EXPECT_EQ(login_error("a", "No route to host").code(), Code::unavailable);
 }
 
+TEST(Ssh, CtrlCDoesNotEndTheRemovalOfItsFolder) {
+  const std::string folder = *output_of({"sh", "-ec", R"sh(
+cd "$(mktemp -d)"
+printf '#!/bin/sh\nexit 255\n' > ssh
+printf '#!/bin/sh\nkill -INT $$\n: > "$0.survived"\n' > rm
+chmod +x ssh rm; printf %s "$PWD")sh"});
+  const std::string path = getenv("PATH");
+  setenv("PATH", (folder + ":" + path).c_str(), 1);
+  EXPECT_FALSE(Machine::connect("a", {}).ok());
+  setenv("PATH", path.c_str(), 1);
+  EXPECT_TRUE(std::filesystem::exists(folder + "/rm.survived"));
+  std::filesystem::remove_all(folder);
+}
+
 TEST(Package, DamageIsFound) {
   const std::string folder = *output_of({"sh", "-ec", R"sh(
 cd "$(mktemp -d)"; umask 022; mkdir -p files/DEBIAN; head -c 100000 /dev/urandom > files/program

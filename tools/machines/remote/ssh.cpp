@@ -23,6 +23,9 @@ constexpr std::string_view marker = "shoal-output:";
 constexpr std::string_view preamble =
     "export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C\n"
     "unset KUBECONFIG; umask 022; cd /\n";
+// Ctrl-C ends ssh, but neither the shell nor rm.
+constexpr std::string_view remove_folder_afterwards =
+    R"(trap 'trap "" HUP INT TERM; rm -rf "$0"' EXIT; trap : HUP INT TERM; "$@")";
 
 bool is_plain(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) ||
@@ -97,8 +100,7 @@ Status Machine::open_connection() {
   folder_ = folder;
   lifeline_.reset(ends[1]);
   auto command = ssh_command({"-oControlMaster=yes"});
-  command.insert(command.begin(),
-                 {"sh", "-c", R"(trap 'rm -rf "$0"' EXIT; trap : HUP INT TERM; "$@")", folder_});
+  command.insert(command.begin(), {"sh", "-c", std::string(remove_folder_afterwards), folder_});
   command.push_back(
       fmt::format("sh -c 'echo {} $(id -u) $SSH_CONNECTION; exec cat >/dev/null'", marker));
   const RunOptions options{.timeout = connection_life_max,
