@@ -96,7 +96,7 @@ class Group(unittest.TestCase):
     def until(self, what, condition, patience_s=PATIENCE_S):
         """Like waiting.until(), but a failure also shows the end of each node's log."""
         try:
-            until(what, condition, timeout_s=patience_s)
+            return until(what, condition, timeout_s=patience_s)
         except AssertionError as error:
             logs = [f"{name}: {node.log.read_text()[-1500:]}" for name, node in self.nodes.items()]
             raise AssertionError(f"{error}\n" + "\n----\n".join(logs)) from error

@@ -80,8 +80,7 @@ class Quarantine(GuardedGroup):
         return next((each["message"] for each in conditions if each["type"] == "Quarantined"), "")
 
     def await_message(self, path, pattern):
-        self.until(f"{path} is quarantined with {pattern}", lambda: re.search(pattern, self.message(path)))
-        return self.message(path)
+        return self.until(f"{path} is quarantined with {pattern}", lambda: re.search(pattern, self.message(path))).string
 
     def test_a_deployment_that_crashes_its_controller_is_quarantined_until_it_is_released(self):
         self.grow(3)
