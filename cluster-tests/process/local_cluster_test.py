@@ -18,8 +18,7 @@ from harness.processes import process_runs
 from harness.waiting import until
 
 HERE = pathlib.Path(__file__).resolve().parent
-STANDIN = ("--programs", HERE / "standin", "--runtime", "process")
-SHOAL = ""
+SHOAL, STANDIN = "", ()  # see the end of the file
 NOBODY = 65534
 
 
@@ -203,5 +202,9 @@ class FailedStart(unittest.TestCase):
 del LocalCluster  # only its two subclasses run its tests
 
 if __name__ == "__main__":
-    SHOAL = os.path.abspath(sys.argv.pop(1))
-    unittest.main()
+    # The user nobody may be unable to enter the repository, for example in /root.
+    with tempfile.TemporaryDirectory(prefix="shoal-programs-") as copies:
+        SHOAL = shutil.copy(sys.argv.pop(1), copies)
+        STANDIN = ("--programs", shutil.copytree(HERE / "standin", f"{copies}/standin"), "--runtime", "process")
+        subprocess.run(["chmod", "-R", "a+rX", copies], check=True)
+        unittest.main()
