@@ -12,6 +12,7 @@ import pathlib
 import shutil
 import stat
 import struct
+import sysconfig
 import time
 import uuid
 
@@ -21,6 +22,8 @@ from shoal_ceph.system import (Failure, await_daemon, enter, opened, pid_of, rea
 
 HERE = "/proc/self/cwd"
 OPTIONS = ["--conf", f"{HERE}/ceph.conf", "--setuser", "ceph", "--setgroup", "ceph"]
+# The code that implements images. On Debian 13, the default is a relative path, which works only in the folder /.
+CLASSES = f"/usr/lib/{sysconfig.get_config_var('MULTIARCH')}/rados-classes"
 GIB = 1 << 30
 DISK_BYTES_MIN = 2 * GIB
 AVAILABLE_MEMORY_MIN = GIB
@@ -36,7 +39,7 @@ def enter_daemon(request, kind):
     os.chmod(".", 0o755)
     own = {f"{kind}_data": f"{HERE}/data", "keyring": f"{HERE}/data/keyring", "run_dir": f"{HERE}/data",
            "admin_socket": f"{HERE}/data/admin"}  # without the socket, a disk answers no commands
-    write_file("ceph.conf", configuration(request, **own), 0o644)
+    write_file("ceph.conf", configuration(request, osd_class_dir=CLASSES, **own), 0o644)
     return read_record("record.json")
 
 
