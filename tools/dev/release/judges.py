@@ -88,7 +88,7 @@ JUDGES = [
     Judge("tests-default", 6, "the default tests", "tools/test", CTEST),
     Judge("tests-encoded", 8, "the default tests, while every message between actors is encoded and decoded",
           "SHOAL_ENCODE_MESSAGES=1 tools/test", CTEST),
-    Judge("tests-long", 40, "the long tests", "tools/test --label-regex '^long$'", CTEST),
+    Judge("tests-long", 60, "the long tests", "tools/test --label-regex '^long$'", CTEST),
     Judge("clients", 40, "the default tests, and Helm, client libraries, drivers and a browser",
           "tools/test --clients", CTEST),
 

@@ -30,7 +30,6 @@ shoal has run only on amd64, in network namespaces, containers and an emulated m
 - a cluster that runs for days or longer;
 - a public ACME server; the tests use Pebble;
 - CRI-O, AppArmor, SELinux, and the standard sidecars of CSI drivers;
-- Ceph 18, which Debian 13 has;
 - the official images of the conformance tests; the tests use [stand-ins](conformance.md#images);
 - faults of chaos runs with cgroup v2, or on installed machines;
 - sanitizers in libraries such as RocksDB and CAF, and in the static programs, such as the guard and the shim.
