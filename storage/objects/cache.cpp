@@ -114,10 +114,10 @@ Cache::AnyValue Cache::derived(std::type_index type, Revision last_change,
     made.value = derive();
     made.reads = reads.status();
   }
-  ReadCheck::note(made.reads);
   std::lock_guard lock(state_->derived_mutex);
   auto& known = state_->derived[type];
   if (!known.value || known.last_change < last_change) known = made;
+  ReadCheck::note(made.reads);
   return known.last_change == last_change ? known.value : made.value;
 }
 

@@ -55,7 +55,8 @@ uint32_t flags_of(const meta::ObjectMeta& metadata, const schema::Box& value) {
 
 Status unreadable_object(const store::Object& object, const Status& why) {
   const Status status(Code::internal,
-                      "the stored object " + object.key + " cannot be read: " + why.message());
+                      "the stored object " + object.key + " cannot be read: " + why.message(),
+                      {.causes = {{"UnexpectedServerResponse", why.message(), object.key}}});
   ReadCheck::note(status);
   return status;
 }

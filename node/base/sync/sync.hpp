@@ -29,6 +29,10 @@ class Sync {
   virtual ~Sync() = default;
   // With `verify`, it also checks that earlier results are still in place. An error is logged, and
   // the run is repeated with backoff.
+  //
+  // A Sync never takes an unreadable object for a deleted one, because that read ends the run. The
+  // Sync then keeps its threads and children, but does not run again. A new one replaces it when the
+  // object is repaired. To continue without such an object, call objects::is_unreadable() first.
   virtual Status run(const objects::View& view, bool verify) = 0;
   // While this is true after a run, the next run follows after poll_gap, even without a change.
   virtual bool in_progress() const { return false; }

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/cluster/rules/member.hpp"
 #include "actors/runtime/services/blocking_pool.hpp"
 #include "node/base/sync/sync.capnp.hpp"
 #include "node/base/sync/sync.hpp"
@@ -7,6 +8,7 @@
 #include "schema/base/metrics/metrics.hpp"
 #include "storage/objects/quarantine.hpp"
 #include "storage/objects/read_check.hpp"
+#include "storage/objects/readable.hpp"
 
 namespace shoal::node {
 
@@ -38,8 +40,13 @@ struct SyncRunner {
   store::ResourceFilter sources;
   metrics::Histogram* durations = nullptr;
   metrics::Counter* failures = nullptr;
-  std::unique_ptr<Sync> sync;  // used only by `executor`
+  // Only `executor` uses these two.
+  std::unique_ptr<Sync> sync;
+  Status failed_read;  // if it is an error, it has ended the last run of `sync`
   std::unique_ptr<Executor> executor;
+
+  void replace_sync();
+  Status run(bool verify);
 };
 
 namespace {
@@ -48,7 +55,37 @@ constexpr Duration verify_every = std::chrono::seconds(5);
 constexpr Duration backoff_min = std::chrono::milliseconds(50);
 constexpr Duration pause_max = std::chrono::seconds(1);
 
+// members_of() omits a damaged record, as if its node had been removed.
+struct DamagedMembers {
+  static constexpr std::string_view sources[] = {cluster::members_prefix};
+  static DamagedMembers derive(const objects::View& view) {
+    return {cluster::unreadable_members(view.snapshot())};
+  }
+  std::vector<NodeName> names;
+};
+
 }  // namespace
+
+void SyncRunner::replace_sync() {
+  failed_read = {};
+  sync.reset();
+  sync = spec.make();
+}
+
+Status SyncRunner::run(bool verify) {
+  const objects::View view = setup.replica->view();
+  if (std::ranges::count(spec.sources, cluster::members_prefix) > 0)
+    if (const auto damaged = view.derived<DamagedMembers>(); !damaged->names.empty())
+      return {Code::internal, "the record of the member " + damaged->names[0] + " cannot be read"};
+  for (const Cause& cause : failed_read.details().causes)
+    if (objects::is_unreadable(view, cause.field)) return failed_read;
+  if (!failed_read.ok()) replace_sync();
+
+  objects::ReadCheck reads;
+  Status status;
+  failed_read = reads.run_until_failure([&] { status = sync->run(view, verify); });
+  return reads.ok() ? status : reads.status();
+}
 
 void SyncWaker::operator()() const {
   if (!wanted_->exchange(true)) (void)actor_.send(SourcesChanged{});
@@ -57,10 +94,7 @@ void SyncWaker::operator()() const {
 Status SyncActor::start() {
   if (!runner_.executor)
     runner_.executor = make_serial_executor(context().blocking_pool(), "sync-" + runner_.spec.name);
-  runner_.executor->post([&runner = runner_] {
-    runner.sync.reset();
-    runner.sync = runner.spec.make();
-  });
+  runner_.executor->post([&runner = runner_] { runner.replace_sync(); });
   if (const auto limit = runner_.spec.leader_wait_max)
     context().later(*limit, [this] { stop_waiting(); });
   wait_for_leader();
@@ -92,9 +126,7 @@ void SyncActor::run_if_due() {
   runner_.executor->post([this, &runner = runner_, verify = std::exchange(verify_, false),
                           back = context().reentry(), began = context().now()] {
     if (!runner.sync) return;  // make() has failed, which ends the actor
-    const objects::ReadCheck reads;
-    Status status = runner.sync->run(runner.setup.replica->view(), verify);
-    if (!reads.ok()) status = reads.status();
+    const Status status = runner.run(verify);
     const bool again = runner.sync->in_progress();
     back.post([=, this] { finish(status, context().now() - began, again); }, "finished");
   });

@@ -12,38 +12,69 @@
 namespace shoal::node {
 namespace {
 
-// Reads a ConfigMap, and returns success whether it has found it or not.
+// Counts what the instances of a Sync do.
+struct SyncCounts {
+  std::atomic<int> made = 0, saw_absent = 0;
+  std::promise<void> acted;
+};
+
+// Acts when a ConfigMap is absent, without asking whether its read has failed.
 class CarelessSync final : public Sync {
  public:
-  explicit CarelessSync(std::promise<void>& third_run) : third_run_(third_run) {}
+  explicit CarelessSync(SyncCounts& counts) : counts_(counts) { ++counts.made; }
 
   Status run(const objects::View& view, bool) override {
-    view.get<core::ConfigMap>("default", "a");
-    if (++runs_ == 3) third_run_.set_value();
+    if (std::exchange(has_read_, true)) return {};
+    if (!view.get<core::ConfigMap>("default", "a") && ++counts_.saw_absent == 1)
+      counts_.acted.set_value();
     return {};
   }
 
  private:
-  std::promise<void>& third_run_;
-  int runs_ = 0;
+  SyncCounts& counts_;
+  bool has_read_ = false;
 };
 
-TEST(Syncs, repeat_a_run_that_could_not_read_an_object) {
-  controllers::testing::Model model(system_clock());
-  log::Transaction damage;
-  damage.writes.push_back(
-      {.key = "/configmaps/default/a", .uid = "a", .body = Bytes::copy("damaged")});
-  ASSERT_TRUE(model.commit(std::move(damage)).committed());
-  metrics::Registry registry;
-  std::promise<void> third_run;
-  Syncs syncs({&model, {}, &registry},
-              {{"careless", {}, [&] { return std::make_unique<CarelessSync>(third_run); }}});
-  const auto system = System::create({.clock = &system_clock()});
-  system->run({}, syncs.actors());
-  // After successful runs, the third one would begin after 10 seconds.
-  EXPECT_EQ(third_run.get_future().wait_for(8s), std::future_status::ready);
-  system->stop();
-  syncs.stop();
+// Has a damaged record for the first three runs, and none afterwards.
+class DamagedForAWhile final : public objects::LocalReplica {
+ public:
+  DamagedForAWhile(const std::string& key, const SyncCounts& counts) : counts_(counts) {
+    log::Transaction damage;
+    damage.writes.push_back({.key = key, .uid = "a", .body = Bytes::copy("damaged")});
+    EXPECT_TRUE(damaged_.commit(std::move(damage)).committed());
+  }
+
+  objects::View view() const override {
+    if (++views_ > 3) return empty_.view();
+    EXPECT_EQ(counts_.made, 1) << "the Sync keeps its threads and children";
+    return damaged_.view();
+  }
+  Result<store::Changes> changes_of(const store::ResourceFilter&, Revision, size_t) const override {
+    return store::Changes();
+  }
+  bool is_repaired() const { return views_ > 3; }
+
+ private:
+  const SyncCounts& counts_;
+  controllers::testing::Model damaged_{system_clock()}, empty_{system_clock()};
+  mutable std::atomic<int> views_ = 0;
+};
+
+TEST(Syncs, act_only_after_an_unreadable_object_is_repaired) {
+  for (const char* key : {"/configmaps/default/a", "shoal.dev/members/n2"}) {
+    SyncCounts counts;
+    const DamagedForAWhile replica(key, counts);
+    metrics::Registry registry;
+    Syncs syncs({&replica, {}, &registry}, {{"careless", {"shoal.dev/members/"}, [&] {
+                                               return std::make_unique<CarelessSync>(counts);
+                                             }}});
+    const auto system = System::create({.clock = &system_clock()});
+    system->run({}, syncs.actors());
+    EXPECT_EQ(counts.acted.get_future().wait_for(30s), std::future_status::ready) << key;
+    EXPECT_TRUE(replica.is_repaired()) << key;
+    system->stop();
+    syncs.stop();
+  }
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "schema/codec/pkix/costly_curve.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/operation.hpp"
+#include "storage/objects/readable.hpp"
 
 namespace shoal::network {
 namespace {
@@ -89,7 +90,7 @@ haproxy::CertificateList HostCertificates::list(const objects::View& view,
   const objects::Quarantine quarantine(view, "ingress");
   const auto has_secret = [&](const routing::Tls& tls) {
     return !tls.secret.empty() && !quarantine.skips(key_of_secret(tls)) &&
-           view.get<core::Secret>(tls.secret_namespace, tls.secret);
+           view.snapshot().get(key_of_secret(tls));
   };
   const auto pem_for = [&](const haproxy::CertificateUse& use) {
     std::string key = use.issued ? "" : key_of_secret(*use.tls);
@@ -104,6 +105,7 @@ haproxy::CertificateList HostCertificates::list(const objects::View& view,
     };
     if (!use.issued) {
       const WorkMark mark = quarantine.mark(key);
+      if (objects::is_unreadable(view, key)) return entry.pem;
       const auto secret = view.get<core::Secret>(use.tls->secret_namespace, use.tls->secret);
       if (entry.revision == secret.revision) return entry.pem;
       entry.revision = secret.revision;

@@ -4,6 +4,7 @@
 
 #include "schema/kinds/discovery/discovery.hpp"
 #include "storage/objects/key.hpp"
+#include "storage/objects/readable.hpp"
 
 namespace shoal::network {
 namespace {
@@ -29,14 +30,6 @@ Slice compact(const discovery::EndpointSlice& from) {
   return slice;
 }
 
-bool is_unreadable(const objects::View& view, const std::string& key) {
-  const bool is_service = key.starts_with(services_prefix);
-  if ((!is_service && !key.starts_with(slices_prefix)) || !view.snapshot().get(key)) return false;
-  const auto parts = objects::split_key(key);
-  return is_service ? !view.get<core::Service>(parts.namespace_, parts.name)
-                    : !view.get<discovery::EndpointSlice>(parts.namespace_, parts.name);
-}
-
 }  // namespace
 
 std::set<std::string> ServiceIndex::update(const objects::View& view,
@@ -54,7 +47,8 @@ std::set<std::string> ServiceIndex::update(const objects::View& view,
       continue;
     }
     const WorkMark mark = quarantine.mark(key);
-    if (is_unreadable(view, key)) {
+    const bool is_indexed = key.starts_with(services_prefix) || key.starts_with(slices_prefix);
+    if (is_indexed && objects::is_unreadable(view, key)) {
       unreadable_.insert(key);
       continue;
     }
