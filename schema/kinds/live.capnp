@@ -140,6 +140,22 @@ struct PeerStatus {
   crashes @17 :List(PeerCrash) $Api.proto(18);
   # The last 16 actors and programs that have crashed or were killed since then, oldest first. The
   # list begins with the previous shoald, if that did not end normally.
+  checks @18 :List(PeerCheck) $Api.proto(19);
+  # Whether the member has recently seen its parts work. shoal status shows these results.
+}
+
+struct PeerCheck {
+  # The state of one part of a node.
+  area @0 :Text $Api.proto(1) $Api.always;
+  # The row of shoal status to which the part belongs, such as nodes, network or ingress.
+  state @1 :Text $Api.proto(2) $Api.always;
+  # One of unused, ok, warning, pending, unknown and failed.
+  part @2 :Text $Api.proto(3) $Api.always;
+  # The name of the part, such as routes.
+  message @3 :Text $Api.proto(4);
+  # The problem and the next step.
+  endpoints @4 :List(Text) $Api.proto(5);
+  # The addresses and ports at which clients reach the part.
 }
 
 struct PeerCrash {

@@ -10,7 +10,8 @@ using Tap = import "tap.capnp";
 using Usage = import "usage.capnp";
 $Mail.folder("actors/cluster/rules");
 $Mail.namespace("cluster");
-$Mail.includes(["actors/cluster/rules/disk_decision.hpp",
+$Mail.includes(["actors/cluster/rules/check.hpp",
+                "actors/cluster/rules/disk_decision.hpp",
                 "actors/cluster/rules/state_hashes.hpp",
                 "actors/cluster/rules/upgrade.hpp"]);
 
@@ -146,6 +147,7 @@ struct Inspection {
 
 struct GetNodeStatus {
   reply @0 :Mail.Reply(NodeStatus);  # Answered at once.
+  withChecks @1 :Bool;  # The answer must have the checks. The failure detector does not need them.
 }
 
 struct NodeStatus {
@@ -163,6 +165,34 @@ struct NodeStatus {
   faultsStoppedBy @9 :Text;  # That user.
   startedAt @10 :Mail.WallTime;  # When its process started. 0: it does not report crashes.
   crashes @11 :List(CrashRow) $Mail.max(16);  # The newest ones, oldest first.
+  checks @12 :List(Check) $Mail.max(64);  # Whether the parts of the node work.
+}
+
+struct Check $Mail.cpp("cluster::Check") {
+  area @0 :Area;  # The row of the verdict to which the part belongs.
+  state @1 :CheckState;  # The result.
+  part @2 :Text;  # The name of the part.
+  message @3 :Text $Mail.secret;  # The problem and the next step.
+  endpoints @4 :List(Text);  # Where clients reach the part, as IP:PORT.
+}
+
+enum Area $Mail.cpp("cluster::Area") {
+  nodes @0;
+  network @1;
+  address @2;
+  ingress @3;
+  storage @4;
+  backups @5;
+  credentials @6;
+}
+
+enum CheckState $Mail.cpp("cluster::CheckState") {
+  unused @0;
+  ok @1;
+  warning @2;
+  pending @3;
+  unknown @4;
+  failed @5;
 }
 
 struct CrashRow {

@@ -92,6 +92,8 @@ struct ClusterSetup {
     request.reply.answer(Status(Code::method_not_allowed, "this node has no faults"));
   };
   std::function<void(NodeStatus&)> describe_faults = [](NodeStatus&) {};
+  // Returns whether the parts of this node work. Called on any thread; must not block.
+  std::function<std::vector<Check>()> checks = [] { return std::vector<Check>(); };
   // Passes a review to the active process of an external controller on this node.
   std::function<void(const AskController&)> serve_review = [](const AskController&) {};
   // Called if this replica's state must not be used any more. It must then be rebuilt from other

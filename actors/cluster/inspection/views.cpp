@@ -51,7 +51,7 @@ std::vector<ActorRow> local_rows(const ClusterContext& cluster, const std::strin
   return rows;
 }
 
-NodeStatus status_of(const ClusterContext& cluster) {
+NodeStatus status_of(const ClusterContext& cluster, bool with_checks) {
   NodeStatus status{cluster.setup.self.id,
                     role_of(cluster),
                     cluster.setup.leadership->term(),
@@ -61,6 +61,7 @@ NodeStatus status_of(const ClusterContext& cluster) {
                     cluster.peer_observations.unheard_by(cluster.name())};
   if (cluster.worker()) status.notified = status.applied;
   cluster.setup.describe_faults(status);
+  if (with_checks) status.checks = cluster.setup.checks();
   return status;
 }
 
@@ -71,7 +72,9 @@ void ask_sampler(const ClusterContext& cluster, const SampleUsage& request) {
 
 struct InspectionAnswers {
   const ClusterContextPtr& cluster;
-  void operator()(const GetNodeStatus& m) const { m.reply.answer(status_of(*cluster)); }
+  void operator()(const GetNodeStatus& m) const {
+    m.reply.answer(status_of(*cluster, m.with_checks));
+  }
   void operator()(const GetRaftReport& m) const { report_raft(cluster, m.reply); }
   void operator()(const ListActors& m) const { m.reply.answer(local_rows(*cluster, m.under)); }
   void operator()(const journal::Read& m) const { cluster->setup.read_journal(m); }
@@ -119,7 +122,7 @@ void answer_inspection(const ClusterContextPtr& cluster, const Inspection& inspe
 }
 
 void list_peers(const ClusterContextPtr& cluster, Reply<std::string> reply) {
-  gather(cluster, cluster->directory.members(), GetNodeStatus{},
+  gather(cluster, cluster->directory.members(), GetNodeStatus{.with_checks = true},
          [cluster, reply](const std::map<NodeName, NodeStatus>& answers) {
            std::vector<PeerRow> rows;
            const auto members = cluster->directory.members();
@@ -128,7 +131,7 @@ void list_peers(const ClusterContextPtr& cluster, Reply<std::string> reply) {
              PeerRow row{member, {}, name == cluster->name()};
              for (const auto& [shard, host] : placed)
                if (host == name) row.shards.push_back(shard);
-             if (row.connected) row.status = status_of(*cluster);
+             if (row.connected) row.status = status_of(*cluster, true);
              if (auto answer = answers.find(name); answer != answers.end()) {
                row.status = answer->second;
                row.connected = true;

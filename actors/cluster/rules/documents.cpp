@@ -47,6 +47,26 @@ void write_crashes(json::Writer& out, const NodeStatus& status) {
   out.end_array();
 }
 
+void write_checks(json::Writer& out, const std::vector<Check>& checks) {
+  out.plain_key("checks");
+  out.begin_array();
+  for (const Check& check : checks) {
+    out.begin_object();
+    member(out, "area", area_names[size_t(check.area)]);
+    member(out, "state", check_state_names[size_t(check.state)]);
+    member(out, "part", check.part);
+    if (!check.message.empty()) member(out, "message", check.message);
+    if (!check.endpoints.empty()) {
+      out.plain_key("endpoints");
+      out.begin_array();
+      for (const auto& endpoint : check.endpoints) out.text(endpoint);
+      out.end_array();
+    }
+    out.end_object();
+  }
+  out.end_array();
+}
+
 }  // namespace
 
 std::string peers_document(const std::vector<PeerRow>& rows) {
@@ -72,6 +92,7 @@ std::string peers_document(const std::vector<PeerRow>& rows) {
       member(out, "faultsStoppedBy", row.status.faults_stopped_by);
     }
     if (row.status.started_at != WallTime{}) write_crashes(out, row.status);
+    if (!row.status.checks.empty()) write_checks(out, row.status.checks);
     out.plain_key("controllers");
     out.begin_array();
     for (const auto& shard : row.shards) out.text(shard);

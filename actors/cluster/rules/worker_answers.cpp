@@ -11,6 +11,7 @@ constexpr size_t answer_bytes_per_node = 4u << 20;
 constexpr size_t answer_nodes_max = 16;
 constexpr size_t stopping_user_bytes_max = 256;
 constexpr size_t crash_row_bytes_max = 512;
+constexpr size_t check_part_bytes_max = 64;
 
 // A witness has a log and a vote, but it never leads, and it belongs to a group only as a witness.
 void confine_witness_report(RaftReport& answer, const Member& witness) {
@@ -44,6 +45,12 @@ void confine(NodeStatus& answer, const Member& sender, const store::Snapshot&) {
   if (answer.faults_stopped_by.size() > stopping_user_bytes_max) answer.faults_stopped_by.clear();
   std::erase_if(answer.crashes, [](const CrashRow& crash) {
     return crash.name.size() + crash.reason.size() > crash_row_bytes_max;
+  });
+  // Only replicas serve the API address and the Ingress, and may name addresses for clients to try.
+  std::erase_if(answer.checks, [](const Check& check) {
+    return check.area == Area::address || check.area == Area::ingress || !check.endpoints.empty() ||
+           check.part.size() > check_part_bytes_max ||
+           check.message.size() > check_message_bytes_max;
   });
 }
 

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "node/base/health/health_board.hpp"
 #include "schema/actor/actor_spec.hpp"
 #include "storage/objects/local_replica.hpp"
 #include "storage/replica/handles.hpp"
@@ -31,8 +32,8 @@ class Sync {
   // the run is repeated with backoff.
   //
   // A Sync never takes an unreadable object for a deleted one, because that read ends the run. The
-  // Sync then keeps its threads and children, but does not run again. A new one replaces it when the
-  // object is repaired. To continue without such an object, call objects::is_unreadable() first.
+  // Sync then keeps its threads and children, but does not run again. A new one replaces it when
+  // the object is repaired. To continue without such an object, call objects::is_unreadable().
   virtual Status run(const objects::View& view, bool verify) = 0;
   // While this is true after a run, the next run follows after poll_gap, even without a change.
   virtual bool in_progress() const { return false; }
@@ -64,12 +65,15 @@ struct SyncSpec {
   std::optional<Duration> leader_wait_max = {};
   Duration poll_gap = std::chrono::milliseconds(50);
   SyncWaker wake = {};
+  // The row of `shoal status` that reports the Sync if it hangs or keeps failing.
+  cluster::Area area = cluster::Area::nodes;
 };
 
 struct SyncSetup {
   const objects::LocalReplica* replica = nullptr;
   replica::CatchUp catch_up;
-  metrics::Registry* metrics = nullptr;  // must outlive the Syncs
+  metrics::Registry* metrics = nullptr;                                   // must outlive the Syncs
+  std::shared_ptr<HealthBoard> health = std::make_shared<HealthBoard>();  // gets each result
 };
 
 struct SyncRunner;

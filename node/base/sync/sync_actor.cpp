@@ -92,8 +92,10 @@ void SyncWaker::operator()() const {
 }
 
 Status SyncActor::start() {
-  if (!runner_.executor)
+  if (!runner_.executor) {
     runner_.executor = make_serial_executor(context().blocking_pool(), "sync-" + runner_.spec.name);
+    runner_.setup.health->expect(runner_.spec.area, runner_.spec.name, context().now());
+  }
   runner_.executor->post([&runner = runner_] { runner.replace_sync(); });
   if (const auto limit = runner_.spec.leader_wait_max)
     context().later(*limit, [this] { stop_waiting(); });
@@ -134,6 +136,7 @@ void SyncActor::run_if_due() {
 
 void SyncActor::finish(const Status& status, Duration took, bool again) {
   runner_.durations->observe(took);
+  runner_.setup.health->report(runner_.spec.area, runner_.spec.name, status, context().now());
   if (std::exchange(last_error_, status.message()) != status.message()) {
     if (status.ok())
       log_info("sync_recovered", {{"part", runner_.spec.name}});

@@ -95,14 +95,16 @@ doctor::Findings ingress_findings(const std::vector<std::string>& port_errors,
 
 std::vector<node::SyncSpec> network_and_doctor(
     const network::NetworkSetup& setup, const options::Options& options,
-    std::shared_ptr<const doctor::SharedFindings> of_ingress) {
+    std::shared_ptr<const doctor::SharedFindings> of_ingress,
+    std::shared_ptr<node::HealthBoard> health) {
   const bool has_cni = options.runtime == options::RuntimeChoice::cri;
   auto specs = network::network_syncs(setup);
   for (auto& spec :
        doctor::doctor_syncs({setup.node, options.open_firewall, options.cluster_cidr,
                              has_cni ? options.containers.cni_config_dir : "", options.resolv_conf,
-                             setup.paths, setup.replica, setup.writer, of_ingress}))
+                             setup.paths, setup.replica, setup.writer, of_ingress, health}))
     specs.push_back(std::move(spec));
+  for (auto& spec : specs) spec.area = cluster::Area::network;
   return specs;
 }
 
@@ -123,13 +125,14 @@ Result<std::unique_ptr<node::Syncs>> open_syncs(
     specs =
         network_and_doctor({node, &state.store().window(), writer, own.runtime.ref, setup.replica,
                             setup.catch_up, own.policy_gate, api_address->partly_cut_off},
-                           options, of_ingress);
+                           options, of_ingress, setup.health);
     if (!state.self().worker)
       specs.push_back(network::api_address_sync(
           {node, options.listen_api.host, options.listen_api.port, public_ports(options),
            state.member(), &state.leadership(), setup.catch_up, api_address}));
     specs.push_back(dns::dns_sync({node.dns_ip, options.data_dir, options.resolv_conf, writer,
                                    &state.store().window(), setup.metrics}));
+    specs.back().area = cluster::Area::network;
   } else {
     network::remove_child(options.data_dir, "dns");
     const dns::DnsMetrics unused(*setup.metrics);  // every node lists the same metrics
@@ -140,10 +143,10 @@ Result<std::unique_ptr<node::Syncs>> open_syncs(
       if (api_address) api_address->ingress_fails = !port_errors.empty() || !start.ok();
       of_ingress->publish(ingress_findings(port_errors, start));
     };
-    specs.push_back(
-        network::ingress_sync({ingress_addresses(options), this_node, options.manage_network,
-                               options.data_dir, access_log_of(options), options.ingress_proxies,
-                               writer, &state.store().window(), &clock, setup.metrics, on_result}));
+    specs.push_back(network::ingress_sync(
+        {ingress_addresses(options), this_node, options.manage_network, options.data_dir,
+         access_log_of(options), options.ingress_proxies, writer, &state.store().window(), &clock,
+         setup.metrics, on_result, setup.health}));
   } else {
     network::remove_child(options.data_dir, "ingress");
     const network::IngressMetrics unused(*setup.metrics);

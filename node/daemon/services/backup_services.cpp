@@ -91,8 +91,10 @@ Status add_backups(Parts& node) {
   if (!setup.is_worker) setup.ask_broker = open_broker(node);
   auto syncs = backup::order_syncs(setup);
   if (!setup.is_worker) syncs.insert(syncs.begin(), state_backups(node));
+  for (auto& sync : syncs) sync.area = cluster::Area::backups;
   node.backups = std::make_unique<node::Syncs>(
-      node::SyncSetup{node.state.get(), node.catch_up(), &node.metrics}, std::move(syncs));
+      node::SyncSetup{node.state.get(), node.catch_up(), &node.metrics, node.health},
+      std::move(syncs));
   node.add(node.backups->actors());
   return {};
 }

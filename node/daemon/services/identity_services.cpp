@@ -4,6 +4,7 @@
 #include "node/api/api_files.hpp"
 #include "node/daemon/services/services.hpp"
 #include "node/identity/certificates_actor.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::daemon {
@@ -27,8 +28,17 @@ Status add_authentication(Parts& node) {
 }
 
 Status add_certificates(Parts& node) {
-  const std::function<Status()> renew =
-      std::bind_front(&identity::NodeCertificates::renew, node.certificates.get());
+  const std::function<Status()> renew = [&node] {
+    const Status renewed = node.certificates->renew();
+    node.health->report(cluster::Area::credentials, "certificates", renewed, node.clock.mono());
+    const auto own = tls::Certificate::from_pem(read_file(node.options.tls_cert_file));
+    if (own.ok())
+      node.health->report(
+          cluster::check_expiry("tls-cert-file", "The certificate " + node.options.tls_cert_file,
+                                own->not_after() - node.clock.wall(), "Replace that file."),
+          node.clock.mono());
+    return renewed;
+  };
   const auto actor = make_ref<identity::CertificatesActor>();
   node.add(worker<identity::CertificatesActor>("certificates", actor, renew));
   node.state->on_object_changed(api::api_settings_key,

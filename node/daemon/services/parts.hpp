@@ -67,6 +67,7 @@ struct Parts {
   Environment& environment;
   const Clock& clock = environment.clock();
   metrics::Registry metrics;
+  const std::shared_ptr<node::HealthBoard> health = std::make_shared<node::HealthBoard>();
   replica::WriteJournal writes{clock};
   std::atomic<bool> stopping{false};
   std::atomic<bool> runs_pods{false};

@@ -132,6 +132,7 @@ Status open_links(Parts& node) {
       crashes->describe(status);
     };
   }
+  setup.checks = [&node] { return node.health->checks(node.clock.mono()); };
   node.environment.set_links(setup);
   SHOAL_ASSIGN(node.cluster, cluster::Cluster::create(std::move(setup)));
   if (node.options.witness) return {};

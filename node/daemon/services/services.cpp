@@ -65,6 +65,7 @@ constexpr Service service_table[] = {
     {add_machine,              serving_roles, needs_pods | needs_host},
     {add_backups,              serving_roles, needs_pods | needs_host | needs_network},
     {add_agents,               serving_roles, needs_pods},
+    {add_self_check,           all_roles,     needs_host},
     {add_faults,               all_roles,     needs_host},
     {add_fault_api,            role_replica,  needs_host},
 

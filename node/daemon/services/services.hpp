@@ -73,6 +73,8 @@ Status open_faults(Parts& node);
 Status add_faults(Parts& node);
 Status add_fault_api(Parts& node);
 Status start_faults(Parts& node);
+// self_check_actor.cpp
+Status add_self_check(Parts& node);
 // process_services.cpp
 Status open_crash_history(Parts& node);
 Status open_actor_system(Parts& node);

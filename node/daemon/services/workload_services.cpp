@@ -156,7 +156,7 @@ Status add_controller_sessions(Parts& node) {
 }
 
 Status add_machine(Parts& node) {
-  const node::SyncSetup setup{node.state.get(), node.catch_up(), &node.metrics};
+  const node::SyncSetup setup{node.state.get(), node.catch_up(), &node.metrics, node.health};
   const auto address = node.api_address = std::make_shared<network::ApiAddress>();
   address->partly_cut_off = std::bind_front(&cluster::Cluster::partly_cut_off, node.cluster.get());
   std::vector<node::SyncSpec> others;

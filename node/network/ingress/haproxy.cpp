@@ -320,6 +320,12 @@ Result<Haproxy::Namespaces> Haproxy::find_refused(const objects::View& view, con
   return refused;
 }
 
+Status Haproxy::health() const {
+  if (!port_errors_.empty()) return {Code::unavailable, "it " + port_errors_.front()};
+  if (child_->serving_version().empty()) return {Code::unavailable, "it does not run"};
+  return unanswered_ == 0 ? Status() : Status(Code::timeout, "it does not answer");
+}
+
 void Haproxy::check_health() {
   if (child_->serving_version().empty()) return;
   if (const size_t missing = port_errors_.size(); missing > 0) {

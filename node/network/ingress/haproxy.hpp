@@ -50,6 +50,8 @@ class Haproxy {
   // Kills a process that has not answered three calls in a row, and tries the missing ports again.
   // Call this every few seconds.
   void check_health();
+  // Returns an error unless HAProxy runs, has all its ports, and has answered the last call.
+  Status health() const;
   const std::set<haproxy::ClosedObject>& closed_objects() const { return closed_; }
   // An error for each socket that cannot be opened. HAProxy serves the others.
   const std::vector<std::string>& port_errors() const { return port_errors_; }

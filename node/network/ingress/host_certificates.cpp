@@ -110,6 +110,8 @@ haproxy::CertificateList HostCertificates::list(const objects::View& view,
       if (entry.revision == secret.revision) return entry.pem;
       entry.revision = secret.revision;
       replace(pem_of(*secret));
+      if (const auto leaf = tls::Certificate::from_pem(entry.pem); leaf.ok())
+        entry.expires = std::max(leaf->not_after(), WallTime());  // differences must not overflow
     } else if (authority && std::chrono::abs(now - entry.issued) > reissue_after) {
       entry.issued = now;
       replace(issue_for(use.hosts, signer, now));
@@ -117,6 +119,24 @@ haproxy::CertificateList HostCertificates::list(const objects::View& view,
     return entry.pem;
   };
   return haproxy::list_certificates(hosts, has_secret, pem_for);
+}
+
+cluster::Check HostCertificates::check_expiry(WallTime now) const {
+  constexpr size_t others_named_max = 5;
+  std::vector<std::pair<WallTime, std::string>> soon;
+  for (const auto& [key, entry] : entries_)
+    if (entry.expires && *entry.expires - now < cluster::expiry_warning)
+      soon.emplace_back(*entry.expires, key.substr(std::string_view("/secrets/").size()));
+  if (soon.empty())
+    return {cluster::Area::credentials, cluster::CheckState::ok, "site-certificates"};
+  std::ranges::sort(soon);
+  std::string remedy =
+      "Replace it; with ACME, the Events of its Ingress say why it is not renewed.";
+  for (size_t i = 1; i < soon.size() && i <= others_named_max; ++i)
+    remedy += (i == 1 ? " Next: " : ", ") + soon[i].second;
+  return cluster::check_expiry("site-certificates",
+                               "The certificate in the Secret " + soon[0].second,
+                               soon[0].first - now, remedy);
 }
 
 namespace {

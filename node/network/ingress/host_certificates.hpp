@@ -2,6 +2,7 @@
 // HostCertificates provides the certificates of all hosts with TLS. It checks those in Secrets, and
 // issues the missing ones, so that HAProxy never gets the key of an authority.
 
+#include "actors/cluster/rules/check.hpp"
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/certificate.hpp"
 #include "node/network/ingress/haproxy/certificate_list.hpp"
@@ -16,12 +17,15 @@ class HostCertificates {
   // certificate that works. Issues a certificate anew after a day. `authority` may be missing.
   haproxy::CertificateList list(const objects::View& view, const routing::Hosts& hosts,
                                 const std::optional<tls::KeyPair>& authority, WallTime now);
+  // Names the Secrets of the last list whose certificates expire soon.
+  cluster::Check check_expiry(WallTime now) const;
 
  private:
   struct Entry {
     Revision revision;  // of the Secret
     WallTime issued{};
     std::string pem;
+    std::optional<WallTime> expires;  // only for a certificate from a Secret
   };
 
   std::string authority_;                 // the authority that has issued the entries

@@ -99,6 +99,7 @@ class IngressSync final : public node::Sync {
     const Status updated = proxy_->update(view, wanted_);
     in_progress_ = updated.ok() && proxy_->waits();
     setup_.on_result(proxy_->port_errors(), updated);
+    report_health();
     report_closed_routes(view);
     // The cluster knows only that shoald is silent there. The pods may still answer.
     if (const size_t count = end_connections_to_silent(suspects, proxy_->user_id()))
@@ -114,6 +115,18 @@ class IngressSync final : public node::Sync {
 
  private:
   WallTime now() const { return true_clock_of(*setup_.clock).wall(); }
+
+  void report_health() const {
+    const MonoTime time = setup_.clock->mono();
+    setup_.health->report(certificates_.check_expiry(now()), time);
+    if (const Status health = proxy_->health(); !health.ok())
+      return setup_.health->report(cluster::Area::ingress, cluster::proxy_part, health, time);
+    cluster::Check check{cluster::Area::ingress, cluster::CheckState::ok, cluster::proxy_part};
+    for (const auto& [port, address] : setup_.addresses)
+      if (setup_.node.ip != 0 && (address.ip == 0 || address.ip == setup_.node.ip))
+        check.endpoints.push_back(print_ipv4(setup_.node.ip) + ":" + std::to_string(address.port));
+    setup_.health->report(std::move(check), time);
+  }
 
   void report_closed_routes(const objects::View& view) {
     if (const MonoTime time = setup_.clock->mono(); time >= next_report_) {
@@ -226,12 +239,14 @@ node::SyncSpec ingress_sync(IngressSetup setup) {
   for (const auto prefix : routing::Table::sources) sources.push_back(prefix);
   sources.push_back(controllers::LoadBalancerAddresses::sources[0]);
   sources.push_back("/configmaps/");  // for the API address
+  setup.health->expect(cluster::Area::ingress, cluster::proxy_part, setup.clock->mono());
   const node::SyncWaker wake;
   return {.name = "ingress",
           .sources = sources,
           .make = [setup, wake] { return std::make_unique<IngressSync>(setup, wake); },
           .leader_wait_max = 2s,
-          .wake = wake};
+          .wake = wake,
+          .area = cluster::Area::ingress};
 }
 
 }  // namespace shoal::network

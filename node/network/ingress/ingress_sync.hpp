@@ -23,6 +23,7 @@ struct IngressSetup {
   metrics::Registry* metrics = nullptr;
   // After each run, this gets the ports that cannot be opened, and the result of the last start.
   std::function<void(const std::vector<std::string>& port_errors, const Status& start)> on_result;
+  std::shared_ptr<node::HealthBoard> health;
 };
 
 node::SyncSpec ingress_sync(IngressSetup setup);

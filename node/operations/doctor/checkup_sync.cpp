@@ -90,13 +90,41 @@ class CheckupSync final : public node::Sync {
     const Findings failures = explain(tester_.failures(), setup_.node);
     if (!failures.empty() || !tester_.has_probe()) append(findings, *closed_->get());
     append(findings, failures);
+    report_health(findings);
     // The tests take time, and a write needs the current Node.
     return publish(setup_.replica->view(), cards, condition_of(findings));
   }
 
-  bool in_progress() const override { return run_again_; }
+  bool in_progress() const override { return run_again_ || is_testing(); }
 
  private:
+  bool is_testing() const { return tester_.is_undecided() || tester_.has_untested_peer(); }
+
+  void report_health(const Findings& findings) const {
+    using enum cluster::CheckState;
+    const auto check_of = [&](const char* part, bool of_peers) {
+      Findings own = findings;
+      std::erase_if(own, [&](const Finding& each) {
+        return each.check == "ingress" || (each.check == "peers") != of_peers;
+      });
+      if (!has_error(own)) return cluster::Check{cluster::Area::network, ok, part};
+      return cluster::Check{cluster::Area::network, failed, part, condition_of(own).message};
+    };
+    cluster::Check connections = check_of(cluster::pod_connections_part, true);
+    if (!tester_.has_probe()) {
+      connections.state = unknown;
+      connections.message = "The node cannot test the connections of pods (" +
+                            (probe_error_.empty() ? "they are on a bridge" : probe_error_) +
+                            "). Test them with a pod.";
+    } else if (connections.state == ok && is_testing()) {
+      connections.state = pending;
+      connections.message =
+          "Some connections of pods have not worked yet. Repeat the command in a few seconds.";
+    }
+    setup_.health->report(std::move(connections), setup_.writer.clock->mono());
+    setup_.health->report(check_of("machine-network", false), setup_.writer.clock->mono());
+  }
+
   void warn_of_unused_flag(const objects::View& view) {
     const auto kept = cluster::cluster_cidr_of(view.snapshot());
     const Ipv4Range range = kept.value_or(cluster::default_cluster_cidr);
@@ -215,6 +243,8 @@ class CheckupSync final : public node::Sync {
 std::vector<node::SyncSpec> doctor_syncs(const DoctorSetup& setup) {
   if (!setup.cni_config_dir.empty())
     (void)check_cni(setup.cni_config_dir, setup.node.pod_range.to_string(), true);
+  setup.health->expect(cluster::Area::network, cluster::pod_connections_part,
+                       setup.writer.clock->mono());
   const auto closed = std::make_shared<SharedFindings>();
   return {firewall_sync(setup, closed),
           {.name = "checkup",

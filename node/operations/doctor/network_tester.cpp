@@ -12,6 +12,8 @@ constexpr int failed_rounds_min = 3;
 // Longer than other Syncs need to repair rules and routes.
 constexpr Duration failed_for_min = 9s;
 constexpr Duration handshake_wait = 1s;
+// A new node announces its probe within this time, unless it has none.
+constexpr Duration probe_announcement_wait = 20s;
 
 }  // namespace
 
@@ -39,6 +41,7 @@ std::vector<NetworkTester::PeerState*> NetworkTester::choose(const std::vector<P
   for (const auto& peer : peers) {
     PeerState& state = peers_[peer.ip] = before[peer.ip];
     state.peer = peer;
+    if (!state.known_since) state.known_since = clock_.mono();
     if (peer.probe_ip == 0 || !pod_) state.streak = {};
     order.push_back(&state);
   }
@@ -59,6 +62,7 @@ void NetworkTester::connect(const std::vector<PeerState*>& chosen) {
   std::vector<network::Address> targets;
   for (auto* state : chosen) {
     if (state->peer.probe_ip == 0) continue;
+    state->tested = true;
     streaks.push_back(&state->streak);
     targets.push_back({state->peer.probe_ip, network::probe_port});
   }
@@ -69,8 +73,8 @@ void NetworkTester::connect(const std::vector<PeerState*>& chosen) {
   targets.push_back({network::probe_mirror_ip, network::probe_port});
   from_node.resize(targets.size());
   const auto from_pod = pod_->connect(targets, handshake_wait);
-  for (size_t i = 0; from_pod.ok() && i < targets.size(); ++i)
-    streaks[i]->note((*from_pod)[i] == 0 && from_node[i] == 0, clock_.mono());
+  for (size_t i = 0; i < targets.size(); ++i)
+    streaks[i]->note(from_pod.ok() && (*from_pod)[i] == 0 && from_node[i] == 0, clock_.mono());
 }
 
 void NetworkTester::run_round(const std::vector<Peer>& peers, uint32_t interface_mtu) {
@@ -101,6 +105,14 @@ bool NetworkTester::is_undecided() const {
   const auto is_open = [](const Streak& each) { return each.rounds > 0 && !each.is_failure(); };
   return is_open(name_server_) || is_open(forwarding_) ||
          std::ranges::any_of(peers_, [&](const auto& each) { return is_open(each.second.streak); });
+}
+
+bool NetworkTester::has_untested_peer() const {
+  return pod_ && std::ranges::any_of(peers_, [this](const auto& each) {
+           const PeerState& state = each.second;
+           return !state.tested && (state.peer.probe_ip != 0 ||
+                                    clock_.mono() - *state.known_since < probe_announcement_wait);
+         });
 }
 
 }  // namespace shoal::doctor

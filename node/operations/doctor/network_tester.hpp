@@ -30,6 +30,8 @@ class NetworkTester {
   ProbeFailures failures() const;
   // Whether a connection has begun to fail, but does not count as a failure yet.
   bool is_undecided() const;
+  // Whether a peer that has a probe, or that has just joined, has not been tested yet.
+  bool has_untested_peer() const;
 
  private:
   struct Streak {
@@ -42,6 +44,8 @@ class NetworkTester {
     Peer peer;
     Streak streak;
     uint64_t round = 0;  // in which it was last tested
+    std::optional<MonoTime> known_since;
+    bool tested = false;  // this node has tried to connect to its probe
   };
   std::vector<PeerState*> choose(const std::vector<Peer>& peers);
   void connect(const std::vector<PeerState*>& chosen);
