@@ -86,7 +86,7 @@ class LocalCluster:
     def attach(self):
         """Uses a cluster that another process has started, and that is not private. Sets `kubeconfig`, `folder`, `tls`,
         `nodes` (by name) and `api` (a client of n1)."""
-        self._read(self.attempt("status", "-o", "json").stdout)
+        self._read(self.attempt("status", "--wait", "0s", "-o", "json").stdout)
         return self
 
     def _read(self, description):
@@ -148,7 +148,7 @@ class LocalCluster:
 
     def status(self):
         """Returns the nodes of `shoal status` by name. No node leads during an election."""
-        return {node["name"]: node for node in json.loads(self.attempt("status", "-o", "json").stdout)["nodes"]}
+        return {node["name"]: node for node in json.loads(self.attempt("status", "--wait", "0s", "-o", "json").stdout)["nodes"]}
 
     def leader(self):
         """Waits until a node leads, and returns its status."""

@@ -81,7 +81,7 @@ class Storage(unittest.TestCase):
         print(f"served again after {time.monotonic() - destroyed:.1f} s, ", end="", file=sys.stderr)
         writer.discard()
         self.assertEqual(self.wait_state("Degraded")["volumes"][0]["failures_without_outage"], 0)
-        self.assertIn("Replicated storage: Degraded", self.fleet.shoal("status"))
+        self.assertIn("Replicated storage: Degraded", self.fleet.try_shoal("status").stdout)
         self.fleet.shoal("node", "remove", writer.name, "--force")
         writer.power_on()
         self.fleet.shoal("create", self.writer().destination, writer.destination, "--add", "--storage")

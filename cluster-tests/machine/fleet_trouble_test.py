@@ -25,7 +25,7 @@ class Trouble(WithApplication):
     writes = itertools.count()
 
     def status_of(self, machine):
-        nodes = json.loads(self.fleet.try_shoal("status", "-o", "json").stdout)["nodes"]
+        nodes = json.loads(self.fleet.try_shoal("status", "--wait", "0s", "-o", "json").stdout)["nodes"]
         return next((node for node in nodes if node["name"] == machine.name), {})
 
     def write(self):

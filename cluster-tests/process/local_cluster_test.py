@@ -84,7 +84,7 @@ class LocalCluster(unittest.TestCase):
         return shoal(*command, state=self.folder, as_nobody=self.as_nobody, **options)
 
     def node(self, name):
-        found = json.loads(self.shoal("status", "-o", "json", check=False).stdout)["nodes"]
+        found = json.loads(self.shoal("status", "--wait", "0s", "-o", "json", check=False).stdout)["nodes"]
         return next(node for node in found if node["name"] == name)
 
     def pod_of(self, name):

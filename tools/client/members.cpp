@@ -19,6 +19,18 @@ Result<json::Array> live_objects(const Kubeconfig& kubeconfig, const std::string
 
 }  // namespace
 
+cluster::Check parse_check(const json::Value& check) {
+  cluster::Check parsed{.part = json::text_at(check, "part"),
+                        .message = json::text_at(check, "message"),
+                        .endpoints = json::texts_at(check, {"endpoints"})};
+  for (size_t i = 0; i < std::size(cluster::area_names); ++i)
+    if (cluster::area_names[i] == json::text_at(check, "area")) parsed.area = cluster::Area(i);
+  for (size_t i = 0; i < std::size(cluster::check_state_names); ++i)
+    if (cluster::check_state_names[i] == json::text_at(check, "state"))
+      parsed.state = cluster::CheckState(i);
+  return parsed;
+}
+
 Result<std::vector<Peer>> list_peers(const Kubeconfig& kubeconfig) {
   SHOAL_ASSIGN(const auto items, live_objects(kubeconfig, "peers", list_timeout));
   std::vector<Peer> peers;
@@ -32,6 +44,8 @@ Result<std::vector<Peer>> list_peers(const Kubeconfig& kubeconfig) {
     peer.connected = json::at(status, "connected") != json::Value(false);
     peer.health = json::text_at(status, "health");
     peer.controllers = json::texts_at(status, {"controllers"});
+    for (const auto& check : json::list_at(status, "checks"))
+      peer.checks.push_back(parse_check(check));
   }
   return peers;
 }

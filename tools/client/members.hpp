@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/cluster/rules/check.hpp"
 #include "tools/client/api_client.hpp"
 
 namespace shoal::client {
@@ -20,7 +21,10 @@ struct Peer {
   bool connected = true;
   std::string health;                    // Healthy, Stalled or Dead
   std::vector<std::string> controllers;  // the shards that are placed on it
+  std::vector<cluster::Check> checks;    // empty if it is not connected, or of an older version
 };
+// Reads one of the checks of a Peer. An unknown state counts as `unknown`.
+cluster::Check parse_check(const json::Value& check);
 Result<std::vector<Peer>> list_peers(const Kubeconfig& kubeconfig);
 
 // One of `actors` in shoal.dev/v1alpha1.

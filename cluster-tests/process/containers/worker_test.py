@@ -92,7 +92,7 @@ class Worker(suite.ContainerTest):
 
     def test_workers_have_no_duties(self):
         api, only_replica = self.cluster.api, [self.address("n1")]
-        until("two workers", lambda: self.cluster.shoal("status").count("Worker") == 2)
+        until("two workers", lambda: self.cluster.attempt("status").stdout.count("Worker") == 2)
         self.assertFalse((self.cluster.folder / "nodes/n2/data/admin.kubeconfig").exists())
         servers = api.get("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes")["endpoints"]
         self.assertEqual([each["addresses"][0] for each in servers], only_replica)

@@ -60,19 +60,30 @@ std::optional<Backup> last_upload(const Overview& overview, int64_t now_s) {
   return bucket ? newest_upload(overview.reports, *bucket, now_s) : std::nullopt;
 }
 
-std::vector<std::string> warnings_of(const Overview& overview) {
-  std::vector<std::string> warnings;
+// Returns why backups are not made as the settings demand.
+std::vector<std::string> backup_failures(const Overview& overview) {
+  std::vector<std::string> failures;
   const int64_t interval_s = overview.settings ? overview.settings->interval_s : 0;
-  const auto newest = newest_good(overview.reports, overview.now_s);
-  if (overview.settings && interval_s == 0)
-    warnings.push_back("scheduled backups are off; see `shoal backup configure --help`");
-  if (newest && interval_s && age_s(*newest, overview.now_s) > 2 * interval_s + overdue_slack_s)
-    warnings.push_back("the next backup is overdue; `shoal backup now` says why");
+  const auto is_overdue = [&](const std::optional<Backup>& last, int64_t intervals) {
+    return last && interval_s &&
+           age_s(*last, overview.now_s) > intervals * interval_s + overdue_slack_s;
+  };
+  if (is_overdue(newest_good(overview.reports, overview.now_s), 2))
+    failures.push_back("the next backup is overdue; `shoal backup now` says why");
+  else if (is_overdue(last_upload(overview, overview.now_s), 3))
+    failures.push_back("the next upload is overdue; `shoal backup now` says why");
   for (const auto& [node, report] : overview.reports) {
-    if (!report.error.empty()) warnings.push_back("backup on " + node + ": " + report.error);
+    if (!report.error.empty()) failures.push_back("backup on " + node + ": " + report.error);
     if (!report.upload_error.empty())
-      warnings.push_back("upload from " + node + ": " + report.upload_error);
+      failures.push_back("upload from " + node + ": " + report.upload_error);
   }
+  return failures;
+}
+
+std::vector<std::string> warnings_of(const Overview& overview) {
+  std::vector<std::string> warnings = backup_failures(overview);
+  if (overview.settings && overview.settings->interval_s == 0)
+    warnings.push_back("scheduled backups are off; see `shoal backup configure --help`");
   if (overview.key_unsaved)
     warnings.push_back(
         "no backup can be restored after the loss of all machines, until you keep the recovery key "
@@ -154,6 +165,30 @@ json::Value summary_json(const Overview& overview) {
   return json::Members{{"last_good", backup_json(newest_good(overview.reports, now_s), now_s)},
                        {"last_upload", backup_json(last_upload(overview, now_s), now_s)},
                        {"warnings", std::move(warnings)}};
+}
+
+std::vector<cluster::Check> checks_of(const Overview& overview) {
+  using enum cluster::CheckState;
+  std::vector<cluster::Check> checks;
+  const auto add = [&](cluster::CheckState state, const std::string& message) {
+    checks.push_back({cluster::Area::backups, state, "state-backups", message});
+  };
+  for (const auto& failure : backup_failures(overview))
+    add(failed, "Backups fail: " + failure + ". `shoal backup now` tries again.");
+  if (const auto newest = newest_good(overview.reports, overview.now_s))
+    add(ok, "A backup from " + duration_text(age_s(*newest, overview.now_s)) +
+                " ago was restored on trial.");
+  else
+    add(warning, "There is no backup yet. `shoal backup now` makes one.");
+  if (bucket_in(overview) && !last_upload(overview, overview.now_s))
+    add(warning, "The bucket has no backup yet. `shoal backup now` uploads one.");
+  if (!overview.settings)
+    add(unknown, "You may not read the schedule. Repeat the command as an administrator.");
+  else if (overview.settings->interval_s == 0)
+    add(warning, "Scheduled backups are off. See `shoal backup configure --help`.");
+  if (overview.key_unsaved)
+    add(warning, "Only the nodes have the recovery key. Run `shoal backup key > recovery.key`.");
+  return checks;
 }
 
 std::string settings_text(const Settings& settings) {

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "actors/cluster/backup/rules/report.hpp"
+#include "actors/cluster/rules/check.hpp"
 #include "schema/base/json/value.hpp"
 
 namespace shoal::backup {
@@ -29,6 +30,7 @@ Result<Overview> read_overview(const GetObject& get, int64_t now_s, bool stale);
 // For `shoal status`: the age of the last good backup, and warnings.
 std::string summary_text(const Overview& overview);
 json::Value summary_json(const Overview& overview);
+std::vector<cluster::Check> checks_of(const Overview& overview);
 
 std::string settings_text(const Settings& settings);  // without credentials
 json::Value settings_json(const Settings& settings);

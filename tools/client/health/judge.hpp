@@ -1,0 +1,31 @@
+#pragma once
+// These functions add to a Verdict what the nodes have reported and what a client has seen. Pure.
+
+#include <set>
+
+#include "schema/kinds/core/node.hpp"
+#include "tools/client/health/verdict.hpp"
+
+namespace shoal::health {
+
+// Judges the members and their own checks.
+void judge_peers(const std::vector<client::Peer>& peers, Verdict& verdict);
+// Judges the conditions of Nodes. Each member but a witness must have a Node if it runs pods.
+void judge_nodes(const std::vector<core::Node>& nodes, const std::vector<client::Peer>& peers,
+                 Verdict& verdict);
+
+// The results of a client's own connections.
+struct Reachability {
+  std::set<std::string> open;  // those of endpoints_of() that accept connections
+  // The first host of the ConfigMap shoal-api, and the result of a request there. Empty: none.
+  std::string api_host;
+  Status api_answer;
+  bool api_host_moves = false;  // a node must own it
+  bool has_sites = false;       // the cluster has an Ingress or a Gateway
+};
+// Returns IP:PORT of the API and of the Ingress on each replica that is connected.
+std::vector<std::string> endpoints_of(const std::vector<client::Peer>& peers);
+void judge_reachability(const Reachability& seen, const std::vector<client::Peer>& peers,
+                        Verdict& verdict);
+
+}  // namespace shoal::health

@@ -1,0 +1,87 @@
+#include "tools/client/health/judge.hpp"
+
+#include <gtest/gtest.h>
+
+namespace shoal::health {
+namespace {
+
+// Begins with two nodes on which everything works.
+struct Judging : testing::Test {
+  using enum CheckState;
+
+  Judging() {
+    for (const std::string name : {"a", "b"}) {
+      peers.push_back({.name = name,
+                       .role = "Voter",
+                       .address = name + ":6443",
+                       .leader = name == "a",
+                       .health = "Healthy"});
+      peers.back().checks = {
+          {Area::nodes, ok, cluster::runtime_part},
+          {Area::network, ok, cluster::pod_connections_part},
+          {Area::ingress, ok, cluster::proxy_part, "", {name + ":443"}},
+          {Area::address, name == "a" ? ok : unused, cluster::address_owner_part}};
+      nodes.emplace_back().metadata.name = name;
+      add_condition("Ready");
+    }
+    for (const auto& endpoint : endpoints_of(peers)) seen.open.insert(endpoint);
+  }
+
+  void add_condition(const std::string& type) {
+    auto& condition = nodes.back().status.conditions.emplace_back();
+    condition.type = type;
+    condition.status = "True";
+  }
+
+  std::string summary() const {
+    Verdict verdict;
+    judge_peers(peers, verdict);
+    judge_nodes(nodes, peers, verdict);
+    judge_reachability(seen, peers, verdict);
+    EXPECT_EQ(Verdict::from_json(verdict.to_json()).to_text(), verdict.to_text());
+    return verdict.summary();
+  }
+
+  std::vector<client::Peer> peers;
+  std::vector<core::Node> nodes;
+  Reachability seen{.api_host = "api", .api_host_moves = true};
+};
+
+TEST_F(Judging, a_node_needs_a_good_node_object) {
+  EXPECT_EQ(summary(), "The cluster works.");
+  nodes[1].status.conditions[0].status = "Unknown";
+  EXPECT_EQ(summary(), "The cluster has problems: nodes.");
+  nodes.pop_back();
+  EXPECT_EQ(summary(), "The state of the cluster is unknown: nodes.");
+  add_condition("DiskPressure");
+  EXPECT_EQ(summary(), "The cluster has problems: nodes.");
+}
+
+TEST_F(Judging, silence_is_not_health) {
+  peers[1].checks.clear();
+  EXPECT_EQ(summary(), "The state of the cluster is unknown: nodes.");
+  peers[1].connected = false;
+  EXPECT_EQ(summary(), "The cluster has problems: nodes.");
+  Verdict empty;
+  empty.add_missing_areas("no answer");
+  EXPECT_FALSE(empty.is_healthy());
+}
+
+TEST_F(Judging, a_closed_port_fails_only_if_a_site_needs_it) {
+  seen.open.erase("b:443");
+  EXPECT_EQ(summary(), "The cluster works, but needs attention: ingress.");
+  seen.has_sites = true;
+  EXPECT_EQ(summary(), "The cluster has problems: ingress.");
+}
+
+TEST_F(Judging, the_address_needs_an_owner_and_an_answer) {
+  peers[0].checks.pop_back();
+  EXPECT_EQ(summary(), "The state of the cluster is unknown: address.");
+  seen.api_answer = {Code::timeout, "no answer"};
+  EXPECT_EQ(summary(), "The cluster has problems: address.");
+  seen.open.clear();
+  EXPECT_EQ(summary(), "The state of the cluster is unknown: address.");
+}
+
+}  // namespace
+}  // namespace shoal::health
