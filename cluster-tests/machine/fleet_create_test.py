@@ -62,7 +62,7 @@ class BareMachines(unittest.TestCase):
         self.assert_traces(before)
 
     def assert_cluster(self, names="abc"):
-        nodes = json.loads(self.fleet.shoal("status", "-o", "json"))["nodes"]
+        nodes = json.loads(self.fleet.shoal("status", "--wait", "1m", "-o", "json"))["nodes"]
         self.assertEqual({node["name"]: node["health"] for node in nodes}, dict.fromkeys(names, "Healthy"))
         self.assertEqual(self.fleet.kubectl("get", "nodes", "--no-headers").count(" Ready "), len(names))
         for machine in self.machines:
@@ -272,6 +272,19 @@ class InitJoinReset(BareMachines):
         self.b.run("mv -T /var/lib/unmounted /var/lib/shoal")
         self.fleet.shoal("create", "root@a", "root@b")
         self.assert_cluster("ab")
+
+    def test_a_subnet_that_drops_foreign_addresses_gets_the_tunnel(self):
+        subprocess.run(["nft", """table bridge cloud { chain c { type filter hook forward priority 0;
+            ip saddr != 10.88.0.0/24 drop; ip daddr != 10.88.0.0/24 drop; }; }"""], check=True)
+        self.addCleanup(subprocess.run, ["nft", "delete table bridge cloud"], check=True)
+        self.assertRegex(self.fleet.create(), r"network +ok")
+        self.assertIn("\nvxlan = true", self.c.run("cat /etc/shoal/shoald.conf"))
+        self.fleet.shoal("deploy", self.fleet.busybox_archive("app:1", PAGE), "--host", "app.example.com", "--port", 8080)
+        for address in self.fleet.kubectl("get", "pods", "-o", "jsonpath={..podIP}").split():
+            self.assertIn("hello", self.fleet.kubectl("exec", "deploy/app", "--", "wget", "-qO-", f"{address}:8080"))
+        subprocess.run(["nft", "add rule bridge cloud c udp dport 4789 drop"], check=True)
+        until("the status fails", lambda: self.fleet.try_shoal("status").returncode == 1)
+        self.assert_fails(self.fleet.try_shoal("create", *self.all), "open UDP port 4789")
 
     def test_reset_leaves_no_trace(self):
         self.install(*self.machines)

@@ -7,9 +7,11 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "schema/codec/yaml/yaml.hpp"
+#include "tools/cli/cluster_check.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/push.hpp"
 #include "tools/cli/why.hpp"
+#include "tools/client/poll.hpp"
 #include "tools/operations/deploy/steps.hpp"
 
 namespace shoal::cli {
@@ -141,6 +143,29 @@ void print_deployed(const Arguments& arguments, const Application& application,
         "\n");
 }
 
+// The application can answer through one node while its pods reach no other node. Other problems of
+// the cluster are only shown, because a deployment must work while a node is down.
+Status check_pod_network(const Arguments& arguments) {
+  constexpr Duration patience = 30s;
+  Result<ClusterReport> report = ClusterReport();
+  const auto network = [&] { return report->verdict.state_of(cluster::Area::network); };
+  client::poll_until(patience, 500ms, [&] {
+    report = check_cluster(arguments);
+    return !report.ok() || network() != cluster::CheckState::pending;
+  });
+  if (!report.ok()) {
+    say("note: the state of the cluster is unknown: " + report.status().message());
+    return {};
+  }
+  const health::Verdict& verdict = report->verdict;
+  say(verdict.is_healthy() ? verdict.summary() + " `shoal status` has the details."
+                           : verdict.to_text());
+  if (network() != cluster::CheckState::failed) return {};
+  return {Code::unavailable,
+          "the network of pods fails, so the application may not work. Its objects stay; follow "
+          "the advice above"};
+}
+
 Status run_deploy(const Arguments& arguments) {
   SHOAL_ASSIGN(DeployRequest request, read_deploy_request(arguments));
   if (arguments.has("dry-run")) return print_objects(arguments, std::move(request));
@@ -161,6 +186,8 @@ Status run_deploy(const Arguments& arguments) {
   const MonoTime deadline = system_clock().mono() + request.timeout;
   if (const Status rollout = deploy::await_rollout(api, application, deadline); !rollout.ok())
     return with_diagnosis(rollout, session, application);
+  // Before the URL, which would only time out if the Ingress could not reach the pods.
+  SHOAL_TRY(check_pod_network(arguments));
   std::optional<deploy::Reached> reached;
   if (!application.host.empty()) {
     say("Waiting for " + application.url());
@@ -180,6 +207,7 @@ Command deploy_command() {
       "The command pushes the archive to the namespace (see `shoal push`), applies a Deployment,\n"
       "a Service and an Ingress, waits until the URL answers, and prints it. The certificate\n"
       "comes from ACME if the cluster is set up for it, and else from the cluster's authority.\n"
+      "It also runs the checks of `shoal status`, and fails if the network of pods does.\n"
       "Words after -- are the arguments of the image's program.\n\n"
       "Repeat the command to roll out a new version; the old pods serve until the new ones are\n"
       "ready. The objects are ordinary ones, so kubectl can change or delete them.\n"

@@ -87,12 +87,15 @@ std::string json_of(const install::CreatedCluster& cluster, const std::string& k
                                    {"kubeconfig", kubeconfig},
                                    {"context", cluster.context},
                                    {"recoveryKey", cluster.recovery_key_file},
-                                   {"nodes", nodes}});
+                                   {"nodes", nodes},
+                                   {"verdict", cluster.verdict.to_json()}});
 }
 
 std::string text_of(const install::CreatedCluster& cluster, const install::CreateRequest& request) {
-  std::string text = fmt::format("The cluster is ready at {}.\n{} has its context, {}.\n",
-                                 cluster.server, request.kubeconfig, cluster.context);
+  std::string text = cluster.verdict.to_text();
+  text += fmt::format("The cluster {} at {}.\n{} has its context, {}.\n",
+                      cluster.verdict.is_healthy() ? "is ready" : "runs", cluster.server,
+                      request.kubeconfig, cluster.context);
   if (!cluster.recovery_key_file.empty())
     text += fmt::format(
         "Keep {} in a safe place: without it, no backup can be restored after all machines are "
@@ -127,6 +130,8 @@ Command create_command() {
       "root, or as a user who may use sudo without a password.\n"
       "The command checks all machines before it changes any. Then it installs the package,\n"
       "starts the nodes, and adds a context to your kubeconfig, which becomes the current one.\n"
+      "It ends with the checks of `shoal status`. If the network of a new cluster drops the\n"
+      "packets of pods, as most clouds do, it switches the nodes to VXLAN.\n"
       "After any failure or interruption, repeat it. To add machines, repeat it with them.\n"
       "With --from-backup, it takes an existing cluster back to a backup of the first machine.\n"
       "All later changes of objects are lost. Volumes stay as they are.\n\n"

@@ -101,7 +101,11 @@ class Creation {
     SHOAL_TRY(start_nodes());
     SHOAL_TRY(wait_for_votes());
     if (restores()) SHOAL_TRY(finish_restoration(*machines_.front()));
-    return write_user_credentials(*machines_.front(), request_, say_, cluster_);
+    SHOAL_TRY(choose_tunnel(machines_, cluster_, say_));
+    SHOAL_TRY(write_user_credentials(*machines_.front(), request_, say_, cluster_));
+    say_("checking the cluster");
+    const Status checked = check_created(*machines_.front(), cluster_);
+    return request_.skip_checks && !cluster_.verdict.findings.empty() ? Status() : checked;
   }
 
   const CreatedCluster& cluster() const { return cluster_; }
@@ -274,6 +278,8 @@ class Creation {
     std::vector<std::string> init = {"shoal", "init", "--token-ttl=1h"};
     init.insert(init.end(), request_.init_words.begin(), request_.init_words.end());
     SHOAL_ASSIGN(const auto founded, start_node(0, init, settings_, request_.init_input));
+    if (!is_configured(0) && value_of(settings_, "vxlan").empty())
+      SHOAL_TRY(mark_network_untested(*machines_.front()));
     cluster_.id = json::text_at(founded, "cluster");
     tokens_[TokenChoice{TokenRole::node}] = {json::text_at(founded, "tokenId"),
                                              json::text_at(founded, "token")};
@@ -360,7 +366,7 @@ class Creation {
   Settings settings_;  // for `shoal init`
   std::optional<remote::Package> package_;
   // These have an element for each destination.
-  std::vector<std::unique_ptr<remote::Machine>> machines_;
+  Machines machines_;
   std::vector<MachineFacts> facts_;
   std::vector<std::string> addresses_;
   std::vector<TokenChoice> former_roles_;  // only if restores()

@@ -3,6 +3,7 @@
 // operation can be repeated after any failure, and with further machines.
 
 #include "schema/base/ipv4.hpp"
+#include "tools/client/health/verdict.hpp"
 #include "tools/machines/install/progress.hpp"
 #include "tools/machines/install/rules/settings.hpp"
 #include "tools/machines/remote/ssh.hpp"
@@ -38,10 +39,11 @@ struct CreatedCluster {
   std::string id, context, server;
   std::string recovery_key_file;  // empty if the user has supplied the key
   std::vector<CreatedNode> nodes;
+  health::Verdict verdict;
 };
 
-// Returns when all nodes are ready and have their votes in Raft. An error has a line for each
-// problem.
+// Returns when all nodes are ready and have their votes in Raft, and their pods reach each other.
+// An error has a line for each problem.
 Result<CreatedCluster> create_cluster(const CreateRequest& request, const ProgressCallback& say);
 
 }  // namespace shoal::install

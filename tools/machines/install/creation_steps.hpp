@@ -25,6 +25,20 @@ Result<remote::Package> find_package(const std::optional<remote::Package>& given
 Status write_user_credentials(remote::Machine& first, const CreateRequest& request,
                               const ProgressCallback& say, CreatedCluster& cluster);
 
+// The following functions check the new nodes. `cluster.nodes` has an element for each machine.
+
+using Machines = std::vector<std::unique_ptr<remote::Machine>>;
+
+// Marks a new cluster, whose pods have not yet reached another node.
+Status mark_network_untested(remote::Machine& first);
+// Restarts the nodes with VXLAN if the cluster has that mark, and its pods cannot reach each other.
+// Many clouds drop packets with foreign addresses even within a subnet.
+Status choose_tunnel(const Machines& machines, const CreatedCluster& cluster,
+                     const ProgressCallback& say);
+// Adds the verdict of `shoal status` to `cluster`. Fails if one of its nodes, their network, their
+// Ingress or the API address does not work. Other members may be down: they are being replaced.
+Status check_created(remote::Machine& first, CreatedCluster& cluster);
+
 // Returns the replicas and witnesses that the node has saved in its file identity/members.
 Result<cluster::Members> saved_members_of(remote::Machine& machine);
 

@@ -33,6 +33,10 @@ case $last in
   *'backup restore'*) printf 'restore ' >> steps ;;
   *'-e identity/members ] ||'*) [ ! -e members ] || base64 -w 0 members ;;
   *before-restore*) printf 'stop ' >> steps ;;
+  *'touch '*network-untested*) touch untested ;;
+  *'test -e '*network-untested*) test -e untested ;;
+  *'rm -f '*network-untested*) rm untested ;;
+  *'vxlan = true'*) printf 'vxlan-%s ' $host >> steps ;;
   *'token revoke'*) printf 'revoke ' >> steps ;;
   *'shoal join'*) printf '%s ' "$host=$(cat)" >> steps; echo '{"worker":true}' ;;
   *'shoal kubeconfig'*) printf done >> steps; exit 1 ;;
@@ -116,6 +120,17 @@ struct CreationTest : ::testing::Test {
   CreateRequest request;
   std::string error;
 };
+
+TEST_F(CreationTest, only_a_cluster_whose_network_has_never_worked_switches_to_the_tunnel) {
+  const std::string status =
+      R"({"nodes":[{"name":"a","role":"Leader"},{"name":"b","role":"Worker"}],
+    "verdict":{"findings":[{"area":"network","state":"failed","part":"pod-connections"}]}})";
+  write("status", status);
+  EXPECT_EQ(create("ab", 1), "b=worker revoke revoke vxlan-a vxlan-b done") << error;
+  set_cluster("aLeader bWorker");
+  write("status", status);
+  EXPECT_EQ(create("ab"), "b= revoke done") << error;
+}
 
 TEST_F(CreationTest, only_new_machines_get_a_token) {
   set_cluster("aLeader");

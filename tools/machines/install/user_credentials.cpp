@@ -23,20 +23,29 @@ Status try_api(const std::string& kubeconfig) {
 
 // Behind NAT, the workstation reaches a node only at the address that ssh uses.
 Result<std::string> working_kubeconfig(remote::Machine& first, const CreateRequest& request,
-                                       const ProgressCallback& say) {
+                                       const ProgressCallback& say, health::Verdict& verdict) {
   SHOAL_ASSIGN(const auto usual, first.run("shoal kubeconfig"));
   const Status tried = retry(request.api_host.empty() ? Duration() : api_address_patience,
                              [&] { return try_api(usual); });
   if (tried.ok()) return usual;
-  if (const auto host = first.host(); host.ok() && request.api_host.empty()) {
+  bool reaches_node = false;
+  if (const auto host = first.host(); host.ok()) {
     const auto other = first.run("shoal kubeconfig --server " + remote::shell_quoted(*host));
-    if (other.ok() && try_api(*other).ok()) return other;
+    reaches_node = other.ok() && try_api(*other).ok();
+    if (reaches_node && request.api_host.empty()) return other;
   }
   SHOAL_ASSIGN(const auto access, client::access_of(usual, ""));
   say(
       fmt::format("warning: the cluster runs, but this machine cannot reach its API at {}:{} ({}). "
                   "Check the DNS name, the routes and the firewalls on the way",
                   access.host, access.port, tried.message()));
+  // The DNS record of a name may be made later.
+  const bool address_fails = reaches_node && parse_ipv4(request.api_host);
+  verdict.add(health::Area::address,
+              address_fails ? health::CheckState::failed : health::CheckState::unknown,
+              access.host +
+                  " does not serve the machine on which `shoal create` runs. Check DNS, routes and "
+                  "firewalls. Clouds do not let nodes move an address.");
   return usual;
 }
 
@@ -76,7 +85,7 @@ Status save_recovery_key(remote::Machine& first, const std::string& kubeconfig,
 Status write_user_credentials(remote::Machine& first, const CreateRequest& request,
                               const ProgressCallback& say, CreatedCluster& cluster) {
   cluster.context = fmt::format("{}{:.8}", context_prefix, cluster.id);
-  SHOAL_ASSIGN(const auto issued, working_kubeconfig(first, request, say));
+  SHOAL_ASSIGN(const auto issued, working_kubeconfig(first, request, say, cluster.verdict));
   SHOAL_ASSIGN(const auto access, client::access_of(issued, ""));
   cluster.server = fmt::format("https://{}:{}", access.host, access.port);
   SHOAL_TRY(add_to_kubeconfig(request.kubeconfig, issued, cluster.context));
