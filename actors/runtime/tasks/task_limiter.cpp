@@ -12,7 +12,7 @@ TaskLimiter::Permit::~Permit() {
   if (place) {
     limiter.waiting_.erase(*place);
   } else {
-    --limiter.running_;
+    if (!overdue) --limiter.running_;
     limiter.running_keys_.erase(key);
   }
   limiter.grant();
@@ -35,7 +35,23 @@ void TaskLimiter::grant() {
     waiting_.erase(*std::exchange(permit->place, std::nullopt));
     if (!permit->key.empty()) running_keys_.insert(permit->key);
     permit->granted.callback()(true);
+    if (overdue_after_)
+      permit->until_overdue = Wait(*loop_, -1, {}, loop_->now() + *overdue_after_,
+                                   [this, permit](bool) { stop_counting(*permit); });
   }
+}
+
+void TaskLimiter::stop_counting(Permit& permit) {
+  permit.overdue = true;
+  --running_;
+  grant();
+}
+
+std::shared_ptr<TaskLimiter> OwnerLimiter::limiter_of(const std::string& owner) {
+  std::erase_if(limiters_, [](const auto& each) { return each.second.use_count() == 1; });
+  auto& limiter = limiters_[owner];
+  if (!limiter) limiter = std::make_shared<TaskLimiter>(loop_, running_max_);
+  return limiter;
 }
 
 }  // namespace shoal

@@ -31,8 +31,19 @@ class Tasks : public testing::Test {
     return begun_;
   }
 
+  // Returns the jobs that have begun, once there are `count` of them.
+  std::string await_jobs(size_t count) {
+    std::string seen;
+    for (int tries = 0; seen.size() < count && tries < 10'000; ++tries) {
+      usleep(1000);
+      loop_->call([&] { seen = begun_; });
+    }
+    return seen;
+  }
+
   std::shared_ptr<IoLoop> loop_ = std::make_shared<IoLoop>();
-  TaskLimiter limiter_{loop_, 2};
+  TaskLimiter limiter_{loop_, 2}, impatient_{loop_, 1, 1ms};
+  OwnerLimiter by_owner_{loop_, 1};
   std::map<std::string, std::function<void(bool)>> ends_;
   std::string begun_;
   size_t refused_ = 0;
@@ -65,6 +76,26 @@ TEST_F(Tasks, give_their_turn_back_when_they_are_cancelled) {
   settle("b");
   settle("c");
   EXPECT_TRUE(group_.empty());
+}
+
+TEST_F(Tasks, that_are_overdue_hold_only_their_key) {
+  group_.start(impatient_.run("x", job("a")), [](Status) {});
+  group_.start(impatient_.run("x", job("b")), [](Status) {});
+  group_.start(impatient_.run("y", job("c")), [](Status) {});
+  group_.start(impatient_.run("z", job("d")), [](Status) {});
+  ASSERT_EQ(await_jobs(3), "acd");
+  loop_->call([&] {
+    for (const char* name : {"d", "c", "a"}) ends_.at(name)(true);
+  });
+  EXPECT_EQ(await_jobs(4), "acdb");
+}
+
+TEST_F(Tasks, of_one_owner_take_no_place_of_another) {
+  for (size_t i = 0; i < tasks_waiting_max + 1; ++i)
+    group_.start(by_owner_.run("greedy", "", job("a")), [](Status) {});
+  group_.start(by_owner_.run("other", "", job("b")), [](Status) {});
+  EXPECT_EQ(settle(), "ab");
+  EXPECT_EQ(settle("a"), "aba");
 }
 
 TEST(Waits, end_with_the_descriptor_or_the_deadline) {

@@ -253,9 +253,10 @@ class Images(ContainerTest):
         until("its service account", lambda: self.cluster.api.get(path + "/serviceaccounts/default"))
         return path
 
-    def test_the_hanging_pulls_of_one_namespace_leave_room_for_others(self):
+    def test_the_hanging_pulls_of_one_pod_leave_room_for_others(self):
         many = [container(f"c{i}", image=f"{REGISTRY}/stalls/{i}:1") for i in range(32)]
-        self.cluster.api.call("POST", self.tenant("greedy") + "/pods", pod("many", containers=many))
+        self.cluster.create(pod("many", containers=many))
+        self.addCleanup(self.cluster.api.call, "DELETE", PODS + "/many")
         until("their pulls", lambda: len(DifficultPull.stalled) >= 4)
         self.publish("beside", "fine\n")
         self.assertEqual("fine\n", self.cluster.output(self.pod_of("beside", "beside")))

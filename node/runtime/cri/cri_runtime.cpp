@@ -7,13 +7,20 @@
 namespace shoal::runtime {
 namespace {
 
-// Each kind of work has a limit of its own, so that a hanging registry or containers that ignore
-// SIGTERM delay nothing else. A call that waits costs a socket, but no thread.
-constexpr size_t queries_max = 8, changes_max = 16, pulls_max = 32, log_reads_max = 4;
-constexpr size_t stops_max = 512, execs_max = 256, loads_max = 8;
-// A tenant can make its pulls hang and its imports slow, so only a few run at once for each
-// namespace.
-constexpr size_t downloads_of_namespace_max = 4;
+// Each kind of work has a limit of its own. A call that waits costs a socket, but no thread.
+//
+// A pod decides how long its commands, stops and pulls take, so each pod has its own places. A
+// container may run two probes, a hook and the command of a backup at the same time.
+constexpr size_t calls_of_pod_max = 4 * containers_per_pod_max, pulls_of_pod_max = 4;
+// These limits smooth the load on containerd. Any pod whose shim, mount or registry hangs could
+// fill them, so a call counts only until it is overdue.
+constexpr size_t queries_max = 8, stats_max = 4, changes_max = 16, pulls_max = 32;
+constexpr Duration query_overdue = 1s, stats_overdue = 250ms, change_overdue = 15s,
+                   pull_overdue = 5s;
+// Readers of logs can fill this, but each read is one chunk from the node's own disk.
+constexpr size_t log_reads_max = 4;
+// An import needs a thread. Tenants who push large images can fill these places for a while.
+constexpr size_t loads_max = 8, loads_of_namespace_max = 4;
 
 // Whether the node can answer a request without a pull.
 bool settles(const ImageRequest& request, const Result<Image>& found) {
@@ -81,7 +88,7 @@ class CriDriver final : public Driver {
   }
 
   void on(const StopContainer& m) {
-    run(stops_.run({}, pods_.stop_container(m.key, m.grace)), m.reply);
+    run(pod_stops_.run(m.key.pod_uid, {}, pods_.stop_container(m.key, m.grace)), m.reply);
   }
 
   void on(const RemoveContainer& m) {
@@ -93,7 +100,7 @@ class CriDriver final : public Driver {
   }
 
   void on(const RunCommand& m) {
-    run(execs_.run({}, pods_.exec_sync(m.key, m.command, m.timeout)), m.reply);
+    run(pod_execs_.run(m.key.pod_uid, {}, pods_.exec_sync(m.key, m.command, m.timeout)), m.reply);
   }
 
   void on(const PrepareStream& m) { run(queries_.run({}, pods_.stream_url(m.request)), m.reply); }
@@ -103,7 +110,7 @@ class CriDriver final : public Driver {
     run(log_reads_.run({}, in_pool(loop_, *options_.pool, {"container-logs"}, read)), m.reply);
   }
 
-  void on(const ReadStats& m) { run(queries_.run("stats", pods_.stats(m.uid)), m.reply); }
+  void on(const ReadStats& m) { run(stats_.run({}, pods_.stats(m.uid)), m.reply); }
 
   template <class Outcome, class T>
   void run(Task<Outcome> task, const Reply<T>& reply) {
@@ -177,18 +184,12 @@ class CriDriver final : public Driver {
     const bool has_sandbox = co_await pods_.has_sandbox(request.pod_uid);
     if (!has_sandbox) co_return Status(Code::unavailable, "the pod has no sandbox");
     pulling.answer(Done{});
-    const std::shared_ptr<TaskLimiter> share = downloads_of(request.pod_namespace);
     if (pushed)
-      co_return co_await share->run(pushed->id, loads_.run(pushed->id, images_.load(*pushed)));
+      co_return co_await namespace_loads_.run(request.pod_namespace, pushed->id,
+                                              loads_.run(pushed->id, images_.load(*pushed)));
     // It does not wait for another namespace's pull of this name, which that tenant can stall.
-    co_return co_await share->run(request.image, pulls_.run("", pull(request)));
-  }
-
-  std::shared_ptr<TaskLimiter> downloads_of(const std::string& namespace_) {
-    std::erase_if(downloads_, [](const auto& each) { return each.second.use_count() == 1; });
-    auto& limiter = downloads_[namespace_];
-    if (!limiter) limiter = std::make_shared<TaskLimiter>(loop_, downloads_of_namespace_max);
-    return limiter;
+    const std::string key = request.pod_namespace + "/" + request.image;
+    co_return co_await pod_pulls_.run(request.pod_uid, key, pulls_.run(key, pull(request)));
   }
 
   Task<Result<Image>> pull(ImageRequest request) {
@@ -214,10 +215,11 @@ class CriDriver final : public Driver {
   cri::Images images_{client_, pods_, options_};
   ExitQueue exits_;
   cri::Monitor monitor_{client_, pods_, *options_.pool, exits_};
-  TaskLimiter queries_{loop_, queries_max}, changes_{loop_, changes_max}, pulls_{loop_, pulls_max};
-  TaskLimiter stops_{loop_, stops_max}, execs_{loop_, execs_max}, log_reads_{loop_, log_reads_max};
-  TaskLimiter loads_{loop_, loads_max}, sandbox_image_{loop_, 1};
-  std::map<std::string, std::shared_ptr<TaskLimiter>> downloads_;  // by namespace
+  TaskLimiter queries_{loop_, queries_max, query_overdue}, stats_{loop_, stats_max, stats_overdue};
+  TaskLimiter changes_{loop_, changes_max, change_overdue}, pulls_{loop_, pulls_max, pull_overdue};
+  TaskLimiter log_reads_{loop_, log_reads_max}, loads_{loop_, loads_max}, sandbox_image_{loop_, 1};
+  OwnerLimiter pod_stops_{loop_, calls_of_pod_max}, pod_execs_{loop_, calls_of_pod_max};
+  OwnerLimiter pod_pulls_{loop_, pulls_of_pod_max}, namespace_loads_{loop_, loads_of_namespace_max};
   bool has_sandbox_image_ = false;
   std::map<Uid, TaskGroup> image_tasks_;  // the removal of a pod's sandbox cancels them
   TaskGroup calls_{loop_};

@@ -10,7 +10,9 @@
 namespace shoal::runtime::cri {
 namespace {
 
+// Containers whose shim hangs could fill these places, and hide the exits of all others.
 constexpr size_t questions_max = 4;
+constexpr Duration question_overdue = 250ms;
 
 // Takes the log path of each container by id, and returns the ids of those that must reopen it. The
 // runtime writes to a renamed file until then. If the file is missing, an earlier rotation was
@@ -34,7 +36,7 @@ Monitor::Monitor(Client& client, Pods& pods, BlockingPool& pool, ExitQueue& exit
       pool_(pool),
       exits_(exits),
       healthy_at_(system_clock().mono()),
-      questions_(client.loop(), questions_max),
+      questions_(client.loop(), questions_max, question_overdue),
       tasks_(client.loop()) {}
 
 void Monitor::start() {

@@ -182,7 +182,7 @@ Task<Result<Image>> Pulls::download(Attempt attempt) {
   const std::string& name = attempt.request.image;
   if (attempt.files) {
     const CtrPull pull{name, attempt.login, *attempt.files, options_.registries_dir};
-    co_return co_await download_by_ctr(pull);
+    co_return co_await ctr_pulls_.run(attempt.request.pod_namespace, name, download_by_ctr(pull));
   }
   const auto request = pull_request(name, attempt.login);
   SHOAL_CO_ASSIGN(const auto pulled,

@@ -60,6 +60,8 @@ class Pulls {
   ImageAccess& access_;
   Client& client_;
   const CriOptions& options_;
+  // By namespace. A pull with ctr holds a thread, and a tenant's registry can make it hang.
+  OwnerLimiter ctr_pulls_{client_.loop(), 4};
   TaskLimiter isolated_{client_.loop(), SIZE_MAX};  // one for each namespace
   std::multiset<std::string> unverified_;
   std::map<std::string, ImageParts> parts_;  // a cache, by id
