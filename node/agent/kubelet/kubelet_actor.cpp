@@ -23,7 +23,10 @@ using Page = api::KubeletRequest::Page;
 constexpr Duration reuse_for = 1s, measure_timeout = 5s;
 // Measuring a volume can take long. A request then gets the previous figures.
 constexpr Duration reuse_volumes_for = 60s, volumes_wait_max = 1s;
-constexpr size_t waiting_requests_max = 64;  // for one node
+// One volume that hangs stops the measuring of all. Figures of this age are then left out.
+constexpr Duration volumes_age_max = 5min;
+// For one node. Readers of statistics can fill it until a measurement ends.
+constexpr size_t waiting_requests_max = 64;
 
 api::Answer metrics_answer(std::string text) {
   return {.content_type = std::string(metrics::content_type), .body = std::move(text)};
@@ -221,6 +224,8 @@ void KubeletActor::on(const CgroupsMeasured& m) {
 
 void KubeletActor::measure_volumes(const agent::AgentSetup& setup, Measurements& node,
                                    const ReadPage& request) {
+  const bool outdated = node.volumes_read && context().now() - *node.volumes_read > volumes_age_max;
+  if (outdated && node.measuring_volumes) node.volumes.clear();
   const bool fresh = node.volumes_read && context().now() - *node.volumes_read < reuse_volumes_for;
   if (!setup.machine || fresh || std::exchange(node.measuring_volumes, true))
     return continue_with_volumes(node, request);

@@ -282,7 +282,7 @@ Status DriverSync::start_set_up(Round& round, const core::Pod& pod, const Need& 
   SHOAL_ASSIGN(auto plan, plan_set_up(input));
   if (const auto* own = tracker_.find(need.use); own && own->ready) plan.group.reset();
   const Operation operation{jobs_, folders_, need.use, input.plugin};
-  tracker_.start(need.use, false);
+  tracker_.start(need.use, false, round.now);
   jobs_.start(carry_out_set_up(operation, plan),
               [this, use = need.use, expand_bytes](JobResult result) {
                 result.expanded_bytes = expand_bytes;
@@ -294,7 +294,7 @@ Status DriverSync::start_set_up(Round& round, const core::Pod& pod, const Need& 
 Status DriverSync::set_up_nfs(const Need& need, MonoTime now) {
   if (tracker_.may_start(need.use, false, now)) {
     SHOAL_ASSIGN(const auto command, nfs_mount_command(need));
-    tracker_.start(need.use, false);
+    tracker_.start(need.use, false, now);
     jobs_.start(mount_nfs({jobs_, folders_, need.use}, command),
                 [this, use = need.use](const JobResult& result) {
                   tracker_.finish(use, result, setup_.clock->mono());
@@ -327,7 +327,7 @@ Status DriverSync::tear_down(Round& round, const UseTracker::Entry& entry) {
   const bool last = tracker_.sharing(use).size() == 1;
   const auto calls = registered ? plan_tear_down(use, operation.plugin, entry.last.progress, last)
                                 : std::vector<Call>();
-  tracker_.start(use, true);
+  tracker_.start(use, true, round.now);
   auto job = nfs ? unmount_nfs(operation) : carry_out_tear_down(operation, calls, last);
   jobs_.start(std::move(job), [this, use](const Status& status) {
     tracker_.finish(use, {status}, setup_.clock->mono());

@@ -109,7 +109,9 @@ void ContainerActor::launch() {
   const auto remote = remote_volumes_with_sub_paths(planned->spec, planned->volumes);
   if (remote.empty()) return post();
   // The threads of `files` must not hang, because they also renew the tokens of all pods.
-  const Status posted = setup().pool->post({"remote-volumes"}, [remote, post] {
+  // With the key, a pod whose server is dead holds one thread, however many containers it has.
+  const BlockingCall call{"remote-volumes", "remote-volumes/" + uid};
+  const Status posted = setup().pool->post(call, [remote, post] {
     std::error_code ignored;  // this only waits until the servers answer
     for (const std::string& path : remote) (void)std::filesystem::space(path, ignored);
     post();

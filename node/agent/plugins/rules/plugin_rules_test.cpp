@@ -15,18 +15,21 @@ TEST(UseTracker, runs_one_job_for_a_volume_and_few_for_a_driver) {
   UseTracker tracker;
   for (size_t i = 0; i < jobs_per_driver_max; ++i) {
     ASSERT_TRUE(tracker.may_start(use("p", std::to_string(i)), false, {}));
-    tracker.start(use("p", std::to_string(i)), false);
+    tracker.start(use("p", std::to_string(i)), false, {});
     EXPECT_FALSE(tracker.may_start(use("q", "0"), true, {}));
   }
   EXPECT_FALSE(tracker.may_start(use("p", "more"), false, {}));
   EXPECT_TRUE(tracker.may_start(use("p", "0", "b"), false, {}));
+  // Jobs that hang hold only their own volumes.
+  EXPECT_TRUE(tracker.may_start(use("p", "more"), false, MonoTime(job_overdue)));
+  EXPECT_FALSE(tracker.may_start(use("q", "0"), false, MonoTime(job_overdue)));
 }
 
 TEST(UseTracker, backs_off_until_the_driver_returns_or_the_pod_leaves) {
   UseTracker tracker;
   const Use failing = use("p", "v");
   for (int i = 0; i < 100; ++i) {
-    tracker.start(failing, false);
+    tracker.start(failing, false, {});
     tracker.finish(failing, {Status(Code::invalid, "no")}, {});
   }
   EXPECT_FALSE(tracker.may_start(failing, false, MonoTime(retry_max - retry_min)));
@@ -40,9 +43,9 @@ TEST(UseTracker, lets_a_pod_that_never_started_unstage_what_another_has_staged) 
   UseTracker tracker;
   const Use first = use("p", "v"), second = use("q", "v");
   tracker.restore(first);
-  tracker.start(second, false);
+  tracker.start(second, false, {});
   tracker.finish(second, {Status(Code::invalid, "no")}, {});
-  tracker.start(first, true);
+  tracker.start(first, true, {});
   tracker.finish(first, {}, {});
   const auto calls =
       plan_tear_down(second, {.stages = true}, tracker.find(second)->last.progress, true);

@@ -31,16 +31,18 @@ bool UseTracker::may_start(const Use& use, bool leaving, MonoTime now) const {
   size_t jobs = 0;
   for (const auto& [id, entry] : entries_) {
     if (!entry.busy || entry.use.driver != use.driver) continue;
-    if (is_shared(entry.use, use) || ++jobs == jobs_per_driver_max) return false;
+    if (is_shared(entry.use, use)) return false;
+    if (now - entry.started < job_overdue && ++jobs == jobs_per_driver_max) return false;
   }
   const Entry* own = find(use);
   return !own || own->leaving != leaving || now >= own->finished + own->backoff;
 }
 
-void UseTracker::start(const Use& use, bool leaving) {
+void UseTracker::start(const Use& use, bool leaving, MonoTime now) {
   Entry& entry = entries_[use.id()];
   entry.use = use;
   entry.busy = true;
+  entry.started = now;
   if (std::exchange(entry.leaving, leaving) == leaving) return;
   entry.ready = false;
   entry.backoff = {};

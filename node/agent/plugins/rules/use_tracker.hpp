@@ -6,7 +6,9 @@
 
 namespace shoal::plugins {
 
-inline constexpr size_t jobs_per_driver_max = 8;  // a driver that hangs must not delay others
+// The volumes of one dead server could fill these places, so a job counts only until it is overdue.
+inline constexpr size_t jobs_per_driver_max = 8;
+inline constexpr Duration job_overdue = std::chrono::seconds(5);
 inline constexpr Duration retry_min = std::chrono::milliseconds(500);
 inline constexpr Duration retry_max = std::chrono::minutes(2);
 
@@ -24,8 +26,8 @@ class UseTracker {
     JobResult last = {};  // `progress` accumulates over all jobs
     bool ready = false;
     bool busy = false;
-    bool leaving = false;  // it is being torn down
-    MonoTime finished{};
+    bool leaving = false;            // it is being torn down
+    MonoTime started{}, finished{};  // of the last job
     Duration backoff{};
   };
 
@@ -37,7 +39,7 @@ class UseTracker {
   std::vector<const Entry*> sharing(const Use& use) const;
 
   bool may_start(const Use& use, bool leaving, MonoTime now) const;
-  void start(const Use& use, bool leaving);
+  void start(const Use& use, bool leaving, MonoTime now);
   void finish(const Use& use, JobResult result, MonoTime now);
   // Call this when a driver has registered: its jobs are retried at once.
   void end_backoff(const DriverName& driver);
