@@ -15,7 +15,10 @@ namespace shoal::acme {
 namespace {
 
 constexpr const char* shard = "ingress-0";
+// Any Ingress whose hosts do not answer could fill these places, so an order counts only until it
+// is overdue.
 constexpr size_t concurrent_orders_max = 8;
+constexpr Duration order_overdue = 1min;
 constexpr size_t answer_bytes_max = 256 * 1024;
 constexpr Duration order_timeout = 10min, write_again_after = 3s;
 
@@ -60,6 +63,10 @@ class Issuer final : public node::Sync {
     std::erase_if(jobs_, [&](const auto& each) { return !all.contains(each.first); });
     orders_ = std::ranges::count_if(jobs_,
                                     [](const auto& each) { return each.second.order.has_value(); });
+    overdue_orders_ = std::ranges::count_if(jobs_, [&](const auto& each) {
+      const MonoTime began = each.second.deadline - order_timeout;
+      return each.second.order && now_ - began >= order_overdue;
+    });
     const auto read = read_config(view);
     const Config config = read.ok() ? *read : Config();
     const objects::Quarantine quarantine(view, "acme");
@@ -111,7 +118,7 @@ class Issuer final : public node::Sync {
     SHOAL_TRY(problem);
     if (job.order) return continue_order(job);
     const WallTime wall = true_clock_of(*setup_.clock).wall();
-    if (wall < job.renew_at || orders_ >= concurrent_orders_max) return {};
+    if (wall < job.renew_at || orders_ - overdue_orders_ >= concurrent_orders_max) return {};
     SHOAL_ASSIGN(job.renew_at, renewal_time(view, wanted, job.config));
     return wall < job.renew_at ? Status() : begin_order(view, job);
   }
@@ -213,7 +220,8 @@ class Issuer final : public node::Sync {
   MonoTime account_written_{}, pauses_written_{};
   // Of the current run.
   MonoTime now_{};
-  size_t orders_ = 0;  // in progress
+  size_t overdue_orders_ = 0;  // these are part of `orders_`
+  size_t orders_ = 0;          // in progress
   bool has_written_ = false;
 };
 
