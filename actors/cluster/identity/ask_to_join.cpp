@@ -103,8 +103,9 @@ Result<JoinAnswer> ask_to_join(const JoinOptions& options, const link::NodeKey& 
       SHOAL_ASSIGN(address, find_certified(*links, address.at, options.token, question, true));
     }
     auto answer = try_addresses(*links, addresses, request);
-    if (!refuses_source(answer.status())) return answer;
-    // On a machine with several addresses, the kernel may have chosen another one.
+    if (answer.status().code() != Code::forbidden) return answer;
+    // A worker must connect from the address that it advertises. On a machine with several
+    // addresses, the kernel may have chosen another one.
     SHOAL_ASSIGN(const auto bound,
                  make_join_links(options.self.name, options.token.cluster, key, options.self.host));
     auto again = try_addresses(*bound, addresses, request);

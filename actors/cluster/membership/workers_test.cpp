@@ -135,7 +135,8 @@ TEST_F(JoinedWorker, changes_its_address_only_with_a_join_from_there) {
   const Reply<RecordAnswer> ignored([](const auto&) {});
   const Bytes update = to_remote(WorkerRecordMail(UpdateRecord{join.self, ignored})).bytes;
   ASSERT_TRUE(ask({.target = std::string(record_target), .payload = update}).ok());
-  EXPECT_TRUE(refuses_source(ask_to_join(join, identity_.key, system_clock()).status()));
+  const Status refusal = ask_to_join(join, identity_.key, system_clock()).status();
+  EXPECT_NE(refusal.message().find("its connection comes from"), std::string::npos);
   EXPECT_EQ(record().host, "127.0.0.1");
   join.self.host = "127.0.0.2";
   ASSERT_TRUE(ask_to_join(join, identity_.key, system_clock()).ok());

@@ -118,7 +118,7 @@ Status describe_state(Found found, Survivor& survivor) {
 }  // namespace
 
 Status explain(const std::string& data_dir, const Status& status) {
-  if (status.message().find("lock") == std::string::npos) return status;
+  if (status.code() != Code::unavailable) return status;
   return {Code::unavailable, data_dir + ": a shoald uses it. Stop that node first"};
 }
 

@@ -15,6 +15,7 @@
 #include <map>
 
 #include "actors/cluster/identity/identity.hpp"
+#include "actors/cluster/recovery/stopped_disk.hpp"
 #include "actors/net/link/node_key.hpp"
 #include "schema/base/random.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
@@ -246,6 +247,11 @@ TEST(Recovery, a_snapshot_of_a_stopped_node_has_committed_writes_and_starts_a_ne
   trial.check({disk.data_dir, disk.id, committed}, restored->begun);
 }
 
+TEST(Recovery, a_damaged_block_is_not_taken_for_a_lock) {
+  const Status damage(Code::internal, "RocksDB: block checksum mismatch");
+  EXPECT_EQ(explain("/data", damage).message(), damage.message());
+}
+
 TEST(Recovery, a_directory_in_use_is_left_alone) {
   Trial trial(1);
   trial.write();
@@ -281,9 +287,7 @@ TEST(Recovery, a_state_that_does_not_reach_the_beginning_of_its_log_is_lost) {
   trial.write();
   const auto& data_dir = trial.disks[0].data_dir;
   fs::remove_all(data_dir + "/state");
-  {
-    ASSERT_TRUE(engine::open_rocks(data_dir + "/state", engine::Durability::state).ok());
-  }
+  { ASSERT_TRUE(engine::open_rocks(data_dir + "/state", engine::Durability::state).ok()); }
   const auto looked = inspect(data_dir).status();
   EXPECT_EQ(looked.code(), Code::bad_request);
   EXPECT_NE(looked.message().find("its state is lost, and its log begins at"), std::string::npos)

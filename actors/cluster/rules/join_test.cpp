@@ -157,8 +157,8 @@ TEST(Join, a_worker_gets_only_the_address_that_it_connects_from) {
   EXPECT_TRUE(check("10.0.0.1", "10.0.0.1:40000").ok());
   EXPECT_TRUE(check("127.5.0.2", "127.0.0.1:40000").ok());
   for (const char* host : {"10.0.0.11", "127.0.0.1", "192.0.2.7"})
-    EXPECT_TRUE(refuses_source(check(host, "10.0.0.1:40000"))) << host;
-  EXPECT_TRUE(refuses_source(check("10.0.0.1", "127.0.0.1:40000")));
+    EXPECT_EQ(check(host, "10.0.0.1:40000").code(), Code::forbidden) << host;
+  EXPECT_EQ(check("10.0.0.1", "127.0.0.1:40000").code(), Code::forbidden);
 }
 
 TEST(Join, a_worker_gets_no_address_with_another_use_even_if_it_connects_from_there) {
@@ -188,7 +188,6 @@ TEST(Join, a_worker_gets_no_address_with_another_use_even_if_it_connects_from_th
     worker.host = host;
     const Status refusal = check_worker_host(cluster.store.snapshot(), worker, host);
     EXPECT_NE(refusal.message().find(use), std::string::npos) << host << ": " << refusal.message();
-    EXPECT_FALSE(refuses_source(refusal));
   }
 }
 

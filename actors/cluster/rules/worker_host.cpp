@@ -11,8 +11,6 @@
 namespace shoal::cluster {
 namespace {
 
-constexpr std::string_view wrong_source_text = "but its connection comes from";
-
 bool is_stored_host(const store::Snapshot& state, const Member& worker) {
   const auto object = state.get(member_key(worker.name));
   if (!object) return false;
@@ -51,19 +49,16 @@ Status check_worker_host(const store::Snapshot& state, const Member& worker,
   if (!ip ||
       (worker.host != source && !(worker.host.starts_with("127.") && source.starts_with("127."))))
     return {Code::forbidden,
-            fmt::format("the worker {} advertises {}, {} {}; set --advertise to an address of its "
-                        "machine that the replicas reach without NAT",
-                        worker.name, worker.host, wrong_source_text, source)};
+            fmt::format("the worker {} advertises {}, but its connection comes from {}; set "
+                        "--advertise to an address of its machine that the replicas reach "
+                        "without NAT",
+                        worker.name, worker.host, source)};
   const std::string use = other_use_of(*ip, state, worker);
   if (use.empty()) return {};
   return {
       Code::forbidden,
       fmt::format("the worker {} advertises {}, which is {}; set --advertise to another address",
                   worker.name, worker.host, use)};
-}
-
-bool refuses_source(const Status& refusal) {
-  return refusal.message().find(wrong_source_text) != std::string::npos;
 }
 
 }  // namespace shoal::cluster

@@ -47,7 +47,4 @@ NodeName choose_upstream(const Members& members, const Member& self,
 [[nodiscard]] Status check_worker_host(const store::Snapshot& state, const Member& worker,
                                        std::string_view source);
 
-// Whether the join was refused only because it came from another address.
-bool refuses_source(const Status& refusal);
-
 }  // namespace shoal::cluster

@@ -321,7 +321,8 @@ Status TlsChannel::Impl::handshake() {
   if (outcome != 1) {
     int error = SSL_get_error(ssl.get(), outcome);
     if (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE) return Status();
-    return openssl_error(Code::unavailable, "TLS handshake");
+    const Status failure = openssl_error(Code::unavailable, "TLS handshake");
+    return {failure.code(), failure.message(), {.causes = {{.reason = "TLSHandshake"}}}};
   }
   established = true;
   if (!context->impl().is_server) return judge_server();

@@ -256,7 +256,7 @@ Result<std::vector<VolumePlan>> plan_volumes(const core::Pod& pod, const Sources
       plan.outdated = fmt::format("MountVolume.SetUp failed for volume \"{}\" : {}", volume.name,
                                   status.message());
       if (!sources.volumes_exist || plan.kind != VolumePlan::Kind::files)
-        return Status(status.code(), plan.outdated);
+        return Status(status.code(), plan.outdated, status.details());
     }
     sort_files(plan.files);
     const auto& context = pod.spec.securityContext;

@@ -188,7 +188,7 @@ void PodActor::prepare(const PodPtr& pod, const objects::View& view) {
   limits_.finish_shutdown(*pod, drivers_.waiting());
   if (!drivers_.waiting() || pod_.runtime_status) volumes_.write(*pod, view);
   const bool is_routine =
-      pod_.volumes_error.ends_with(mount_pending) &&
+      volumes_.awaits_mount() &&
       unix_seconds(context().wall()) - pod->metadata.creationTimestamp.unix_s() < 15;
   if (!pod_.volumes_error.empty() && !drivers_.waiting() && !is_routine)
     pod_.events.record_problem("FailedMount", pod_.volumes_error);

@@ -4,6 +4,7 @@
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/parts/agent_metrics.hpp"
+#include "node/agent/volumes/claims/claimed_volume.hpp"
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
@@ -33,6 +34,7 @@ PodVolumes::PodVolumes(LocalPod& pod, const PodDrivers& drivers, PodCertificates
       fetcher_(pod.setup().tokens, [self = pod.self] { self.send(ReconcilePod{true}); }) {}
 
 void PodVolumes::write(const core::Pod& pod, const objects::View& view) {
+  awaits_mount_ = false;
   if (!pod_.setup().files || pod.spec.volumes.empty()) {
     if (state_ == State::ready) return;
     // Without an executor, no files are written. Mounts still need the name of their volume.
@@ -50,6 +52,7 @@ void PodVolumes::write(const core::Pod& pod, const objects::View& view) {
   if (awaits_token_) return;  // the files stay as they are
   if (!plans.ok()) {
     pod_.volumes_error = plans.status().message();
+    awaits_mount_ = is_mount_pending(plans.status());
     return;
   }
   state_ = State::writing;

@@ -23,6 +23,7 @@ class PodVolumes {
   }
 
   bool ready() const { return state_ == State::ready; }
+  bool awaits_mount() const { return awaits_mount_; }
   bool writing() const { return state_ == State::writing; }
   const std::vector<VolumePlan>& plans() const { return plans_; }  // without the content of files
 
@@ -39,6 +40,7 @@ class PodVolumes {
   PodTokens tokens_;
   node::TokenFetcher fetcher_;
   bool awaits_token_ = false;  // a token has been requested from a replica
+  bool awaits_mount_ = false;  // the last write() found a replicated volume being attached
   std::vector<VolumePlan> plans_;
   enum class State : uint8_t { missing, writing, ready } state_ = State::missing;
   bool stale_ = false;

@@ -472,10 +472,16 @@ Status check_disk_space(const std::string& directory) {
 bool is_locked(const std::string& directory) {
   const Fd fd(::open((directory + "/LOCK").c_str(), O_RDONLY | O_CLOEXEC));
   if (!fd) return false;
-  struct flock wanted_lock{};
+  struct flock wanted_lock {};
   wanted_lock.l_type = F_WRLCK;
   wanted_lock.l_whence = SEEK_SET;
   return ::fcntl(fd.get(), F_GETLK, &wanted_lock) == 0 && wanted_lock.l_type != F_UNLCK;
+}
+
+// No other error of opening a database has the code `unavailable`.
+Status check_unlocked(const std::string& directory) {
+  if (!is_locked(directory)) return {};
+  return {Code::unavailable, directory + ": another process holds its lock"};
 }
 
 // Removes the files of a BulkLoad whose process died.
@@ -535,8 +541,7 @@ rocksdb::Status open_or_create(const rocksdb::DBOptions& options, const std::str
 }  // namespace
 
 Result<std::unique_ptr<Engine>> read_rocks(const std::string& directory, Durability durability) {
-  if (is_locked(directory))
-    return Status(Code::unavailable, directory + ": another process holds its lock");
+  SHOAL_TRY(check_unlocked(directory));
   const auto sizes = sizes_at(directory);
   auto options = db_options(durability, sizes);
   options.create_if_missing = options.create_missing_column_families = false;
@@ -552,6 +557,7 @@ Result<std::unique_ptr<Engine>> read_rocks(const std::string& directory, Durabil
 
 Result<std::unique_ptr<Engine>> open_rocks(const std::string& directory, Durability durability) {
   SHOAL_TRY(make_private(directory));
+  SHOAL_TRY(check_unlocked(directory));
   remove_bulk_loads(directory);
   SHOAL_TRY(check_disk_space(directory));
   const auto sizes = sizes_at(directory);

@@ -107,7 +107,8 @@ Status fit_to_cluster(ChaosPlan& plan, const ClusterInventory& cluster, bool for
     if (status.code() == Code::unavailable) return status;
     if (!status.ok() && !plan.day.adapts)
       return {Code::invalid,
-              fmt::format("line {}: {}: {}", step.faults.front().line, text, status.message())};
+              fmt::format("line {}: {}: {}", step.faults.front().line, text, status.message()),
+              {.causes = {{.field = "steps"}}}};
     if (!status.ok()) {
       if (!step.is_optional()) plan.left_out.push_back(text + ": " + status.message());
       continue;

@@ -141,8 +141,9 @@ Result<ClusterInventory> check_before_run(Connections& connections, const RunReq
   const Status fitted = fit_to_cluster(plan, cluster, request.force, [&](const auto& spec) {
     return try_fault_on_node(connections, spec);
   });
-  if (!fitted.ok())
-    return fitted.message().starts_with("line ") ? in_game_day(request, fitted) : fitted;
+  for (const Cause& cause : fitted.details().causes)
+    if (cause.field == "steps") return in_game_day(request, fitted);
+  SHOAL_TRY(fitted);
   return cluster;
 }
 

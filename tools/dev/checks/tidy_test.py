@@ -5,6 +5,7 @@ import batches
 import closures
 import commas
 import doc_names
+import error_texts
 import includes
 import layout
 import log_events
@@ -41,6 +42,15 @@ class Rules(unittest.TestCase):
                      "for (a = 0, b = 0; a < 1; ++a, ++b) f(a, b);", "(f(values), ...);", "auto [a, b] = f();",
                      "struct A : B, C { A() : a(1), b(2) {} int a, b; };", "f([a, b](int c, int d) { return c; }, 2);"):
             self.keeps(commas.comma_operators, "a.cpp", f"void f(int a, int b) {{ {body} }}")
+
+    def test_no_decision_depends_on_a_message(self):
+        rule = error_texts.no_decisions_on_messages
+        for text in ('s.message().find("lock")', "cause->message.ends_with(end)", 's.message() == "gone"'):
+            self.breaks(rule, "node/a.cpp", text)
+            self.keeps(rule, "node/a_test.cpp", text)
+            self.keeps(rule, "node/runtime/cri/images.cpp", text)
+        for text in ("s.message() != last", "s.message().empty()", 's.message() == ""'):
+            self.keeps(rule, "node/a.cpp", text)
 
     def test_a_namespace_follows_its_folder(self):
         def code(name, lines=1):

@@ -71,7 +71,7 @@ std::optional<Finding> Harness::prepare() {
   };
   auto all = project::manifests_of(description, installation);
   // An optional kind may be undefined.
-  if (!all.ok() && all.status().message() == undefined.message())
+  if (!all.ok() && all.status() == undefined)
     return Finding{Mistake::bad_scenario, undefined.message()};
   if (!all.ok()) return Finding{Mistake::nonsense, all.status().message()};
   for (auto& manifest : *all) {

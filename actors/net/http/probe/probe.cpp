@@ -119,7 +119,8 @@ Task<Status> probe_http(std::shared_ptr<IoLoop> loop, HttpProbe probe) {
 // OpenSSL takes the text "HTTP/" for the header of a record. Its reason depends on the version.
 bool answered_without_tls(const Status& error) {
   const std::string& text = error.message();
-  return text.starts_with("TLS handshake") &&
+  const auto& causes = error.details().causes;
+  return !causes.empty() && causes.front().reason == "TLSHandshake" &&
          (text.ends_with("wrong version number") || text.ends_with("record layer failure"));
 }
 

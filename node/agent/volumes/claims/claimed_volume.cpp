@@ -8,6 +8,8 @@
 namespace shoal::agent {
 namespace {
 
+constexpr const char* mount_pending = "MountPending";  // the reason of a Cause
+
 Status check_mounted_for(const objects::View& view, const core::PersistentVolume& bound,
                          const core::Pod& pod) {
   const auto volume = view.get<replicated::ReplicatedVolume>("", replicated::handle_of(bound));
@@ -19,10 +21,16 @@ Status check_mounted_for(const objects::View& view, const core::PersistentVolume
       std::ranges::count(bound.spec.accessModes, "ReadWriteOncePod"))
     return {Code::unavailable,  // Kubernetes' tests expect these words
             "volume uses the ReadWriteOncePod access mode and is already in use by another pod"};
-  return {Code::unavailable, mount_pending + (status.problem.empty() ? "" : ": " + status.problem)};
+  const std::string text = "the replicated volume is not yet mounted here";
+  if (!status.problem.empty()) return {Code::unavailable, text + ": " + status.problem};
+  return {Code::unavailable, text, {.causes = {{.reason = mount_pending}}}};
 }
 
 }  // namespace
+
+bool is_mount_pending(const Status& error) {
+  return std::ranges::count(error.details().causes, mount_pending, &Cause::reason) > 0;
+}
 
 Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
                            const core::Volume& volume, const std::string& volumes_dir,

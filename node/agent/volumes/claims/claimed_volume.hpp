@@ -12,8 +12,9 @@ Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
                            const core::Volume& volume, const std::string& volumes_dir,
                            VolumePlan& plan);
 
-// The end of the error while a replicated volume is being attached.
-inline constexpr const char* mount_pending = "the replicated volume is not yet mounted here";
+// Whether the error only says that a replicated volume is being attached, with no known problem.
+bool is_mount_pending(const Status& error);
+
 inline constexpr std::string_view replicated_volumes_prefix = "shoal.dev/replicatedvolumes/";
 
 // Returns the keys of the pod's claims in the store and, if it has any, replicated_volumes_prefix.
