@@ -120,6 +120,26 @@ TEST_P(PodActors, recover_without_a_write_of_the_status) {
   EXPECT_EQ(events("Started"), 1);
 }
 
+TEST_P(PodActors, probes_without_a_result_end_readiness_but_restart_nothing) {
+  const std::string probe = "{exec: {command: [ok]}, periodSeconds: 1, failureThreshold: 1}\n";
+  w.create("web", "    readinessProbe: " + probe + "    livenessProbe: " + probe);
+  w.pass(3s);
+  const auto fault = w.system->inject({.name = "hang",
+                                       .effect = Effect::drop,
+                                       .path = "n1/simulated/sim-1",
+                                       .below = true,
+                                       .message = "RunCommand",
+                                       .loss = Loss::unanswered,
+                                       .ends = w.clock.mono() + 80s});
+  w.pass(45s);
+  EXPECT_TRUE(w.replica.is_ready("web"));
+  w.pass(30s);
+  EXPECT_FALSE(w.replica.is_ready("web"));
+  w.pass(30s);
+  EXPECT_TRUE(w.replica.is_ready("web"));
+  EXPECT_EQ(app().restartCount, 0);
+}
+
 TEST_P(PodActors, a_killed_probe_continues) {
   w.create("web", "    livenessProbe: {exec: {command: [ok]}, periodSeconds: 1}\n",
            "shoal.dev/simulated-probe-code: '1'");

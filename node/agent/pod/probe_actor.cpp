@@ -6,6 +6,8 @@
 namespace shoal::agent {
 namespace {
 
+constexpr Duration unknown_readiness_max = 1min;
+
 // For Events and metrics.
 std::string title_of(ProbeKind kind) {
   std::string title = name_of(kind);
@@ -43,6 +45,7 @@ void ProbeActor::on(const StartProbing& m) {
 void ProbeActor::on(const StopProbing&) {
   ++orders_;
   plan_.reset();
+  unknown_since_.reset();
   if (timer_) context().cancel(*std::exchange(timer_, std::nullopt));
 }
 
@@ -64,15 +67,28 @@ void ProbeActor::on(const ProbeDue& m) {
 
 void ProbeActor::on(const ProbeAnswered& m) {
   if (m.order != orders_) return;
-  if (m.status.ok())
+  if (m.status.ok()) {
+    unknown_since_.reset();
     count(m.value);
-  else  // this says nothing about the container, so it does not count
-    events_.record_problem(
-        "Unhealthy",
-        title_of(kind_) + " probe errored and resulted in unknown state: " + m.status.message(),
-        container_->field);
+  } else {
+    note_error(m);
+  }
   report();
   probe_at(m.next);
+}
+
+// An error says nothing about the container, so it never causes a restart. But a container is ready
+// only if it was seen to work recently. A runtime that is down is left to the node's condition,
+// because its containers still serve.
+void ProbeActor::note_error(const ProbeAnswered& m) {
+  events_.record_problem(
+      "Unhealthy",
+      title_of(kind_) + " probe errored and resulted in unknown state: " + m.status.message(),
+      container_->field);
+  if (kind_ != ProbeKind::readiness || m.status.code() == Code::unavailable) return;
+  if (!unknown_since_) unknown_since_ = m.next - plan_->period;
+  if (context().now() - *unknown_since_ >= unknown_readiness_max)
+    count({.success = false, .message = "it has had no result for a minute"});
 }
 
 void ProbeActor::count(const CheckOutcome& outcome) {

@@ -19,6 +19,7 @@ class ProbeActor final : public Actor<ProbeActor, ProbeMail>, public WorksOnObje
  private:
   void probe_at(MonoTime time);
   void count(const CheckOutcome& outcome);
+  void note_error(const ProbeAnswered& m);
   void report();
   const AgentSetup& setup() const { return *container_->node->setup; }
 
@@ -29,7 +30,8 @@ class ProbeActor final : public Actor<ProbeActor, ProbeMail>, public WorksOnObje
   uint32_t attempt_ = 0;
   uint64_t orders_ = 0;  // results for earlier orders are ignored
   ProbeStreak streak_;
-  ProbeVerdict reported_;  // the last verdict that the pod's actor knows
+  std::optional<MonoTime> unknown_since_;  // the start of the first try in a row without a result
+  ProbeVerdict reported_;                  // the last verdict that the pod's actor knows
   std::optional<TimerId> timer_;
 };
 
