@@ -52,7 +52,7 @@ std::set<PluginWatcher::Identity> PluginWatcher::find_sockets() const {
   std::error_code error;
   std::filesystem::recursive_directory_iterator at(folder_, error), end;
   for (; at != end; at.increment(error)) {
-    struct stat facts{};
+    struct stat facts {};
     if (at->path().filename().string().starts_with('.')) continue;
     if (stat(at->path().c_str(), &facts) != 0 || !S_ISSOCK(facts.st_mode)) continue;
     found.insert(
@@ -72,6 +72,7 @@ void PluginWatcher::scan(Jobs& jobs, const Accept& accept, MonoTime now) {
   for (const Identity& identity : found) {
     Socket& socket = sockets_[identity];
     if (socket.registered() || socket.busy || now < socket.retry_at) continue;
+    // Only pods that may mount the folder of plugins can fill these places, until calls time out.
     if (inflight_ == registrations_inflight_max) continue;
     socket.backoff = std::clamp(2 * socket.backoff, retry_min, retry_max);
     socket.retry_at = now + socket.backoff;

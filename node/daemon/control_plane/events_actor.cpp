@@ -6,6 +6,7 @@ namespace shoal::daemon {
 namespace {
 
 constexpr Duration write_every = std::chrono::seconds(1);
+// Any pod can fill a batch. The rest is written in later rounds.
 constexpr size_t events_at_once_max = 64;
 
 }  // namespace
@@ -22,7 +23,8 @@ void EventsActor::on(const objects::PodReports& m) {
         about.report, about.at == WallTime{} ? context().wall() : about.at, context().now());
   if (due_ || book_.empty()) return;
   due_ = true;
-  context().later(write_every, [this] { write_some(); }, "write");
+  context().later(
+      write_every, [this] { write_some(); }, "write");
 }
 
 void EventsActor::write_some() {
@@ -35,7 +37,8 @@ void EventsActor::write_some() {
       (void)setup_->writer.post(setup_->host, view, unit.operations.front(), context().wall(), 0);
   if (book_.empty()) return;
   due_ = true;
-  context().later(write_every, [this] { write_some(); }, "write");
+  context().later(
+      write_every, [this] { write_some(); }, "write");
 }
 
 void EventsActor::propose_some(const objects::View& view) {

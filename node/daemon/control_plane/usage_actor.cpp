@@ -12,6 +12,7 @@ namespace {
 constexpr Duration measure_every = 5s;
 constexpr size_t rounds_max = 4;
 constexpr Duration ask_every = 15s, adapter_timeout = 10s, readings_age_max = 60s;
+// An adapter that hangs can fill the places, each for adapter_timeout. The oldest query is next.
 constexpr size_t queries_inflight_max = 16, queries_per_namespace_max = 256;
 
 // The manifests of adapters grant access to this account.

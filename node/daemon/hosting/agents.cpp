@@ -150,6 +150,7 @@ Status manage_resources(const options::Options& options, agent::AgentSetup& setu
   machine.pods_limits.pids_limit = pids - reserved.pids;
   setup.machine = std::make_shared<const agent::Machine>(std::move(machine));
   setup.measuring = make_serial_executor(*setup.pool, "measuring");
+  // One thread each. A pod with very many files delays the figures of all pods.
   setup.counting_files = make_serial_executor(*setup.pool, "counting-files");
   setup.measuring_volumes = make_serial_executor(*setup.pool, "measuring-volumes");
   setup.shutdown = std::make_shared<agent::NodeShutdown>();
@@ -217,6 +218,7 @@ Result<std::vector<ActorSpec>> open_containers(const options::Options& options,
   if (!setup.runtime.capabilities.images)
     setup.host_ports =
         std::make_shared<agent::HostPorts>(own_network ? "0.0.0.0" : setup.facts.internal_ip);
+  // A pod with large volumes delays the pods of its own namespace.
   setup.files = make_grouped_executor(*setup.pool, "pod-files");
   setup.changing_groups = make_grouped_executor(*setup.pool, "changing-groups");
   setup.generating_keys = make_serial_executor(*setup.pool, "pod-keys");

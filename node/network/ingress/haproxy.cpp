@@ -21,6 +21,7 @@ constexpr int unanswered_max = 3;
 constexpr size_t commands_per_line = 100;
 constexpr size_t commands_max = 400;  // for more certificates or challenges, a reload is faster
 constexpr Duration haproxy_drain_max = std::chrono::hours(24);
+// Clients that keep connections open across reloads can fill these places.
 constexpr size_t haproxy_draining_max = 64;
 // HAProxy trims its heap for each change of maps, and a request must end its lookups within two.
 constexpr Duration maps_pause_min = 100ms;

@@ -3,6 +3,7 @@
 namespace shoal::runtime {
 
 void ExitQueue::add(ContainerExited exited) {
+  // The containers of all pods fill the queue, but only while the agent does not read it.
   if (exits_.size() >= exits_waiting_max) exits_.pop_front();
   exits_.push_back(std::move(exited));
   deliver();

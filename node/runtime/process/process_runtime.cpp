@@ -175,6 +175,7 @@ class ProcessDriver final : public Driver {
   ExitQueue exits_;
   Shims shims_{loop_, options_, isolation_, exits_};
   // One change at a time for each pod. Pods do not wait for each other, because a shim may hang.
+  // It only orders the changes of each pod. A pod whose shim hangs holds one place.
   TaskLimiter changes_{loop_, tasks_waiting_max};
   TaskGroup calls_{loop_};
 };

@@ -155,6 +155,7 @@ std::optional<ClientNotice> parse_notice(std::string_view bytes) {
 void ApiClients::apply(const ClientChange& change) {
   if (const auto known = ages_.extract(change.client)) by_age_.erase(known.mapped());
   if (!change.open) return;
+  // Anybody who reaches the API address can fill the list.
   if (ages_.size() == api_clients_max)
     ages_.erase(by_age_.extract(by_age_.begin()).mapped().client);
   by_age_[++opened_] = change;

@@ -125,6 +125,7 @@ Duration next_backoff(Duration previous, bool order_was_placed) {
 namespace {
 
 constexpr const char* pauses_name = "shoal-acme-pauses";
+// Ingresses whose orders fail can fill the list. Further pauses are kept only in memory.
 constexpr size_t pauses_max = 10'000;  // a ConfigMap holds 1 MiB
 
 }  // namespace
