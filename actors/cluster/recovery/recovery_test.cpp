@@ -287,7 +287,9 @@ TEST(Recovery, a_state_that_does_not_reach_the_beginning_of_its_log_is_lost) {
   trial.write();
   const auto& data_dir = trial.disks[0].data_dir;
   fs::remove_all(data_dir + "/state");
-  { ASSERT_TRUE(engine::open_rocks(data_dir + "/state", engine::Durability::state).ok()); }
+  {
+    ASSERT_TRUE(engine::open_rocks(data_dir + "/state", engine::Durability::state).ok());
+  }
   const auto looked = inspect(data_dir).status();
   EXPECT_EQ(looked.code(), Code::bad_request);
   EXPECT_NE(looked.message().find("its state is lost, and its log begins at"), std::string::npos)

@@ -52,7 +52,7 @@ std::set<PluginWatcher::Identity> PluginWatcher::find_sockets() const {
   std::error_code error;
   std::filesystem::recursive_directory_iterator at(folder_, error), end;
   for (; at != end; at.increment(error)) {
-    struct stat facts {};
+    struct stat facts{};
     if (at->path().filename().string().starts_with('.')) continue;
     if (stat(at->path().c_str(), &facts) != 0 || !S_ISSOCK(facts.st_mode)) continue;
     found.insert(

@@ -23,8 +23,7 @@ void EventsActor::on(const objects::PodReports& m) {
         about.report, about.at == WallTime{} ? context().wall() : about.at, context().now());
   if (due_ || book_.empty()) return;
   due_ = true;
-  context().later(
-      write_every, [this] { write_some(); }, "write");
+  context().later(write_every, [this] { write_some(); }, "write");
 }
 
 void EventsActor::write_some() {
@@ -37,8 +36,7 @@ void EventsActor::write_some() {
       (void)setup_->writer.post(setup_->host, view, unit.operations.front(), context().wall(), 0);
   if (book_.empty()) return;
   due_ = true;
-  context().later(
-      write_every, [this] { write_some(); }, "write");
+  context().later(write_every, [this] { write_some(); }, "write");
 }
 
 void EventsActor::propose_some(const objects::View& view) {

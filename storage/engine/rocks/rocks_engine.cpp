@@ -472,7 +472,7 @@ Status check_disk_space(const std::string& directory) {
 bool is_locked(const std::string& directory) {
   const Fd fd(::open((directory + "/LOCK").c_str(), O_RDONLY | O_CLOEXEC));
   if (!fd) return false;
-  struct flock wanted_lock {};
+  struct flock wanted_lock{};
   wanted_lock.l_type = F_WRLCK;
   wanted_lock.l_whence = SEEK_SET;
   return ::fcntl(fd.get(), F_GETLK, &wanted_lock) == 0 && wanted_lock.l_type != F_UNLCK;
