@@ -19,21 +19,29 @@ const Bucket* bucket_of_volumes(const Overview& overview) {
   return overview.settings->bucket ? &*overview.settings->bucket : nullptr;
 }
 
-std::string problem_of(const Coverage& coverage, const Overview& overview) {
+struct BackupProblem {
+  std::string text;       // empty: none
+  bool is_fault = false;  // a backup has failed or is overdue; otherwise the text is only a hint
+};
+
+BackupProblem problem_of(const Coverage& coverage, const Overview& overview) {
   const Bucket* bucket = bucket_of_volumes(overview);
-  if (coverage.excluded) return "";
-  if (!bucket) return "no bucket; see `shoal backup configure --help`";
-  if (coverage.node.empty()) return not_local;
-  if (coverage.is_lost) return not_in_pool;
-  if (coverage.current && !coverage.current->error.empty()) return coverage.current->error;
-  if (!coverage.best) return "no backup yet";
-  const int64_t interval_s = overview.settings->interval_s;
-  if (interval_s > 0 && std::abs(overview.now_s - coverage.best->good_s) > 2 * interval_s + 60)
-    return "the next backup is overdue";
+  if (coverage.excluded) return {};
+  if (!bucket) return {"no bucket; see `shoal backup configure --help`"};
+  if (coverage.node.empty()) return {not_local};
+  if (coverage.is_lost) return {not_in_pool, true};
+  if (coverage.current && !coverage.current->error.empty()) return {coverage.current->error, true};
+  const auto is_overdue = [&](int64_t since_s) {
+    const int64_t interval_s = overview.settings->interval_s;
+    return interval_s > 0 && std::abs(overview.now_s - since_s) > 2 * interval_s + 60;
+  };
+  if (!coverage.best)
+    return {"no backup yet", coverage.current && is_overdue(coverage.current->created_s)};
+  if (is_overdue(coverage.best->good_s)) return {"the next backup is overdue", true};
   const auto state = newest_upload(overview.reports, *bucket, overview.now_s);
   if (!state || state->taken_s <= coverage.best->created_s)
-    return "its key reaches the bucket with the next backup of the cluster: shoal backup now";
-  return "";
+    return {"its key reaches the bucket with the next backup of the cluster: shoal backup now"};
+  return {};
 }
 
 void add_images(const objects::View& view, const Overview& overview, const std::string& bucket,
@@ -51,10 +59,12 @@ void add_images(const objects::View& view, const Overview& overview, const std::
                     bucket.empty() ? "Add a bucket, or keep their archives."
                                    : "`shoal volume backup` saves them now.");
   for (const auto& each : coverage_of_images(view, bucket)) {
-    const std::string problem = problem_of(each, overview);
+    const auto [problem, is_fault] = problem_of(each, overview);
     if (bucket.empty() || problem.empty()) continue;
     warnings.emplace_back("backup of the images on " + each.node + ": " + problem);
     summary.text += "Warning: " + warnings.back().text() + "\n";
+    if (is_fault)
+      summary.problems.push_back(warnings.back().text() + "; `shoal volume backup` tries again");
   }
   summary.json.set("unsaved_images", std::move(unsaved));
   summary.json.set("warnings", std::move(warnings));
@@ -71,8 +81,12 @@ VolumeSummary summarize_volumes(const Result<objects::View>& view, const Overvie
       bucket_of_volumes(overview) ? bucket_of_volumes(overview)->location() : "";
   std::vector<TableRow> rows{{"CLAIM", "NODE", "LAST GOOD BACKUP", "PROBLEM"}};
   json::Array claims;
+  VolumeSummary summary;
   for (const auto& each : coverage_of_claims(*view, bucket)) {
-    const std::string problem = problem_of(each, overview);
+    const auto [problem, is_fault] = problem_of(each, overview);
+    if (is_fault)
+      summary.problems.push_back(fmt::format(
+          "backup of claim {0}: {1}; `shoal volume backup {0}` tries again", each.claim, problem));
     const int64_t age = each.best ? std::abs(overview.now_s - each.best->good_s) : 0;
     const std::string ago = each.best ? human_duration(std::chrono::seconds(age)) + " ago" : "none";
     rows.push_back({each.claim, each.node, each.excluded ? "excluded" : ago, problem});
@@ -86,7 +100,7 @@ VolumeSummary summarize_volumes(const Result<objects::View>& view, const Overvie
   }
   std::ranges::stable_partition(rows, [](const TableRow& row) { return !row.back().empty(); });
   rows.resize(std::min(claims.size(), rows_max) + 1);
-  VolumeSummary summary{claims.empty() ? "" : format_table(rows)};
+  if (!claims.empty()) summary.text = format_table(rows);
   if (claims.size() > rows_max)
     summary.text += fmt::format("and {} more; see `shoal volume list`\n", claims.size() - rows_max);
   summary.json.set("claims", std::move(claims));

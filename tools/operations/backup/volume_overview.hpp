@@ -10,6 +10,8 @@ namespace shoal::backup {
 struct VolumeSummary {
   std::string text;
   json::Value json;  // null: unknown
+  // One sentence for each claim, or node with images, whose backup has failed or is overdue.
+  std::vector<std::string> problems = {};
 };
 // The text has at most `rows_max` claims, those with problems first.
 VolumeSummary summarize_volumes(const Result<objects::View>& view, const Overview& overview,
