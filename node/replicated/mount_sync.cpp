@@ -64,6 +64,7 @@ struct MountJob {
   std::shared_ptr<std::atomic<Containers>> containers;
   Step step;
   NodeStep running = NodeStep::none;
+  Step snapshot_removal;  // runs beside `step`, so it delays no release
   Duration pause{};
   MonoTime attach_at, check_at;
   Revision checked;  // the version of the volume that needs nothing until check_at
@@ -138,6 +139,8 @@ class MountSync final : public node::Sync {
     if (decision.step == NodeStep::none) {
       job.checked = volume.revision;
       job.check_at = now + client_check_every;
+      if (is_writer && writer.phase == phase::mounted)
+        return drop_abandoned_snapshot(view, name, job.snapshot_removal, now);
     } else if (decision.step == NodeStep::report) {
       ReplicatedVolume next = *volume;
       next.status = decision.status;
@@ -164,6 +167,22 @@ class MountSync final : public node::Sync {
     const auto request = request_of(view, *pool, volume_secret(name), fields_of(volume));
     if (!request.ok()) return fail(name, job, request.status(), now);
     start(job, NodeStep::connect, *request);
+  }
+
+  // A backup that was killed leaves its lock file behind (shoal_ceph/snapshots.py).
+  Status drop_abandoned_snapshot(const objects::View& view, const std::string& name, Step& step,
+                                 MonoTime now) const {
+    if (const auto result = step.finish(now); result && !result->ok())
+      log_warning("volume_step_failed", {{"volume", name}, {"error", result->status().message()}});
+    const std::string holder = folder(name) + "/snapshot";
+    const bool is_abandoned =
+        access((holder + ".lock").c_str(), F_OK) == 0 && !check_daemon(holder);
+    const auto pool = current_pool(view);
+    if (!is_abandoned || !pool || !step.may_start(now)) return {};
+    SHOAL_ASSIGN(const auto request,
+                 request_of(view, *pool, volume_secret(name), {{"volume", name}}));
+    step.start(setup_, "drop_snapshot", request);
+    return {};
   }
 
   static json::Members fields_of(const ReplicatedVolume& volume) {

@@ -34,8 +34,8 @@ SETTINGS = {
     "osd_scrub_auto_repair": "true", "mon_data_avail_crit": 1, "mon_clock_drift_allowed": 0.3, "osd_op_queue": "wpq",
     # This test of new placement rules may take only as long as mon_lease.
     "mon_osd_crush_smoke_test": "false",
-    # Virtual disks often claim to rotate, which would slow down repairs.
-    "osd_recovery_sleep_hdd": 0,
+    # Virtual disks often claim to rotate, which would slow down repairs and the removal of snapshots.
+    "osd_recovery_sleep_hdd": 0, "osd_snap_trim_sleep_hdd": 0,
     # They are not needed, and crash on the default CPU model of QEMU.
     "osd_erasure_code_plugins": "",
     # Only errors are logged, and nothing is written outside the daemon's folder.

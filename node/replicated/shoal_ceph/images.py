@@ -6,6 +6,8 @@ Root on a worker can forge all objects of its volumes. Only a user who is confin
 import collections
 import concurrent.futures
 import contextlib
+import math
+import re
 
 import rados
 import rbd
@@ -57,9 +59,26 @@ def for_each(items, work):
             each.result()
 
 
+def confined_objects(cluster, request, volume):
+    user = volume_user(volume, "copy")
+    return checked(Cluster(request, user, key_of(cluster, volume, "copy"), timeout_s=60).objects_of(volume))
+
+
 def source_objects(cluster, request):
-    user = volume_user(request.source, "copy")
-    return checked(Cluster(request, user, key_of(cluster, request.source, "copy"), timeout_s=60).objects_of(request.source))
+    return confined_objects(cluster, request, request.source)
+
+
+def backup_snapshot(epoch):
+    return f"backup:{epoch}"
+
+
+def remove_backup_snapshots(objects, last_epoch=math.inf):
+    """A writer passes its epoch, because it may have been replaced by one that is making a backup."""
+    with rbd.Image(objects, IMAGE) as image:
+        for each in list(image.list_snaps()):
+            name = each["trash"]["original_name"] if "trash" in each else each["name"]  # an interrupted removal has renamed it
+            if (found := re.fullmatch(backup_snapshot("([0-9]+)"), name)) and int(found[1]) <= last_epoch:
+                image.remove_snap_by_id(each["id"])
 
 
 def copy_data(request, source, target):
@@ -126,6 +145,13 @@ def delete(request):
     objects = cluster.objects_of(request.volume)
     if request.source:
         end_copy(cluster, request, objects)
+    # A snapshot would keep the deleted data forever. An image that is missing or forged must not prevent the deletion.
+    try:
+        remove_backup_snapshots(confined_objects(cluster, request, request.volume))
+    except (rados.TimedOut, rbd.Timeout):
+        raise
+    except (Failure, ValueError, rados.Error, rbd.Error):
+        pass
     for each in cluster.read("auth ls")["auth_dump"]:
         if each["entity"].startswith(volume_user(request.volume, "")):
             remove_user(cluster, each["entity"])

@@ -21,8 +21,10 @@ from shoal_ceph.system import (BLOCK_BYTES, LIBC, Failure, await_daemon, enter, 
                                start_daemon, stop_daemon, sync_file_system, wait_for, write_file)
 
 SOCKET = "/proc/self/cwd/socket"  # the real path may be too long for a socket
+SNAPSHOT_LOCK = "snapshot.lock"  # see snapshots.py
 # From the kernel's headers.
 LOOP_CTL_GET_FREE, LOOP_CONFIGURE, LO_FLAGS_AUTOCLEAR, LO_FLAGS_DIRECT_IO = 0x4C82, 0x4C0A, 4, 16
+FIFREEZE, FITHAW = 0xC0045877, 0xC0045878
 MNT_DETACH, UMOUNT_NOFOLLOW, CAP_SYS_RESOURCE = 2, 8, 24
 
 
@@ -84,6 +86,8 @@ def connect(request):
     write_file("ceph.conf", configuration(request, key=request.key, keyring="/dev/null"))
     cluster = Cluster(request, volume_user(request.volume, request.epoch), timeout_s=30)
     image = rbd.Image(checked(cluster.objects_of(request.volume)), IMAGE, read_only=True)
+    if list(image.list_snaps()):  # the previous writer may have died during a backup
+        pathlib.Path(SNAPSHOT_LOCK).touch()
     device = start_client(request)
 
     # Each client that can write watches the image. Blocked and dead ones vanish from the list.
@@ -95,9 +99,9 @@ def connect(request):
     write_file("record.json", json.dumps({**record, "client": client, "device": device}))
 
 
-def attach_loop_device():
+def attach_loop_device(access=os.O_RDWR):
     """The device exists until this process has ended and its file system is unmounted."""
-    with opened("/dev/loop-control") as control, opened("fuse/image", os.O_RDWR | os.O_DIRECT) as image:
+    with opened("/dev/loop-control") as control, opened("fuse/image", access | os.O_DIRECT) as image:
         for _ in range(100):
             name = f"loop{fcntl.ioctl(control, LOOP_CTL_GET_FREE)}"
             if not os.path.exists(f"/dev/{name}"):  # in a container
@@ -192,10 +196,25 @@ def unmount_everywhere(name):
             LIBC.umount2(os.fsencode(path), MNT_DETACH | UMOUNT_NOFOLLOW)
 
 
+def thaw(root):
+    """Returns whether the file system of this descriptor was frozen."""
+    with contextlib.suppress(OSError):
+        fcntl.ioctl(root, FITHAW)
+        return True
+    return False
+
+
+def thaw_mount():
+    if mounted_device("mount"):
+        with contextlib.suppress(OSError), opened("mount") as root:
+            thaw(root)
+
+
 def remove_attachment():
     """The client ends first, so nothing waits for Ceph, and nothing more is written."""
     stop_daemon("nbdfuse")
     stop_daemon("qemu-nbd")
+    thaw_mount()  # a frozen file system would keep its device and block its pods forever
     for name in ("mount", "fuse"):
         unmount_everywhere(name)
         if os.path.exists(name) and os.listdir(name):  # a container runtime creates the folders that it misses
@@ -209,6 +228,7 @@ def remove_attachment():
 
 def release(request):
     enter(folder_of(request))
+    thaw_mount()
     if mounted_device("mount"):
         with contextlib.suppress(Failure, OSError):  # a file system with errors cannot be flushed
             sync_file_system("mount")

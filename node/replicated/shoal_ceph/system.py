@@ -99,12 +99,12 @@ def read_record(path):
     return json.loads(pathlib.Path(path).read_text()) if os.path.exists(path) else {}
 
 
-def enter(folder):
+def enter(folder, lock_file="step.lock"):
     """Makes this the working directory, and waits until no other step works in it."""
     while True:
         os.makedirs(folder, exist_ok=True)
         os.chdir(folder)
-        lock = os.open("step.lock", os.O_RDWR | os.O_CREAT, 0o600)
+        lock = os.open(lock_file, os.O_RDWR | os.O_CREAT, 0o600)
         fcntl.lockf(lock, fcntl.LOCK_EX)
         if os.fstat(lock).st_nlink:  # the other step may have removed the folder
             return
