@@ -94,7 +94,9 @@ std::vector<std::string> warnings_of(const Overview& overview) {
 void follow_upload(const Overview& overview, const std::vector<std::string>& nodes,
                    Progress& progress) {
   const int64_t since_s = std::ranges::min(progress.saved, {}, &Backup::taken_s).taken_s;
-  const auto uploaded = last_upload(overview, end_of_time_s);
+  // An earlier upload from a node whose clock was ahead is not the requested one.
+  const int64_t until_s = std::ranges::max(progress.saved, {}, &Backup::taken_s).taken_s;
+  const auto uploaded = last_upload(overview, until_s);
   if (uploaded && uploaded->taken_s >= since_s) progress.uploaded = uploaded;
   std::string error;
   for (const auto& node : nodes) {

@@ -52,6 +52,8 @@ TEST(BackupProgress, fails_only_when_every_node_has_tried_to_upload) {
   EXPECT_EQ(progress_of(overview, "r", {"a", "b"}).waiting_for, "the upload from b");
   b.upload_error = "down";
   EXPECT_FALSE(progress_of(overview, "r", {"a", "b"}).result.ok());
+  b.uploaded = saved_at(4102444800, "b");
+  EXPECT_FALSE(progress_of(overview, "r", {"a", "b"}).result.ok()) << "a clock was ahead";
   b.uploaded = b.backups[0];
   EXPECT_TRUE(progress_of(overview, "r", {"a", "b"}).result.ok());
 }
