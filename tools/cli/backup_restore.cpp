@@ -125,12 +125,15 @@ Status with_temporary_file(const std::string& content,
   SHOAL_ASSIGN(const auto temporary, push::open_temporary_file());
   const std::string file = fmt::format("/proc/self/fd/{}", fileno(temporary.get()));
   const Status status = use(file);
-  if (!status.message().starts_with(file + ":")) return status;
+  if (status.ok()) return status;
   const std::string name =
       status.code() == Code::internal
           ? "the copy of the backup in " + push::temporary_folder() + " ($TMPDIR)"
           : content;
-  return {status.code(), name + status.message().substr(file.size())};
+  // The path means nothing to the user.
+  std::string text = status.message();
+  if (const size_t at = text.find(file); at != text.npos) text.replace(at, file.size(), name);
+  return {status.code(), text};
 }
 
 std::vector<Option> with_s3_options(std::vector<Option> own) {
