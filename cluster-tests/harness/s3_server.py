@@ -1,6 +1,7 @@
 """S3 servers with one bucket. S3Server runs SeaweedFS, which checks the signature of every request. TlsBucket is a small
 server in this process, with certificates and faults that a test chooses."""
 import base64
+import contextlib
 import hashlib
 import http.server
 import json
@@ -72,6 +73,7 @@ class BucketRequests(http.server.BaseHTTPRequestHandler):
             return self.answer(400)
         if "X-Amz-Signature" not in self.path and hashlib.sha256(body).hexdigest() != self.headers["x-amz-content-sha256"]:
             return self.answer(400)
+        self.server.before_upload(self.key())
         self.server.objects[self.key()] = body[:self.server.stored_bytes_max]
         return self.answer(200)
 
@@ -106,6 +108,7 @@ class TlsBucket(http.server.ThreadingHTTPServer):
     def __init__(self, folder, host="127.0.0.1"):
         super().__init__((host, 0), BucketRequests)
         self.is_down = False
+        self.before_upload = lambda key: None  # may block, which makes the bucket slow
         self.folder, self.objects, self.stored_bytes_max = pathlib.Path(folder), {}, None
         self.endpoint, self.ca = f"https://{host}:{self.server_port}", self.folder / "s3-ca.pem"
         self.openssl("ecparam -genkey -name prime256v1 -out s3.key")
@@ -136,6 +139,22 @@ class TlsBucket(http.server.ThreadingHTTPServer):
                 super().finish_request(secured, client_address)
         except OSError:
             pass  # the client has refused the certificate
+
+    @contextlib.contextmanager
+    def stalled(self):
+        """Uploads of restic's data wait until the block ends. Yields a function that says whether one is waiting."""
+        waiting, ended = threading.Event(), threading.Event()
+
+        def wait(key):
+            if "/data/" in key:
+                waiting.set()
+                ended.wait()
+
+        self.before_upload = wait
+        try:
+            yield waiting.is_set
+        finally:
+            ended.set()
 
     def stop(self):
         self.shutdown()

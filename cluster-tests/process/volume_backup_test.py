@@ -50,7 +50,7 @@ class VolumeBackups:
         return done.stdout + (done.stderr if code else "")
 
     def claims(self):
-        return {each["claim"]: each for each in json.loads(self.shoal("status", "-o", "json"))["volume_backups"]["claims"]}
+        return {each["claim"]: each for each in json.loads(self.shoal("volume", "list", "-o", "json"))["claims"]}
 
     def repository(self):
         only, = self.api.get(f"{SYSTEM_MAPS}?labelSelector=shoal.dev/backup-repository")["items"]
@@ -201,16 +201,63 @@ class SmallServer(VolumeBackups, unittest.TestCase):
         self.assertEqual((70, 71, "/etc"), (copy.stat().st_uid, copy.stat().st_gid, os.readlink(copy / "link")))
 
     def test_the_job_on_a_worker_follows_no_links(self):
-        folder = self.create_data("db", "n2", annotations={COMMAND: "ln -s /etc /data/link; while [ -L /data/link ]; do sleep 0.1; done"})
+        (self.create_data("db", "n2") / "link").symlink_to("/etc")
+        is_uploading = self.enterContext(self.server.stalled())
         self.shoal("backup", "configure", "--interval", "720h")
-        until("the command runs", (folder / "link").is_symlink)
+        until("the job uploads", is_uploading, timeout_s=4 * PATIENCE_S)
         job = subprocess.check_output(["pgrep", "-xP", str(self.cluster.processes("n2")[1]), "shoal-backup"], text=True).strip()
         seen = pathlib.Path(f"/proc/{job}/cwd/data")
         self.assertEqual("planted-db\n", (seen / "file").read_text())
         self.assertRaisesRegex(OSError, "symbolic links", (seen / "link/passwd").read_text)
         os.kill(int(job), signal.SIGKILL)
-        (folder / "link").unlink()
         until("the failure is reported", lambda: "signal 9" in self.repository()["data"]["error"])
+
+    def test_sleeping_commands_delay_no_other_claim_and_a_deletion_stops_a_job(self):
+        sleepers = [f"sleeper-{number}" for number in range(4)]
+        for name in sleepers:
+            self.create_data(name, "n2", annotations={COMMAND: "sleep 3000"})
+        self.shoal("backup", "configure", "--interval", "720h")
+        until("all commands run", lambda: [each["job"] for each in self.claims().values()] == 4 * ["command"], every_s=1)
+        self.assertRegex(self.shoal("volume", "list"), r"sleeper-0 +n2 +none +1Gi +command for \d")
+        self.shoal("backup", "configure", "--interval", "off")
+        folder = self.create_data("db", "n2")
+        self.shoal("volume", "backup", "default/db")
+
+        (folder / "file").write_text("new")
+        with self.server.stalled() as is_uploading:
+            self.shoal("backup", "configure", "--interval", "30s")
+            until("the job uploads", is_uploading, timeout_s=4 * PATIENCE_S)
+            self.api.call("DELETE", f"{CLAIMS}/db")
+            find_job = ["pgrep", "-xP", str(self.cluster.processes("n2")[1]), "shoal-backup"]
+            until("the job has ended", lambda: subprocess.call(find_job, stdout=subprocess.DEVNULL) == 1, every_s=0.5)
+        self.assertIn("being deleted", self.claims()["default/db"]["problem"])
+
+    def test_sparse_files_and_metadata_return_and_changes_are_shown(self):
+        folder = self.create_data("db", "n1")
+        self.cluster.patch(f"{CLAIMS}/db", {"metadata": {"labels": {"app": "db"}, "annotations": {"meta.helm.sh/release-name": "db"}}})
+        with open(folder / "sparse", "wb") as file:
+            file.seek(1 << 40)
+            file.write(b"end")
+        os.link(folder / "sparse", folder / "same")
+        os.setxattr(folder / "sparse", "user.color", b"red")
+        os.chown(folder, 70, 71)
+        os.mkfifo(folder / "pipe")
+        (folder / "link").symlink_to("/etc")
+        for before_upload, changed in ((lambda key: (folder / "file").write_text(key), True), (lambda key: None, False)):
+            self.server.before_upload = before_upload
+            self.shoal("volume", "backup")
+            self.assertEqual(changed, "changed while they were read" in self.claims()["default/db"]["problem"])
+        self.assertEqual(1, self.shoal("volume", "list", "default/db").count("changed while"))
+
+        self.shoal("volume", "restore", "default/db", "--to", "copy", "--node", "n2")
+        copy, metadata = self.folder_of("copy"), self.api.get(f"{CLAIMS}/copy")["metadata"]
+        self.assertEqual(("db", "db"), (metadata["labels"]["app"], metadata["annotations"]["meta.helm.sh/release-name"]))
+        self.assertNotIn("volume.kubernetes.io/selected-node", metadata["annotations"])
+        for name in (".", "sparse", "pipe", "link"):
+            for fact in ("st_mode", "st_uid", "st_nlink", "st_size", "st_mtime_ns"):
+                self.assertEqual(getattr((folder / name).lstat(), fact), getattr((copy / name).lstat(), fact), (name, fact))
+        self.assertEqual(b"red", os.getxattr(copy / "sparse", "user.color"))
+        self.assertEqual(b"\0end", subprocess.check_output(["tail", "-c4", copy / "sparse"]))
 
     def test_an_empty_volume_displaces_nothing_and_damage_is_not_restored(self):
         file = self.create_data("db", "n1") / "file"

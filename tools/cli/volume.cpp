@@ -9,6 +9,7 @@
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/images/image_constants.hpp"
+#include "schema/kinds/storage/storage.hpp"
 #include "tools/cli/backup_commands.hpp"
 #include "tools/operations/backup/volume_overview.hpp"
 #include "tools/operations/backup/volume_restore.hpp"
@@ -69,7 +70,7 @@ Status run_volume_list(const Arguments& arguments) {
   backup::VolumeSummary all = backup::list_snapshots(view, claim);
   if (claim.empty()) {
     SHOAL_ASSIGN(const auto overview, backup_overview(session));
-    const auto deleted = std::exchange(all, backup::summarize_volumes(view, overview, SIZE_MAX));
+    const auto deleted = std::exchange(all, backup::summarize_volumes(view, overview, true));
     all.json.set("deleted_claims", deleted.json);
     if (!deleted.text.empty()) all.text += "\n" + deleted.text;
   } else if (all.text.empty()) {
@@ -99,12 +100,15 @@ Status run_volume_backup(const Arguments& arguments) {
   };
   SHOAL_TRY(await_volumes(session, timeout_s, pending));
   for (const auto& problem : progress.problems) say("not saved: " + problem);
+  for (const auto& name : progress.changed)
+    say("warning: " + name + ": " + backup::changed_warning);
   if (!progress.saved.empty()) {
     say("backing up the cluster, which has the keys of these backups");
     SHOAL_TRY(back_up_and_wait(session, timeout_s));
   }
   if (arguments.json())
     print(json::print(json::Members{{"saved", backup::json_list(progress.saved)},
+                                    {"changed_while_read", backup::json_list(progress.changed)},
                                     {"problems", backup::json_list(progress.problems)}}) +
           "\n");
   else
@@ -116,12 +120,21 @@ Status run_volume_backup(const Arguments& arguments) {
 Result<backup::RestoreWish> restore_wish(const Arguments& arguments) {
   SHOAL_ASSIGN(const std::string claim, claim_word(arguments));
   backup::RestoreWish wish{.node = arguments.get("node"), .own_only = arguments.has("all")};
-  if (claim.empty() != wish.own_only || (wish.own_only && arguments.has("to")))
-    return Status(Code::bad_request,
-                  "name one claim as NAMESPACE/CLAIM, or pass --all without --to");
+  const bool is_for_one = arguments.has("to") || arguments.has("class") || arguments.has("size");
+  if (claim.empty() != wish.own_only || (wish.own_only && is_for_one))
+    return Status(
+        Code::bad_request,
+        "name one claim as NAMESPACE/CLAIM, or pass --all without --to, --class and --size");
   wish.namespace_ = split_at(claim, '/').front();
   wish.claim = split_at(claim, '/').back();
   wish.target = arguments.has("to") ? arguments.get("to") : wish.claim;
+  wish.storage_class = arguments.get("class");
+  if (arguments.has("size")) {
+    const auto size = api::Quantity::parse(arguments.get("size"));
+    if (!size.ok() || size->sign() <= 0)
+      return Status(Code::bad_request, "--size must be a size such as 10Gi");
+    wish.size = *size;
+  }
   if (!arguments.has("at")) return wish;
   const auto time = api::Time::parse(arguments.get("at"));
   wish.at_s = time.ok() ? time->unix_s() : 0;
@@ -174,8 +187,10 @@ Status show_restores(const Arguments& arguments, const std::vector<ClaimRestore>
                                 {"result", outcome},
                                 {"backup", time},
                                 {"bytes", result.bytes},
+                                {"changed_while_read", result.changed},
                                 {"reason", result.error}});
     if (!restored) say(fmt::format("{}: {}: {}", outcome, each.name(), result.error));
+    if (result.changed) say("warning: " + each.name() + ": " + backup::changed_warning);
     if (restored && !arguments.json())
       print(fmt::format("Restored {} from the backup of {} ({} bytes)\n", each.name(), time,
                         result.bytes));
@@ -214,7 +229,7 @@ Status run_volume_restore(const Arguments& arguments) {
 Command volume_restore_verb() {
   return {
       "volume restore",
-      "(NAMESPACE/CLAIM [--to NAME] | --all) [--at TIME] [--node NAME] [-o json]",
+      "(NAMESPACE/CLAIM [--to NAME] [--class NAME] [--size SIZE] | --all) [OPTIONS]",
       "Fills a claim from a backup",
       "A claim that does not exist is created. One that exists is filled only if its data is\n"
       "lost: its node was removed, or its folder is missing. Nothing is erased, and pods wait\n"
@@ -222,8 +237,11 @@ Command volume_restore_verb() {
       "if a claim was not restored, but --all just keeps the claims that have their data.\n\n"
       "  shoal volume restore shop/db      # it was deleted, or its node is gone\n"
       "  shoal volume restore shop/db --to db-old --at 2026-01-02T03:00:00Z\n"
+      "  shoal volume restore shop/db --to db-new --class replicated --size 20Gi\n"
       "  shoal volume restore --all        # after `shoal backup restore` on new machines\n",
       with_cluster_options({{"to", "NAME", "fill this new claim, in the same namespace"},
+                            {"class", "NAME", "give the new claim this storage class"},
+                            {"size", "SIZE", "give the new claim this size, such as 10Gi"},
                             {"all", "", "restore every claim whose data is lost"},
                             {"at", "TIME", "use the last backup up to this time, not the newest"},
                             {"node", "NAME", "put new volumes on this node"},
@@ -233,8 +251,9 @@ Command volume_restore_verb() {
 
 std::vector<Command> volume_verbs() {
   return {{"volume list", "[NAMESPACE/CLAIM] [-o json]", "Shows the backups of claims",
-           "Shows the age of the last good backup of each claim, and the deleted claims that have\n"
-           "backups. For one claim, shows the times that `shoal volume restore --at` can choose.\n",
+           "Shows each claim with its last good backup, its size and its running job, and the\n"
+           "deleted claims that have backups. For one claim, shows the times that\n"
+           "`shoal volume restore --at` can choose, the newest backup last.\n",
            with_cluster_options({}), run_volume_list},
           {"volume backup", "[NAMESPACE/CLAIM] [-o json]",
            "Saves claims and pushed images now, and waits for it",
@@ -267,7 +286,9 @@ Result<objects::View> read_volumes(ApiSession& session, bool stale) {
     if (const Status copied = copy_objects(get, *kind, "", copies);
         copied.code() != Code::not_found)
       SHOAL_TRY(copied);  // older versions lack these kinds
-  if (!stale) SHOAL_TRY(copy_objects(get, View::kind_of<core::Node>(), "", copies));
+  if (stale) return copies.view();
+  SHOAL_TRY(copy_objects(get, View::kind_of<storage::StorageClass>(), "", copies));
+  SHOAL_TRY(copy_objects(get, View::kind_of<core::Node>(), "", copies));
   return copies.view();
 }
 

@@ -19,7 +19,8 @@ constexpr Duration start_delay = 15s;  // a node that has just started has more 
 constexpr Duration job_timeout = 1h;
 constexpr int64_t short_interval_s = 30;  // the regular runs are too rare for such a schedule
 
-// Runs one job at a time, and pauses after failures.
+// Runs one job at a time, and pauses after failures. Only the schedule and administrators start
+// these jobs, and no pod takes part in them.
 class JobSlot {
  public:
   explicit JobSlot(metrics::Counter& failures) : failures_total_(failures) {}

@@ -14,6 +14,8 @@ namespace {
 
 constexpr const char* not_local = "shoal saves only local-path and replicated volumes";
 constexpr const char* not_in_pool = "the storage pool does not have it; see `shoal volume restore`";
+constexpr const char* being_deleted = "it is being deleted, and gets no more backups";
+constexpr size_t brief_rows_max = 20;
 
 const Bucket* bucket_of_volumes(const Overview& overview) {
   return overview.settings->bucket ? &*overview.settings->bucket : nullptr;
@@ -29,6 +31,7 @@ BackupProblem problem_of(const Coverage& coverage, const Overview& overview) {
   if (coverage.excluded) return {};
   if (!bucket) return {"no bucket; see `shoal backup configure --help`"};
   if (coverage.node.empty()) return {not_local};
+  if (coverage.is_being_deleted) return {being_deleted};
   if (coverage.is_lost) return {not_in_pool, true};
   if (coverage.current && !coverage.current->error.empty()) return {coverage.current->error, true};
   const auto is_overdue = [&](int64_t since_s) {
@@ -38,10 +41,32 @@ BackupProblem problem_of(const Coverage& coverage, const Overview& overview) {
   if (!coverage.best)
     return {"no backup yet", coverage.current && is_overdue(coverage.current->created_s)};
   if (is_overdue(coverage.best->good_s)) return {"the next backup is overdue", true};
+  if (coverage.best->last_has_changed()) return {changed_warning};
   const auto state = newest_upload(overview.reports, *bucket, overview.now_s);
   if (!state || state->taken_s <= coverage.best->created_s)
     return {"its key reaches the bucket with the next backup of the cluster: shoal backup now"};
   return {};
+}
+
+std::string age_text(int64_t since_s, int64_t now_s) {
+  return human_duration(std::chrono::seconds(std::abs(now_s - since_s)));
+}
+
+// Returns "" unless a node has recently said that it works on the claim, or must restore it.
+std::string job_of(const Coverage& coverage, int64_t now_s) {
+  if (coverage.is_being_restored) return "restoring";
+  const auto& current = coverage.current;
+  const bool runs = current && !coverage.is_being_deleted &&
+                    std::abs(now_s - current->alive_s) < 2 * alive_every_s;
+  return runs ? current->activity : "";
+}
+
+// The cells SIZE, SAVED and JOB.
+TableRow details_of(const Coverage& coverage, int64_t now_s) {
+  std::string job = job_of(coverage, now_s);
+  if (!job.empty() && !coverage.is_being_restored)
+    job += " for " + age_text(coverage.current->activity_s, now_s);
+  return {coverage.size, coverage.best ? images::size_text(coverage.best->bytes) : "", job};
 }
 
 void add_images(const objects::View& view, const Overview& overview, const std::string& bucket,
@@ -73,13 +98,15 @@ void add_images(const objects::View& view, const Overview& overview, const std::
 }  // namespace
 
 VolumeSummary summarize_volumes(const Result<objects::View>& view, const Overview& overview,
-                                size_t rows_max) {
+                                bool full) {
   if (!view.ok() || !overview.settings)
     return {"Backups of volumes: unknown: " +
             (view.ok() ? "you may not read the settings" : view.status().message()) + "\n"};
   const std::string bucket =
       bucket_of_volumes(overview) ? bucket_of_volumes(overview)->location() : "";
   std::vector<TableRow> rows{{"CLAIM", "NODE", "LAST GOOD BACKUP", "PROBLEM"}};
+  if (full) rows[0].insert(rows[0].end() - 1, {"SIZE", "SAVED", "JOB"});
+  const size_t rows_max = full ? SIZE_MAX : brief_rows_max;
   json::Array claims;
   VolumeSummary summary;
   for (const auto& each : coverage_of_claims(*view, bucket)) {
@@ -89,13 +116,18 @@ VolumeSummary summarize_volumes(const Result<objects::View>& view, const Overvie
           "backup of claim {0}: {1}; `shoal volume backup {0}` tries again", each.claim, problem));
     const int64_t age = each.best ? std::abs(overview.now_s - each.best->good_s) : 0;
     const std::string ago = each.best ? human_duration(std::chrono::seconds(age)) + " ago" : "none";
-    rows.push_back({each.claim, each.node, each.excluded ? "excluded" : ago, problem});
+    rows.push_back({each.claim, each.node, each.excluded ? "excluded" : ago});
+    if (full) std::ranges::move(details_of(each, overview.now_s), std::back_inserter(rows.back()));
+    rows.back().push_back(problem);
     claims.push_back(
         json::Members{{"claim", each.claim},
                       {"node", each.node},
                       {"excluded", each.excluded},
                       {"age_seconds", each.best ? json::Value(age) : json::Value()},
-                      {"bytes", each.best ? json::Value(each.best->good.bytes) : json::Value()},
+                      {"bytes", each.best ? json::Value(each.best->bytes) : json::Value()},
+                      {"size", each.size},
+                      {"job", job_of(each, overview.now_s)},
+                      {"changed_while_read", each.best && each.best->last_has_changed()},
                       {"problem", problem}});
   }
   std::ranges::stable_partition(rows, [](const TableRow& row) { return !row.back().empty(); });
@@ -112,24 +144,30 @@ VolumeSummary list_snapshots(const objects::View& view, const std::string& claim
   std::set<std::string> existing;
   for (const auto& each : view.list<core::PersistentVolumeClaim>(""))
     existing.insert(each->metadata.uid);
-  std::vector<TableRow> rows;
-  for (const auto& each : all_repositories(view)) {
-    const bool deleted = !each.claim.empty() && !existing.contains(each.claim_uid);
-    for (const int64_t time_s : each.good.snapshots)
-      if (claim.empty() ? deleted && time_s == each.good.snapshots.back() : each.claim == claim)
-        rows.push_back({each.claim, api::Time::from_unix_s(time_s).to_string(), each.node,
-                        deleted ? "deleted" : "exists", each.folder()});
-  }
-  std::ranges::sort(rows);
+  auto repositories = all_repositories(view);
+  std::ranges::sort(repositories, {}, [](const Repository& each) {
+    return std::tie(each.claim, each.rank, each.created_s);
+  });
+  std::vector<TableRow> rows{
+      {"CLAIM", "BACKUP", "NODE", "THAT CLAIM", "FOLDER IN THE BUCKET", "NOTE"}};
   json::Array all;
-  for (const auto& row : rows)
-    all.push_back(json::Members{{"claim", row[0]},
-                                {"time", row[1]},
-                                {"node", row[2]},
-                                {"claim_state", row[3]},
-                                {"folder", row[4]}});
-  rows.insert(rows.begin(),
-              TableRow{"CLAIM", "BACKUP", "NODE", "THAT CLAIM", "FOLDER IN THE BUCKET"});
+  for (const auto& each : repositories) {
+    const bool deleted = !each.claim.empty() && !existing.contains(each.claim_uid);
+    const char* state = deleted ? "deleted" : "exists";
+    for (const GoodBackup& backup : each.backups) {
+      if (claim.empty() ? !deleted || &backup != &each.backups.back() : each.claim != claim)
+        continue;
+      const std::string time = api::Time::from_unix_s(backup.time_s).to_string();
+      rows.push_back({each.claim, time, each.node, state, each.folder(),
+                      backup.changed ? "changed while it was read" : ""});
+      all.push_back(json::Members{{"claim", each.claim},
+                                  {"time", time},
+                                  {"node", each.node},
+                                  {"claim_state", state},
+                                  {"folder", each.folder()},
+                                  {"changed_while_read", backup.changed}});
+    }
+  }
   return {all.empty() ? "" : format_table(rows), all};
 }
 
@@ -145,16 +183,20 @@ VolumeProgress volume_progress(const objects::View& view, const std::string& cla
   auto all = coverage_of_claims(view, "");
   std::ranges::move(coverage_of_images(view, ""), std::back_inserter(all));
   std::erase_if(all, [&](const Coverage& each) {
-    return each.excluded || (!claim.empty() && each.claim != claim);
+    return each.excluded || (claim.empty() ? each.is_being_deleted : each.claim != claim);
   });
   VolumeProgress progress;
   if (all.empty() && !claim.empty())
     progress.problems.push_back(claim + ": it does not exist, has no volume, or is excluded");
-  for (const auto& [claim_name, node, excluded, current, best, is_lost] : all) {
-    const std::string name = claim_name.empty() ? "the images on " + node : claim_name;
+  for (const Coverage& each : all) {
+    const std::string& node = each.node;
+    const auto& current = each.current;
+    const std::string name = each.claim.empty() ? "the images on " + node : each.claim;
     const bool was_asked = current && std::ranges::count(asked, current->id) > 0;
-    if (node.empty() || is_lost) {
-      progress.problems.push_back(name + ": " + (is_lost ? not_in_pool : not_local));
+    if (each.is_being_deleted) {
+      progress.problems.push_back(name + ": " + being_deleted);
+    } else if (node.empty() || each.is_lost) {
+      progress.problems.push_back(name + ": " + (each.is_lost ? not_in_pool : not_local));
     } else if (node != any_node && !is_node_ready(view, node)) {
       progress.problems.push_back(name + ": node " + node + " is not ready");
     } else if (!was_asked || current->served != current->request) {
@@ -162,6 +204,7 @@ VolumeProgress volume_progress(const objects::View& view, const std::string& cla
       if (current && !was_asked) progress.to_ask.push_back(current->id);
     } else if (current->error.empty()) {
       progress.saved.push_back(name);
+      if (current->last_has_changed()) progress.changed.push_back(name);
     } else {
       progress.problems.push_back(name + ": " + current->error);
     }

@@ -7,15 +7,18 @@
 
 namespace shoal::backup {
 
+inline constexpr const char* changed_warning =
+    "files changed while they were read; a database needs a dump or a replicated volume";
+
 struct VolumeSummary {
   std::string text;
   json::Value json;  // null: unknown
   // One sentence for each claim, or node with images, whose backup has failed or is overdue.
   std::vector<std::string> problems = {};
 };
-// The text has at most `rows_max` claims, those with problems first.
+// The text has the claims with problems first. Only the `full` one has all, with sizes and jobs.
 VolumeSummary summarize_volumes(const Result<objects::View>& view, const Overview& overview,
-                                size_t rows_max = 20);
+                                bool full = false);
 // Lists the backups of a claim. Without a claim, lists the newest of each that was deleted.
 VolumeSummary list_snapshots(const objects::View& view, const std::string& claim);
 
@@ -24,6 +27,7 @@ bool is_node_ready(const objects::View& view, const std::string& name);
 struct VolumeProgress {
   std::vector<std::string> to_ask;  // the ids of the repositories that lack the request
   std::vector<std::string> waiting, saved, problems;
+  std::vector<std::string> changed;  // those of `saved` that need the changed_warning
 };
 // Without a claim, this is about all claims and the images. `asked` lists the repositories that
 // have got the request; a later one also satisfies it. The view needs the nodes.

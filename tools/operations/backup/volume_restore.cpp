@@ -5,9 +5,11 @@
 #include <set>
 
 #include "actors/controllers/persistent_volume/local_path.hpp"
+#include "actors/controllers/persistent_volume/volume_claims.hpp"
 #include "actors/controllers/replicated/space.hpp"
 #include "actors/controllers/replicated_volume/replicated_volume.hpp"
 #include "schema/base/json/lookup.hpp"
+#include "schema/base/text.hpp"
 #include "schema/model/walk/json_encode.hpp"
 #include "tools/operations/backup/volume_overview.hpp"
 
@@ -16,22 +18,25 @@ namespace {
 
 constexpr const char* volumes_path = "/api/v1/persistentvolumes";
 constexpr const char* origin_annotation = "shoal.dev/restored-from-node";
+constexpr const char* local_provisioner = "local-path.shoal.dev";
 
 // After the restore of a cluster, the bucket can have snapshots that no repository lists. So one
 // without any is the last resort, and the node chooses the snapshot.
 Result<Repository> choose_repository(const objects::View& view, const RestoreWish& wish) {
-  const auto last_s = [&](const Repository& each) {
-    int64_t last = 0;
-    for (const int64_t time_s : each.good.snapshots)
-      if (wish.at_s == 0 || time_s <= wish.at_s) last = time_s;
-    return last;
+  // It is 0 without a suitable backup. Times count only if the user has named one.
+  const auto merit = [&](const Repository& each) {
+    if (wish.at_s == 0) return int64_t(!each.backups.empty());
+    int64_t last_s = 0;
+    for (const GoodBackup& backup : each.backups)
+      if (backup.time_s <= wish.at_s) last_s = std::max(last_s, backup.time_s);
+    return last_s;
   };
   const std::string name = wish.namespace_ + "/" + wish.claim;
   auto all = all_repositories(view);
   std::erase_if(all, [&](const Repository& each) { return each.claim != name; });
   std::set<std::string> claims;  // with backups
   for (const auto& each : all)
-    if (!each.good.snapshots.empty()) claims.insert(each.claim_uid);
+    if (!each.backups.empty()) claims.insert(each.claim_uid);
   const auto target = view.get<core::PersistentVolumeClaim>(wish.namespace_, wish.target);
   if (target && (wish.own_only || (wish.at_s == 0 && claims.contains(target->metadata.uid))))
     std::erase_if(all, [&](const auto& each) { return each.claim_uid != target->metadata.uid; });
@@ -41,9 +46,11 @@ Result<Repository> choose_repository(const objects::View& view, const RestoreWis
                   "with a time from `shoal volume list " +
                       name + "`");
   if (all.empty()) return Status(Code::not_found, "it has no backup; see `shoal volume list`");
-  const Repository best = std::ranges::max(
-      all, {}, [&](const Repository& each) { return std::pair(last_s(each), -each.created_s); });
-  if (last_s(best) == 0 && !best.good.snapshots.empty())
+  std::ranges::sort(all, {}, [](const auto& each) { return std::pair(each.rank, each.created_s); });
+  Repository best = all.front();
+  for (const auto& each : all)
+    if (merit(each) > 0 && merit(each) >= merit(best)) best = each;
+  if (merit(best) == 0 && !best.backups.empty())
     return Status(Code::not_found, "no backup is that old; see `shoal volume list " + name + "`");
   return best;
 }
@@ -77,15 +84,51 @@ std::string order_text(const RestoreWish& wish, const Repository& from) {
   return fmt::format("{} {}", from.id, wish.at_s);
 }
 
+// Whether a new volume of this class is replicated. The class of the backup need not exist anymore.
+Result<bool> is_replicated_class(const objects::View& view, const std::string& name,
+                                 const Repository& from) {
+  if (name.empty() || name == from.storage_class) return from.node == any_node;
+  const auto found = view.get<storage::StorageClass>("", name);
+  if (name == replicated::pool_name && !found) return true;  // check_pool() explains that
+  if (found && found->provisioner == replicated::driver_name) return true;
+  if (found && found->provisioner == local_provisioner) return false;
+  return Status(Code::invalid, "the class " + name +
+                                   " does not exist, or shoal cannot fill its volumes; pass "
+                                   "--class local-path or --class replicated");
+}
+
+// A repeated command finds the claim that it has created.
+Status check_class_and_size(const RestoreWish& wish, const core::PersistentVolumeClaim& claim) {
+  const std::string storage_class = controllers::storage_class_of(claim);
+  const auto size = controllers::storage_in(claim.spec.resources.requests);
+  if ((wish.storage_class.empty() || wish.storage_class == storage_class) &&
+      wish.size.value_or(size).value() == size.value())
+    return {};
+  return {Code::conflict, fmt::format("claim {} exists with the class {} and the size {}; --class "
+                                      "and --size need a new claim, so pass --to with a new name",
+                                      wish.target, storage_class, size.to_string())};
+}
+
+std::string size_of_new_claim(const RestoreWish& wish, const Repository& from) {
+  return wish.size ? wish.size->to_string() : from.size;
+}
+
 // It names its volume, so that no empty one is provisioned.
 RestoreStep create_claim(const RestoreWish& wish, const Repository& from) {
+  json::Array modes;
+  for (const auto mode : split_at(from.access_modes, ',')) modes.emplace_back(std::string(mode));
+  const json::Members requests{{"storage", size_of_new_claim(wish, from)}};
   const json::Members spec{
       {"volumeName", "pvc-" + wish.unique},
-      {"storageClassName", from.storage_class},
-      {"accessModes", json::Array{from.access_mode}},
-      {"resources", json::Members{{"requests", json::Members{{"storage", from.size}}}}}};
+      {"storageClassName", wish.storage_class.empty() ? from.storage_class : wish.storage_class},
+      {"accessModes", modes},
+      {"resources", json::Members{{"requests", requests}}}};
+  const json::Value saved = json::parse_or_null(from.claim_metadata);
+  const json::Members metadata{{"name", wish.target},
+                               {"labels", json::at(saved, "labels")},
+                               {"annotations", json::at(saved, "annotations")}};
   return {"POST", "/api/v1/namespaces/" + wish.namespace_ + "/persistentvolumeclaims",
-          json::Members{{"metadata", json::Members{{"name", wish.target}}}, {"spec", spec}}};
+          json::Members{{"metadata", metadata}, {"spec", spec}}};
 }
 
 RestoreStep post_volume(const RestoreWish& wish, const Repository& from,
@@ -179,6 +222,13 @@ Result<RestoreStep> restore_replicated(const objects::View& view, const RestoreW
   SHOAL_TRY(check_pool(view));
   if (source) return annotate_volume(wish, from, *source);
   const auto claim = view.get<core::PersistentVolumeClaim>(wish.namespace_, wish.target);
+  // A local volume can hold more than its size. Only the bytes of the newest backup are known here.
+  const auto size = api::Quantity::parse(size_of_new_claim(wish, from));
+  if (!claim && wish.at_s == 0 && size.ok() &&
+      from.bytes > std::max(size->value(), replicated::volume_bytes_min))
+    return Status(Code::too_large,
+                  fmt::format("the files need {} MiB, which is more than {}; pass a larger --size",
+                              from.bytes >> 20, size->to_string()));
   if (!claim) return create_claim(wish, from);
   // The author of a claim chooses its volumeName, so that must not become the handle.
   return post_volume(wish, from, *claim,
@@ -206,8 +256,12 @@ Result<RestoreStep> next_restore_step(const objects::View& view, const RestoreWi
         Code::conflict,
         "claim " + wish.target +
             " exists, but is being deleted or has no volume of shoal; pass --to with a new name");
-  if (source ? source->is_replicated : from.node == any_node)
-    return restore_replicated(view, wish, from, source);
+  if (claim) SHOAL_TRY(check_class_and_size(wish, *claim));
+  const std::string storage_class =
+      claim ? controllers::storage_class_of(*claim) : wish.storage_class;
+  SHOAL_ASSIGN(const bool is_replicated, source ? Result<bool>(source->is_replicated)
+                                                : is_replicated_class(view, storage_class, from));
+  if (is_replicated) return restore_replicated(view, wish, from, source);
   if (source && !must_move(view, wish, *source)) return restore_in_place(view, wish, from, *source);
   SHOAL_ASSIGN(const std::string node, choose_node(view, wish, from.node));
   if (!claim) return create_claim(wish, from);

@@ -1,7 +1,7 @@
 #pragma once
 // The decisions of `shoal volume restore`. Each step follows from the objects alone, so the command
 // can be interrupted and repeated. No step deletes a claim, a pod or a file. The views have the
-// claims, volumes, repositories, nodes and the storage pool. Pure.
+// claims, volumes, repositories, nodes, storage classes and the storage pool. Pure.
 
 #include "node/operations/backup/volume_rules/repository.hpp"
 
@@ -14,6 +14,9 @@ struct RestoreWish {
   int64_t at_s = 0;               // 0: the newest backup
   bool own_only = false;          // not the backups of an earlier claim with the same name
   std::string unique;             // random, for the name of a new folder
+  // For a new claim. By default, it gets those of the saved one.
+  std::string storage_class = "";
+  std::optional<api::Quantity> size = {};
 };
 
 // A request to the API.

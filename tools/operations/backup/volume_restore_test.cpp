@@ -1,4 +1,5 @@
-// The stories in testdata/ have the commands of controller stories, and two more:
+// The stories in testdata/ have the commands of controller stories, and three more:
+//   move CLAIM TARGET CLASS SIZE     the body of the next step
 //   restore CLAIM TARGET AT [all]    the next step
 //   summary NOW UPLOADED             the lines of `shoal status`, after that backup of the cluster
 
@@ -8,6 +9,7 @@
 
 #include "actors/controllers/testing/story.hpp"
 #include "schema/base/json/lookup.hpp"
+#include "schema/base/json/writer.hpp"
 #include "tools/operations/backup/volume_overview.hpp"
 
 namespace shoal::backup {
@@ -23,6 +25,16 @@ std::string ask_restore(const objects::View& view, const std::vector<std::string
          (node.empty() ? "" : " on " + node) + "\n";
 }
 
+std::string ask_move(const objects::View& view, const std::vector<std::string>& words) {
+  const auto step = next_restore_step(view, {.namespace_ = "default",
+                                             .claim = words.at(0),
+                                             .target = words.at(1),
+                                             .unique = "x",
+                                             .storage_class = words.at(2),
+                                             .size = *api::Quantity::parse(words.at(3))});
+  return (step.ok() ? json::print(step->body) : step.status().message()) + "\n";
+}
+
 std::string ask_summary(const objects::View& view, const std::vector<std::string>& words) {
   const Bucket bucket{.endpoint = "e", .name = "b"};
   Overview overview{.settings = Settings{.bucket = bucket}, .now_s = std::stol(words.at(0))};
@@ -32,9 +44,10 @@ std::string ask_summary(const objects::View& view, const std::vector<std::string
 }
 
 TEST(VolumeRestore, matches_the_stories) {
-  EXPECT_EQ(controllers::testing::failed_stories(
-                "testdata", {}, {{"restore", ask_restore}, {"summary", ask_summary}}),
-            "");
+  EXPECT_EQ(
+      controllers::testing::failed_stories(
+          "testdata", {}, {{"restore", ask_restore}, {"move", ask_move}, {"summary", ask_summary}}),
+      "");
 }
 
 }  // namespace

@@ -22,15 +22,16 @@ namespace shoal::backup {
 namespace {
 
 constexpr int sends_max = 4;  // of one request, with pauses of 1, 2 and 4 seconds
+// Only the files of one volume can reach these limits, and only its job then fails.
 constexpr int listing_pages_max = 1000;
 constexpr size_t output_bytes_max = 64 << 20, quoted_error_bytes_max = 300;
 constexpr int exit_no_program = 127;
 
+}  // namespace
+
 std::string content_of(const Fd& file) {
   return read_file("/proc/self/fd/" + std::to_string(file.get()), output_bytes_max);
 }
-
-}  // namespace
 
 // Passes the requests of restic from the server's thread to the main one. Other programs of the
 // machine can reach the port too, but lack the password.
@@ -64,7 +65,7 @@ class Restic::Inbox final : public http::IdentifyingResponder {
 
   std::mutex mutex_;
   std::condition_variable arrived_;
-  std::deque<Entry> waiting_;  // at most one for each connection of restic
+  std::deque<Entry> waiting_;  // only restic can fill it, with one entry for each connection
 };
 
 Result<Restic> Restic::open(const Order& order, AskNode ask) {
@@ -143,12 +144,13 @@ Status Restic::serve_next() {
   return {};
 }
 
-Result<ResticRun> Restic::attempt(const std::vector<std::string>& words) {
+Result<ResticRun> Restic::attempt(const std::vector<std::string>& words, ResticStreams streams) {
   const Fd output(memfd_create("output", MFD_CLOEXEC)), errors(memfd_create("errors", MFD_CLOEXEC));
   // restic dies with this process. Requests are sent one at a time, so more connections would wait.
   node::Spawn spawn{.command = {"setpriv", "--pdeathsig=KILL", "restic", "--quiet",
                                 "--option=rest.connections=2"},
-                    .files = {node::null_device, output.get(), errors.get()},
+                    .files = {streams.input.value_or(node::null_device),
+                              streams.output.value_or(output.get()), errors.get()},
                     .environment = environment_};
   spawn.command.insert(spawn.command.end(), words.begin(), words.end());
   const auto pid = node::spawn_program(spawn);
@@ -170,9 +172,9 @@ Result<ResticRun> Restic::attempt(const std::vector<std::string>& words) {
   return ResticRun{WEXITSTATUS(status), content_of(output), content_of(errors)};
 }
 
-Result<std::string> Restic::run(const std::vector<std::string>& words) {
-  SHOAL_ASSIGN(auto ended, attempt(words));
-  if (ended.exit_code != 0) return failure_of(words.front(), ended);
+Result<std::string> Restic::run(const std::vector<std::string>& words, ResticStreams streams) {
+  SHOAL_ASSIGN(auto ended, attempt(words, streams));
+  if (ended.exit_code != 0) return failure_of("restic " + words.front(), ended);
   return std::move(ended.output);
 }
 
@@ -191,10 +193,10 @@ Status Restic::create_repository() {
   return run({"init"}).status();
 }
 
-Status failure_of(const std::string& verb, const ResticRun& run) {
+Status failure_of(const std::string& command, const ResticRun& run) {
   std::string text(trim(run.errors).substr(0, quoted_error_bytes_max));
   std::erase_if(text, [](unsigned char c) { return c > '~'; });  // names of files need not be UTF-8
-  return {Code::internal, "restic " + verb + " has failed: " + text};
+  return {Code::internal, command + " has failed: " + text};
 }
 
 }  // namespace shoal::backup

@@ -8,6 +8,7 @@
 #include "actors/cluster/backup/s3/s3.hpp"
 #include "actors/net/http/server.hpp"
 #include "node/operations/backup/volume_rules/order.hpp"
+#include "schema/base/fd.hpp"
 
 namespace shoal::backup {
 
@@ -19,15 +20,20 @@ struct ResticRun {
   std::string output, errors;
 };
 
+// Descriptors that replace the standard input or output of restic.
+struct ResticStreams {
+  std::optional<int> input, output;
+};
+
 class Restic {
  public:
   static Result<Restic> open(const Order& order, AskNode ask);
 
   // Fails if restic cannot run. It also ends restic and fails if the bucket does, because restic
   // would try for many minutes and could not name the cause.
-  Result<ResticRun> attempt(const std::vector<std::string>& words);
+  Result<ResticRun> attempt(const std::vector<std::string>& words, ResticStreams streams = {});
   // Returns the output. An exit code other than 0 is an error.
-  Result<std::string> run(const std::vector<std::string>& words);
+  Result<std::string> run(const std::vector<std::string>& words, ResticStreams streams = {});
 
   Result<bool> repository_exists();
   Status create_repository();
@@ -47,7 +53,10 @@ class Restic {
   std::unique_ptr<http::Server> server_;
 };
 
-Status failure_of(const std::string& verb, const ResticRun& run);
+// `command` is a text such as "restic backup".
+Status failure_of(const std::string& command, const ResticRun& run);
+// Reads the output that a program has written to a file in memory.
+std::string content_of(const Fd& file);
 
 // Carries out a backup or a restore. Call it once, on the main thread: it changes the mount
 // namespace and the working directory.

@@ -1,4 +1,4 @@
-// The steps of a backup and of a restore. Each snapshot contains one folder, `data`.
+// The steps of a backup and of a restore. Each snapshot contains the folder `data`, or its archive.
 
 #include <fmt/format.h>
 #include <sched.h>
@@ -8,17 +8,18 @@
 
 #include <filesystem>
 
-#include "node/operations/backup/restic/restic.hpp"
+#include "node/operations/backup/restic/folder_tools.hpp"
 #include "node/operations/backup/volume_rules/snapshots.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/lookup.hpp"
+#include "schema/model/api/time.hpp"
 
 namespace shoal::backup {
 namespace {
 
 constexpr unsigned long follows_no_links = 0x2000;  // ST_NOSYMFOLLOW, which glibc 2.36 lacks
 constexpr int exit_incomplete = 3;
-constexpr size_t searched_snapshots_max = 64;
+constexpr size_t searched_snapshots_max = 64;  // of images; only the schedule adds them
 
 // restic runs as root, while a pod can replace any folder by a link, and a worker can forge a
 // snapshot. So restic sees the files through a mount on which the kernel follows no links and
@@ -27,8 +28,7 @@ Status mount_confined(const std::string& folder, const std::string& target, unsi
   mkdir(target.c_str(), 0700);
   flags |= MS_REMOUNT | MS_BIND | MS_NOSYMFOLLOW | MS_NODEV | MS_NOSUID | MS_NOEXEC;
   struct statvfs mounted{};
-  if (unshare(CLONE_NEWNS) != 0 || mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0 ||
-      mount(folder.c_str(), target.c_str(), nullptr, MS_BIND, nullptr) != 0 ||
+  if (mount(folder.c_str(), target.c_str(), nullptr, MS_BIND, nullptr) != 0 ||
       mount(nullptr, target.c_str(), nullptr, flags, nullptr) != 0 ||
       statvfs(target.c_str(), &mounted) != 0)
     return file_status("cannot mount " + folder);
@@ -36,19 +36,20 @@ Status mount_confined(const std::string& folder, const std::string& target, unsi
   return {Code::internal, "backups of volumes need Linux 5.10 or later"};
 }
 
-Result<VolumeSnapshots> snapshots_in(Restic& restic) {
+Result<VolumeSnapshots> snapshots_in(const Order& order, Restic& restic) {
   SHOAL_ASSIGN(const bool exists, restic.repository_exists());
   if (!exists) return VolumeSnapshots();
   SHOAL_ASSIGN(const auto output, restic.run({"snapshots", "--json"}));
-  return parse_snapshots(output);
+  SHOAL_ASSIGN(auto snapshots, parse_snapshots(output));
+  return in_recorded_order(std::move(snapshots), order);
 }
 
-Result<std::string> choose_group(Restic& restic) {
+Result<std::string> choose_group(const Order& order, Restic& restic) {
   struct statx facts{};
   if (statx(AT_FDCWD, "data", 0, STATX_INO | STATX_BTIME, &facts) != 0) return file_status("data");
   std::error_code error;
   const bool is_empty = std::filesystem::is_empty("data", error);
-  SHOAL_ASSIGN(const auto earlier, is_empty ? snapshots_in(restic) : VolumeSnapshots());
+  SHOAL_ASSIGN(const auto earlier, is_empty ? snapshots_in(order, restic) : VolumeSnapshots());
   return group_of(fmt::format("folder-{}-{}", facts.stx_ino, facts.stx_btime.tv_sec), is_empty,
                   earlier);
 }
@@ -58,46 +59,83 @@ Result<int64_t> bytes_in(Restic& restic, const std::string& snapshot) {
   return json::integer_at(json::parse_or_null(stats), "total_size");
 }
 
-// Returns the beginning of its id.
-Result<std::string> take_snapshot(const Order& order, Restic& restic) {
-  SHOAL_ASSIGN(const auto group, choose_group(restic));
-  std::vector<std::string> words{"backup", "--quiet=false", "--cleanup-cache", "--host=" + group,
-                                 "data"};
-  if (order.ticket.volume.empty()) words.push_back("--exclude=*.part");
-  SHOAL_ASSIGN(const auto run, restic.attempt(words));
-  const std::string id = saved_snapshot(run.output);
-  if (id.empty()) return failure_of("backup", run);
-  if (run.exit_code == 0 || (run.exit_code == exit_incomplete && only_vanished_files(run.errors)))
-    return id;
-  SHOAL_TRY(restic.run({"forget", id}));  // a restore would choose it
-  return failure_of("backup", run);
+// The snapshot gets the time of the broker, not that of this node.
+Result<ResticRun> run_backup(const Order& order, Restic& restic, const FolderSurvey& survey) {
+  SHOAL_ASSIGN(const auto group, choose_group(order, restic));
+  const std::string time = api::Time::from_unix_s(order.ticket.began_s).to_string();
+  std::vector<std::string> words{
+      "backup",
+      "--quiet=false",
+      "--cleanup-cache",
+      "--host=" + group,
+      fmt::format("--time={} {}", time.substr(0, 10), time.substr(11, 8)),
+      fmt::format("--tag={}{}", attempt_tag, order.ticket.attempt)};
+  std::error_code error;
+  const uint64_t free_bytes = std::filesystem::space("data", error).available;
+  if (order.ticket.volume.empty())
+    words.push_back("--exclude=*.part");
+  else if (needs_archive(survey.hole_bytes, survey.used_bytes, free_bytes))
+    return save_archive(restic, words);
+  words.push_back("data");
+  return restic.attempt(words);
+}
+
+// The result has the beginning of the new snapshot's id, and whether files have changed.
+Result<OrderResult> take_snapshot(const Order& order, Restic& restic) {
+  std::optional<CephSnapshot> instant;
+  if (order.is_replicated) {
+    SHOAL_ASSIGN(instant, CephSnapshot::take(order));
+  }
+  SHOAL_TRY(mount_confined(instant ? instant->folder() : order.folder, "data", MS_RDONLY));
+  const FolderSurvey before = survey_folder("data");
+  const auto run = run_backup(order, restic, before);
+  Status status = instant ? instant->release() : Status();
+  if (!run.ok()) return status.ok() ? run.status() : status;
+  OrderResult result{.id = saved_snapshot(run->output)};
+  const bool is_complete = run->exit_code == 0 || (!instant && run->exit_code == exit_incomplete &&
+                                                   only_vanished_files(run->errors));
+  if (status.ok() && (result.id.empty() || !is_complete))
+    status = failure_of("restic backup", *run);
+  // A restored cluster could choose the incomplete snapshot.
+  if (!status.ok() && !result.id.empty()) SHOAL_TRY(restic.run({"forget", result.id}));
+  SHOAL_TRY(status);
+  if (!instant && !order.ticket.volume.empty())
+    result.changed = !before.fingerprint || before.fingerprint != survey_folder("data").fingerprint;
+  return result;
+}
+
+// Completes the id in the result, and lists the earlier snapshots that stay.
+Status apply_retention(const Order& order, Restic& restic, OrderResult& result) {
+  SHOAL_ASSIGN(auto snapshots, snapshots_in(order, restic));
+  const auto found = std::ranges::find_if(
+      snapshots, [&](const VolumeSnapshot& each) { return each.id.starts_with(result.id); });
+  if (found == snapshots.end())
+    return {Code::internal, "the bucket has not kept the new backup; check its server"};
+  const VolumeSnapshot newest = *found;
+  snapshots.erase(found);
+  result.id = newest.id;
+  auto expired = expired_snapshots(snapshots, order, newest.group);
+  for (const auto& each : snapshots)
+    if (!std::ranges::count(expired, each.id)) result.snapshots.push_back(each.time_s);
+  if (expired.empty()) return {};
+  expired.insert(expired.begin(), "forget");
+  return restic.run(expired).status();
 }
 
 // Old snapshots are deleted only after the check has found all parts of the new one.
-Result<OrderResult> save_folder(const Order& order, Restic& restic, const AskNode& ask) {
+Result<OrderResult> save_folder(const Order& order, Restic& restic) {
   if (access(order.folder.c_str(), F_OK) != 0)
     return Status(Code::not_found,
                   "the folder " + order.folder +
                       " does not exist; mount its disk, or run `shoal volume restore`");
-  SHOAL_TRY(mount_confined(order.folder, "data", MS_RDONLY));
   SHOAL_ASSIGN(const bool exists, restic.repository_exists());
   if (!exists) SHOAL_TRY(restic.create_repository());
-  if (!order.command.words.empty()) SHOAL_TRY(ask(json::Members{{"ask", "command"}}));
-  SHOAL_ASSIGN(const auto id, take_snapshot(order, restic));
+  SHOAL_ASSIGN(auto result, take_snapshot(order, restic));
   const auto subset = fmt::format("--read-data-subset={}/{}", order.read_part, check_parts);
   SHOAL_TRY(restic.run({"check", order.read_part ? subset : "--with-cache"}));
-  SHOAL_TRY(restic.run({"forget", "--group-by=host",
-                        fmt::format("--keep-last={}", order.retention.newest),
-                        fmt::format("--keep-daily={}", order.retention.days)}));
+  SHOAL_TRY(apply_retention(order, restic, result));
   if (order.read_part && exists) SHOAL_TRY(restic.run({"prune"}));
-  SHOAL_ASSIGN(const auto snapshots, snapshots_in(restic));
-  OrderResult result{"the bucket has not kept the new backup; check the clock of the node"};
-  for (const auto& each : snapshots) {
-    result.snapshots.push_back(each.time_s);
-    if (each.id.starts_with(id)) result.error.clear();
-  }
-  if (!result.error.empty()) return result;
-  SHOAL_ASSIGN(result.bytes, bytes_in(restic, id));
+  SHOAL_ASSIGN(result.bytes, bytes_in(restic, result.id));
   return result;
 }
 
@@ -129,7 +167,7 @@ Status move_in(const std::string& from, const std::filesystem::path& to, int ope
 Result<OrderResult> restore_folder(const Order& order, Restic& restic) {
   if (access(order.folder.c_str(), F_OK) == 0)
     return OrderResult{.error = "the folder " + order.folder + " exists", .folder_exists = true};
-  SHOAL_ASSIGN(const auto snapshots, snapshots_in(restic));
+  SHOAL_ASSIGN(const auto snapshots, snapshots_in(order, restic));
   SHOAL_ASSIGN(const auto chosen, choose_snapshot(snapshots, order.at_s));
   SHOAL_ASSIGN(const int64_t bytes, bytes_in(restic, chosen.id));
   std::error_code error;
@@ -137,18 +175,23 @@ Result<OrderResult> restore_folder(const Order& order, Restic& restic) {
       int64_t(std::filesystem::space(staging_parent(order), error).available) - order.free_min)
     return Status(
         Code::too_large,
-        fmt::format("{}: the files need {} MiB, and {} MiB must stay free",
-                    order.is_replicated ? "the volume is too small" : "the node's disk is too full",
-                    bytes >> 20, order.free_min >> 20));
+        order.is_replicated
+            ? fmt::format("the volume is too small: the files need {} MiB; restore them to a new "
+                          "claim with a larger --size",
+                          bytes >> 20)
+            : fmt::format(
+                  "the node's disk is too full: the files need {} MiB, and {} MiB must stay free",
+                  bytes >> 20, order.free_min >> 20));
   SHOAL_TRY(open_staging(order));
-  SHOAL_TRY(restic.run({"restore", "--target=target", chosen.id}));
+  SHOAL_TRY(chosen.is_archive ? restore_archive(restic, chosen.id)
+                              : restic.run({"restore", "--target=target", chosen.id}).status());
   SHOAL_TRY(move_in(staging_folder(staging_parent(order)) + "/data", order.folder, O_DIRECTORY));
-  return OrderResult{.snapshots = {chosen.time_s}, .bytes = bytes};
+  return OrderResult{.snapshots = {chosen.time_s}, .bytes = bytes, .changed = chosen.changed};
 }
 
 // The state of the cluster may be older than the newest snapshot, so older ones are searched too.
 Result<OrderResult> restore_blobs(const Order& order, Restic& restic) {
-  SHOAL_ASSIGN(const auto snapshots, snapshots_in(restic));
+  SHOAL_ASSIGN(const auto snapshots, snapshots_in(order, restic));
   SHOAL_TRY(open_staging(order));
   auto missing = order.files;
   for (size_t age = 0; age < std::min(snapshots.size(), searched_snapshots_max) && !missing.empty();
@@ -172,8 +215,10 @@ Result<OrderResult> restore_blobs(const Order& order, Restic& restic) {
 Result<OrderResult> attempt_order(const Order& order, const AskNode& ask) {
   mkdir(order.work.c_str(), 0700);
   if (chdir(order.work.c_str()) != 0) return file_status(order.work);
+  if (unshare(CLONE_NEWNS) != 0 || mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0)
+    return file_status("cannot create a mount namespace");
   SHOAL_ASSIGN(auto restic, Restic::open(order, ask));
-  if (!order.ticket.restores) return save_folder(order, restic, ask);
+  if (!order.ticket.restores) return save_folder(order, restic);
   return order.ticket.volume.empty() ? restore_blobs(order, restic) : restore_folder(order, restic);
 }
 
@@ -191,10 +236,13 @@ Result<OrderResult> attempt_while_attached(const Order& order, const AskNode& as
     std::filesystem::remove_all(staging_parent(order), error);
     mkdirat(root.get(), ".restic", 0700);
   }
+  const auto check_writer = [&]() -> Status {
+    if (futimens(root.get(), nullptr) == 0 && fsync(root.get()) == 0) return {};
+    return file_status("the node can no longer write to the volume");
+  };
+  SHOAL_TRY(check_writer());
   return attempt_order(order, [&](const json::Value& question) -> Result<std::string> {
-    if (json::text_at(question, "method", "GET") != "GET" &&
-        (futimens(root.get(), nullptr) != 0 || fsync(root.get()) != 0))
-      return file_status("the node can no longer write to the volume");
+    if (json::text_at(question, "method", "GET") != "GET") SHOAL_TRY(check_writer());
     return ask(question);
   });
 }

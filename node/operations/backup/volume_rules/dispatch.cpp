@@ -6,8 +6,8 @@
 
 #include "actors/cluster/backup/rules/schedule.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
-#include "actors/controllers/persistent_volume/volume_claims.hpp"
 #include "actors/controllers/replicated/writer.hpp"
+#include "node/operations/backup/volume_rules/claim.hpp"
 #include "node/operations/backup/volume_rules/signed_url.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
@@ -18,7 +18,9 @@ namespace shoal::backup {
 namespace {
 
 constexpr int64_t read_every_s = 86400;
-constexpr int idle_attachments_max = 3;  // each has a client of Ceph, which needs memory
+// The idle volumes of the cluster that are attached for a backup. Each has a client of Ceph, which
+// needs memory. They have no pod and so no command. It takes two namespaces to fill the places.
+constexpr int idle_attachments_max = 3, idle_attachments_of_namespace_max = 2;
 constexpr std::string_view restic_folders[] = {"data", "index", "keys", "snapshots"};
 
 const std::string* restore_request(const core::PersistentVolume& volume) {
@@ -73,19 +75,25 @@ std::string id_of(const Situation& situation, const Source& source) {
 
 std::optional<Source> own_source(const Situation& situation, const Ticket& ticket) {
   if (ticket.volume.empty()) return situation.is_self ? std::optional(Source()) : std::nullopt;
-  return held_source(situation.view, situation.node, ticket);
+  const auto source = held_source(situation.view, situation.node, ticket);
+  return source && !is_being_deleted(situation.view, *source->claim) ? source : std::nullopt;
 }
 
-Repository described(Repository repository, const Source& source) {
-  if (!source.volume) return repository;
-  const auto& spec = source.volume->spec;
-  if (source.is_replicated) repository.node = any_node;
-  repository.claim = full_name(*source.claim);
-  repository.claim_uid = source.claim->metadata.uid;
-  repository.size = controllers::storage_in(spec.capacity).to_string();
-  repository.storage_class = spec.storageClassName;
-  if (!spec.accessModes.empty()) repository.access_mode = spec.accessModes.front();
-  repository.reclaim_policy = spec.persistentVolumeReclaimPolicy;
+bool wants_backups(const objects::View& view, const Source& source) {
+  return !is_excluded(*source.claim) && !is_being_deleted(view, *source.claim);
+}
+
+int64_t cluster_epoch_in(const objects::View& view) {
+  return int64_t(view.snapshot().cluster_epoch().value);
+}
+
+// Makes this the repository that was used last for the source.
+Repository described(const objects::View& view, Repository repository, const Source& source) {
+  if (source.volume) describe_claim(repository, source);
+  repository.cluster_epoch = cluster_epoch_in(view);
+  for (const auto& other : all_repositories(view))
+    if (other.claim == repository.claim && other.id != repository.id)
+      repository.rank = std::max(repository.rank, other.rank + 1);
   return repository;
 }
 
@@ -95,7 +103,7 @@ objects::Operation new_repository(const Situation& situation, const Source& sour
                         .salt = salt,
                         .node = situation.node,
                         .created_s = situation.now_s};
-  return objects::create_of(config_map_of(situation.view, described(made, source)));
+  return objects::create_of(config_map_of(situation.view, described(situation.view, made, source)));
 }
 
 bool asks_for_attachment(const Source& source) {
@@ -105,18 +113,25 @@ bool asks_for_attachment(const Source& source) {
 // Any replica asks the controller to attach the idle volume that has waited longest for a backup.
 std::optional<objects::Operation> request_for_attachment(const Situation& situation,
                                                          const std::string& salt) {
-  std::map<int64_t, Source> due;
-  int attached = 0;
+  std::multimap<int64_t, Source> due;
+  std::vector<std::string> attached;  // the namespace of each
   for (const Source& source : sources_of_node(situation.view, any_node, false)) {
     const auto& status = source.data->status;
-    attached += asks_for_attachment(source) && status.problem.empty();
-    if (asks_for_attachment(source) || !status.writer.phase.empty() || is_excluded(*source.claim))
+    if (asks_for_attachment(source) && status.problem.empty())
+      attached.push_back(source.claim->metadata.namespace_);
+    if (asks_for_attachment(source) || !status.writer.phase.empty() ||
+        !wants_backups(situation.view, source))
       continue;
     const auto found = find_repository(situation.view, id_of(situation, source));
     if (!found) return new_repository(situation, source, salt);
-    if (is_due(*found, situation.settings, situation.now_s)) due[found->attempted_s] = source;
+    if (is_due(*found, situation.settings, situation.now_s))
+      due.emplace(found->attempted_s, source);
   }
-  if (due.empty() || attached >= idle_attachments_max) return std::nullopt;
+  std::erase_if(due, [&](const auto& each) {
+    return std::ranges::count(attached, each.second.claim->metadata.namespace_) >=
+           idle_attachments_of_namespace_max;
+  });
+  if (due.empty() || std::ssize(attached) >= idle_attachments_max) return std::nullopt;
   core::PersistentVolume volume = *due.begin()->second.volume;
   volume.metadata.annotations[replicated::backup_due_annotation] = "true";
   return objects::update_of(std::move(volume));
@@ -128,7 +143,8 @@ std::optional<objects::Operation> end_of_attachment(const Situation& situation,
   for (const Source& source : sources) {
     if (!asks_for_attachment(source)) continue;
     const auto found = find_repository(situation.view, id_of(situation, source));
-    if (found && is_due(*found, situation.settings, situation.now_s) && !is_excluded(*source.claim))
+    if (found && is_due(*found, situation.settings, situation.now_s) &&
+        wants_backups(situation.view, source))
       continue;
     core::PersistentVolume volume = *source.volume;
     volume.metadata.annotations.erase(replicated::backup_due_annotation);
@@ -142,6 +158,7 @@ void set_source(Order& order, const Source& source) {
   order.ticket.epoch = source.epoch();
   order.folder = source.folder;
   order.is_replicated = source.is_replicated;
+  order.namespace_ = source.claim->metadata.namespace_;
 }
 
 // Data never leaves its namespace.
@@ -162,34 +179,34 @@ std::optional<Repository> permitted_repository(const Situation& situation, const
   return found && found->id == ticket.repository ? found : std::nullopt;
 }
 
-bool mounts_claim(const core::Pod& pod, const core::Container& container,
-                  const std::string& claim) {
-  return std::ranges::any_of(pod.spec.volumes, [&](const core::Volume& volume) {
-    return controllers::claim_of(pod, volume) == claim &&
-           std::ranges::count(container.volumeMounts, volume.name, &core::VolumeMount::name) > 0;
-  });
-}
-
-PodCommand command_before(const objects::View& view, const Source& source) {
-  const auto& claim = source.claim->metadata;
-  for (const auto& pod : view.by_index<core::Pod>("node", source.node)) {
-    const std::string* text = pod->metadata.annotations.get(command_annotation);
-    if (!text || pod->metadata.namespace_ != claim.namespace_) continue;
-    const auto& containers = pod->spec.containers;
-    const auto first = std::ranges::find_if(
-        containers, [&](const auto& each) { return mounts_claim(*pod, each, claim.name); });
-    auto words = json::texts_at(json::parse_or_null(*text), {});
-    if (words.empty()) words = {"sh", "-c", *text};
-    for (const auto& status : pod->status.containerStatuses)
-      if (first != containers.end() && status.name == first->name && status.state.running)
-        return {pod->metadata.name, pod->metadata.uid, status.name, status.restartCount, words};
-  }
-  return {};
+Status not_permitted(const Situation& situation) {
+  return {Code::forbidden, "the repository is not, or no longer, for " + situation.node};
 }
 
 // A time in the future counts as long ago, so that a wrong clock cannot stop the backups.
 bool has_passed(int64_t duration_s, int64_t since_s, int64_t now_s) {
   return std::abs(now_s - since_s) >= duration_s;
+}
+
+// Returns nothing if the backup must wait.
+std::optional<Order> backup_order(const Situation& situation, const Source& source,
+                                  const Repository& repository, const Busy& busy) {
+  Order order = order_for(situation, repository);
+  if (source.volume) set_source(order, source);
+  if (std::ranges::count(busy.volumes, order.ticket.volume) ||
+      std::ranges::count(busy.namespaces, order.namespace_))
+    return std::nullopt;
+  // A part with damage is read again by each attempt, so the error stays.
+  if (has_passed(read_every_s, repository.read_s, situation.now_s))
+    order.read_part = repository.reads % check_parts + 1;
+  if (!source.volume) return order;
+  const auto command = command_before(situation.view, source, repository);
+  if (!command || std::ranges::count(busy.pods, command->pod_uid)) return std::nullopt;
+  order.command = *command;
+  const auto pool = situation.view.get<replicated::StoragePool>("", replicated::pool_name);
+  if (pool && source.is_replicated)
+    for (const auto& monitor : pool->status.monitors) order.monitors.push_back(monitor.address);
+  return order;
 }
 
 objects::Operation end_restore(core::PersistentVolume volume, const OrderResult& result) {
@@ -200,6 +217,11 @@ objects::Operation end_restore(core::PersistentVolume volume, const OrderResult&
 
 Repository after_backup(Repository next, const Ticket& ticket, const OrderResult& result,
                         int64_t now_s) {
+  // The ticket has passed through the node, which may have changed its time.
+  const int64_t began_s =
+      std::min(std::max({ticket.began_s, next.created_s, next.attempted_s}), now_s);
+  next.activity.clear();
+  next.command_unfinished = result.command_failed;
   ++next.attempts;
   next.attempted_s = now_s;
   if (ticket.request == next.request) next.served = next.request;
@@ -207,8 +229,13 @@ Repository after_backup(Repository next, const Ticket& ticket, const OrderResult
   next.failures = result.error.empty() ? 0 : next.failures + 1;
   if (!result.error.empty()) return next;
   next.bucket = ticket.bucket;
-  next.good_s = std::clamp<int64_t>(ticket.began_s, 1, now_s);
-  next.good = result;
+  next.good_s = began_s;
+  next.bytes = result.bytes;
+  std::erase_if(next.backups, [&](const GoodBackup& each) {
+    return !std::ranges::count(result.snapshots, each.time_s);
+  });
+  if (next.backups.size() >= snapshots_listed_max) next.backups.erase(next.backups.begin());
+  next.backups.push_back({result.id, began_s, result.changed});
   if (next.claim.empty()) next.images = ticket.images;
   if (has_passed(read_every_s, next.read_s, next.good_s)) {
     ++next.reads;
@@ -259,39 +286,34 @@ Order order_for(const Situation& situation, const Repository& repository) {
                   .request = repository.request,
                   .attempt = repository.attempts,
                   .began_s = situation.now_s};
+  order.recorded = repository.backups;
+  order.record_is_outdated = repository.cluster_epoch != cluster_epoch_in(situation.view);
   return order;
 }
 
 Dispatch next_backup(const Situation& situation, std::vector<std::string> images,
-                     const std::string& salt) {
+                     const std::string& salt, const Busy& busy) {
   auto sources = sources_of_node(situation.view, situation.node, false);
   Dispatch next{.write = end_of_attachment(situation, sources)};
   if (!next.write && situation.is_self) next.write = request_for_attachment(situation, salt);
-  std::erase_if(sources, [](const Source& each) { return is_excluded(*each.claim); });
+  std::erase_if(sources, [&](const Source& each) { return !wants_backups(situation.view, each); });
   if (!images.empty()) sources.emplace_back();
-  std::optional<std::pair<Source, Repository>> chosen;  // the one that has waited longest
+  int64_t chosen_s = INT64_MAX;  // the last attempt of the one that has waited longest
   for (const Source& source : sources) {
     const auto found = find_repository(situation.view, id_of(situation, source));
     if (!found) {
       if (!next.write) next.write = new_repository(situation, source, salt);
       continue;
     }
-    if (is_due(*found, situation.settings, situation.now_s) &&
-        (!chosen || found->attempted_s < chosen->second.attempted_s))
-      chosen.emplace(source, *found);
+    if (!is_due(*found, situation.settings, situation.now_s) || found->attempted_s >= chosen_s)
+      continue;
+    if (auto order = backup_order(situation, source, *found, busy)) {
+      next.order = std::move(order);
+      chosen_s = found->attempted_s;
+    }
   }
-  if (!chosen) return next;
-  const auto& [source, repository] = *chosen;
-  Order& order = next.order.emplace(order_for(situation, repository));
-  // A part with damage is read again by each attempt, so the error stays.
-  if (has_passed(read_every_s, repository.read_s, situation.now_s))
-    order.read_part = repository.reads % check_parts + 1;
-  if (source.volume) {
-    set_source(order, source);
-    order.command = command_before(situation.view, source);
-  } else {
-    order.ticket.images = std::move(images);
-  }
+  if (next.order && next.order->ticket.volume.empty())
+    next.order->ticket.images = std::move(images);
   return next;
 }
 
@@ -299,6 +321,8 @@ Dispatch next_restore(const Situation& situation) {
   const auto sources = sources_of_node(situation.view, situation.node, true);
   if (sources.empty()) return {};
   const Source& source = sources.front();
+  if (is_being_deleted(situation.view, *source.claim))
+    return {.write = end_restore(*source.volume, {"the claim is being deleted"})};
   const std::string& request = *restore_request(*source.volume);
   const auto repository = repository_to_restore(situation.view, source);
   const auto at_s = parse_integer<int64_t>(split_at(request, ' ').back());
@@ -310,6 +334,29 @@ Dispatch next_restore(const Situation& situation) {
   order.ticket.request = request;
   order.at_s = *at_s;
   return {.order = std::move(order)};
+}
+
+Result<std::vector<objects::Operation>> record_activity(const Situation& situation,
+                                                        const Ticket& ticket,
+                                                        const std::string& doing) {
+  auto next = permitted_repository(situation, ticket);
+  if (!next) return not_permitted(situation);
+  if (doing != activity::command && doing != activity::waiting && doing != activity::saving)
+    return Status(Code::bad_request, "the broker does not know this activity");
+  std::vector<objects::Operation> writes;
+  const int64_t now_s = situation.now_s;
+  const bool is_new = next->activity != doing;
+  // These conditions also bound the writes that a worker can cause.
+  if (ticket.restores || ticket.attempt != next->attempts ||
+      !is_due(*next, situation.settings, now_s) ||
+      !has_passed(is_new ? 1 : alive_every_s, next->alive_s, now_s))
+    return writes;
+  if (is_new) next->activity_s = now_s;
+  next->activity = doing;
+  next->alive_s = now_s;
+  next->command_unfinished = doing == activity::command;
+  writes.push_back(objects::update_of(config_map_of(situation.view, *next)));
+  return writes;
 }
 
 std::vector<objects::Operation> record_result(const Situation& situation, const Ticket& ticket,
@@ -324,7 +371,8 @@ std::vector<objects::Operation> record_result(const Situation& situation, const 
   if (!ticket.restores) {
     if (ticket.attempt == repository->attempts &&
         is_due(*repository, situation.settings, situation.now_s))
-      store(after_backup(described(*repository, source), ticket, result, situation.now_s));
+      store(after_backup(described(situation.view, *repository, source), ticket, result,
+                         situation.now_s));
   } else if (source.volume && *restore_request(*source.volume) == ticket.request) {
     writes.push_back(end_restore(*source.volume, result));
     // Its backups have failed while the folder was missing.
@@ -340,8 +388,7 @@ std::vector<objects::Operation> record_result(const Situation& situation, const 
 Result<std::string> grant(const Situation& situation, const Ticket& ticket,
                           const FileRequest& request) {
   const auto repository = permitted_repository(situation, ticket);
-  if (!repository)
-    return Status(Code::forbidden, "the repository is not, or no longer, for " + situation.node);
+  if (!repository) return not_permitted(situation);
   const auto path = stored_path(request.path);
   const bool lists = request.path.ends_with('/');
   const bool writes = request.method == "PUT" || request.method == "DELETE";

@@ -27,7 +27,7 @@ struct Dispatch {
 };
 // `images` are the marks of those that the node has. `salt` is for a new repository.
 Dispatch next_backup(const Situation& situation, std::vector<std::string> images,
-                     const std::string& salt);
+                     const std::string& salt, const Busy& busy = {});
 Dispatch next_restore(const Situation& situation);
 Order order_for(const Situation& situation, const Repository& repository);
 
@@ -37,6 +37,11 @@ bool has_volume_work(const objects::View& view, const std::string& node, bool re
 std::optional<Source> held_source(const objects::View& view, const std::string& node,
                                   const Ticket& ticket);
 
+// A node reports its activity every few seconds. Returns the writes that record it, if any. The
+// error `forbidden` means that the node must stop, such as after the deletion of the claim.
+Result<std::vector<objects::Operation>> record_activity(const Situation& situation,
+                                                        const Ticket& ticket,
+                                                        const std::string& doing);
 // Returns the writes that record a result; none if they have happened or the order is outdated.
 std::vector<objects::Operation> record_result(const Situation& situation, const Ticket& ticket,
                                               const OrderResult& result);

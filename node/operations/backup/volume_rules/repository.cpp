@@ -22,7 +22,9 @@ constexpr std::pair<const char*, std::string Repository::*> text_entries[] = {
     {"claim-uid", &Repository::claim_uid},
     {"size", &Repository::size},
     {"class", &Repository::storage_class},
-    {"access-mode", &Repository::access_mode},
+    {"access-mode", &Repository::access_modes},
+    {"claim-metadata", &Repository::claim_metadata},
+    {"activity", &Repository::activity},
     {"reclaim-policy", &Repository::reclaim_policy},
     {"request", &Repository::request},
     {"served", &Repository::served},
@@ -30,6 +32,11 @@ constexpr std::pair<const char*, std::string Repository::*> text_entries[] = {
     {"bucket", &Repository::bucket}};
 constexpr std::pair<const char*, int64_t Repository::*> number_entries[] = {
     {"created", &Repository::created_s},
+    {"rank", &Repository::rank},
+    {"cluster-epoch", &Repository::cluster_epoch},
+    {"command-unfinished", &Repository::command_unfinished},
+    {"activity-began", &Repository::activity_s},
+    {"alive", &Repository::alive_s},
     {"attempts", &Repository::attempts},
     {"attempted", &Repository::attempted_s},
     {"failures", &Repository::failures},
@@ -46,7 +53,8 @@ Repository repository_in(const core::ConfigMap& map) {
   for (const auto& [name, field] : number_entries)
     repository.*field = parse_integer<int64_t>(entry(name)).value_or(0);
   const json::Value content = json::parse_or_null(entry("content"));
-  repository.good = result_in(content);
+  repository.backups = good_backups_in(json::list_at(content, "snapshots"));
+  repository.bytes = json::integer_at(content, "bytes");
   repository.images = json::texts_at(content, {"images"});
   return repository;
 }
@@ -54,13 +62,15 @@ Repository repository_in(const core::ConfigMap& map) {
 // By the uid of the claim, or by the node of the images.
 std::map<std::string, Coverage> known_coverage(const objects::View& view,
                                                const std::string& bucket) {
-  const auto used_s = [](const Repository& it) { return std::max(it.created_s, it.attempted_s); };
   std::map<std::string, Coverage> known;
   for (const auto& each : all_repositories(view)) {
     Coverage& coverage = known[each.claim.empty() ? "node/" + each.node : each.claim_uid];
-    if (!coverage.current || used_s(each) > used_s(*coverage.current)) coverage.current = each;
-    if (each.bucket == bucket && each.good_s > (coverage.best ? coverage.best->good_s : 0))
-      coverage.best = each;
+    const auto follows = [&](const std::optional<Repository>& other) {
+      return !other ||
+             std::pair(each.rank, each.created_s) > std::pair(other->rank, other->created_s);
+    };
+    if (follows(coverage.current)) coverage.current = each;
+    if (each.bucket == bucket && each.good_s > 0 && follows(coverage.best)) coverage.best = each;
   }
   return known;
 }
@@ -81,9 +91,9 @@ core::ConfigMap config_map_of(const objects::View& view, const Repository& repos
   for (const auto& [name, field] : text_entries) map.data[name] = repository.*field;
   for (const auto& [name, field] : number_entries)
     map.data[name] = std::to_string(repository.*field);
-  json::Value content = json_of(repository.good);
-  content.set("images", json_list(repository.images));
-  map.data["content"] = json::print(content);
+  map.data["content"] = json::print(json::Members{{"snapshots", json_of(repository.backups)},
+                                                  {"bytes", repository.bytes},
+                                                  {"images", json_list(repository.images)}});
   return map;
 }
 
@@ -125,6 +135,12 @@ bool is_excluded(const core::PersistentVolumeClaim& claim) {
   return std::ranges::count(claim.metadata.ownerReferences, "Pod", &meta::OwnerReference::kind) > 0;
 }
 
+bool is_being_deleted(const objects::View& view, const core::PersistentVolumeClaim& claim) {
+  const auto home = view.get<core::Namespace>("", claim.metadata.namespace_);
+  return !claim.metadata.deletionTimestamp.is_zero() ||
+         (home && !home->metadata.deletionTimestamp.is_zero());
+}
+
 std::string full_name(const core::PersistentVolumeClaim& claim) {
   return claim.metadata.namespace_ + "/" + claim.metadata.name;
 }
@@ -137,10 +153,13 @@ std::vector<Coverage> coverage_of_claims(const objects::View& view, const std::s
     Coverage& coverage = all.emplace_back(std::move(known[claim->metadata.uid]));
     coverage.claim = full_name(*claim);
     coverage.excluded = is_excluded(*claim);
+    coverage.is_being_deleted = is_being_deleted(view, *claim);
     const auto source = source_of(view, claim->spec.volumeName);
     if (!source || source->claim->metadata.uid != claim->metadata.uid) continue;
     coverage.node = source->is_replicated ? any_node : source->node;
     coverage.is_lost = source->is_replicated && !source->data;
+    coverage.is_being_restored = source->volume->metadata.annotations.contains(restore_annotation);
+    coverage.size = controllers::storage_in(source->volume->spec.capacity).to_string();
   }
   return all;
 }

@@ -27,6 +27,7 @@ class VolumeDispatch : public testing::Test {
     given(fmt::format(R"(kind: PersistentVolumeClaim
 metadata: {{namespace: {0}, name: {1}, uid: claim-{1}}}
 spec: {{volumeName: {1}}}
+status: {{phase: Bound}}
 ---
 kind: PersistentVolume
 metadata: {{name: {1}, annotations: {{shoal.dev/folder-created: "true", {3}}}}}
@@ -44,6 +45,16 @@ spec:
   std::optional<Order> order_of(const char* node, int64_t now_s = noon_s) {
     if (const auto write = next_backup(at(node), {}, "salt").write) store(*write);
     return next_backup(at(node, now_s), {}, "salt").order;
+  }
+  void put_pod(const char* phase, const char* state) {
+    given(fmt::format(R"(kind: Pod
+metadata: {{name: p, uid: p, annotations: {{shoal.dev/backup-command: dump}}}}
+spec:
+  nodeName: w1
+  containers: [{{name: c, image: i, volumeMounts: [{{name: v, mountPath: /v}}]}}]
+  volumes: [{{name: v, persistentVolumeClaim: {{claimName: a}}}}]
+status: {{phase: {}, containerStatuses: [{{name: c, state: {{{}: {{}}}}}}]}})",
+                      phase, state));
   }
   bool may(const char* node, const Ticket& ticket, const char* method,
            const std::string& path = "config") {
@@ -115,6 +126,59 @@ TEST_F(VolumeDispatch, annotations_exclude_and_include_claims) {
     given("kind: PersistentVolumeClaim\nmetadata: {name: a, uid: claim-a, " + metadata + "}");
     EXPECT_EQ(order_of("w1").has_value(), saved) << metadata;
   }
+}
+
+TEST_F(VolumeDispatch, a_command_that_is_skipped_or_unfinished_prevents_the_backup) {
+  put_pod("Pending", "waiting");
+  EXPECT_FALSE(order_of("w1"));
+  put_pod("Running", "waiting");
+  EXPECT_NE(order_of("w1").value().command.obstacle, "");
+  put_pod("Succeeded", "terminated");
+  EXPECT_EQ(order_of("w1").value().command.obstacle, "");
+  put_pod("Running", "running");
+  const Order order = order_of("w1").value();
+  EXPECT_EQ(order.command.words.at(2), "dump");
+  store(record_activity(at("w1"), order.ticket, activity::command)->at(0));
+  EXPECT_TRUE(record_activity(at("w1", noon_s + 59), order.ticket, activity::command)->empty());
+  put_pod("Failed", "terminated");
+  EXPECT_NE(order_of("w1").value().command.obstacle, "");
+}
+
+TEST_F(VolumeDispatch, a_busy_node_gets_the_orders_of_other_claims) {
+  put_pod("Running", "running");
+  order_of("w1");
+  put_volume("kube-system", "b", "w1");
+  EXPECT_EQ(order_of("w1").value().ticket.volume, "a");
+  for (const Busy& busy :
+       {Busy{.volumes = {"a"}}, Busy{.pods = {"p"}}, Busy{.namespaces = {"default"}}})
+    EXPECT_EQ(next_backup(at("w1"), {}, "", busy_in(json_of(busy))).order.value().ticket.volume,
+              "b");
+}
+
+TEST_F(VolumeDispatch, an_order_ends_with_its_claim_or_namespace) {
+  const std::pair<const char*, std::string> cases[] = {
+      {"w1", "kind: PersistentVolumeClaim\nmetadata: {name: a, uid: claim-a"},
+      {"w2", "kind: Namespace\nmetadata: {name: kube-system"}};
+  for (const auto& [node, object] : cases) {
+    const Ticket ticket = order_of(node).value().ticket;
+    EXPECT_TRUE(record_activity(at(node), ticket, activity::saving).ok());
+    given(object + ", deletionTimestamp: '2026-01-01T00:00:00Z'}");
+    EXPECT_EQ(record_activity(at(node), ticket, activity::saving).status().code(), Code::forbidden);
+    EXPECT_FALSE(order_of(node));
+  }
+}
+
+TEST_F(VolumeDispatch, no_clock_decides_which_backup_is_the_newest) {
+  constexpr int64_t year_2100_s = 4102444800;
+  store(record_result(at("w1", year_2100_s), order_of("w1", year_2100_s).value().ticket, {}).at(0));
+  series_ = "second";
+  Ticket forged = order_of("w1").value().ticket;
+  forged.began_s = year_2100_s;
+  store(record_result(at("w1"), forged, {.snapshots = {year_2100_s}}).at(0));
+  const Repository best = coverage_of_claims(at("w1").view, forged.bucket).at(0).best.value();
+  EXPECT_EQ(best.id, forged.repository);
+  ASSERT_EQ(best.backups.size(), 1u);
+  EXPECT_EQ(best.backups[0].time_s, noon_s);
 }
 
 // The claim default/a has a replicated volume.
@@ -213,6 +277,33 @@ TEST(VolumeSnapshots, are_chosen_by_time_and_grouped_by_folder) {
   EXPECT_EQ(*group_of("old", true, all), "empty");
   EXPECT_EQ(*group_of("new", true, {}), "empty");
   EXPECT_FALSE(group_of("new", true, all).ok());
+}
+
+TEST(VolumeSnapshots, follow_the_record_unless_the_bucket_is_ahead_of_it) {
+  const VolumeSnapshots all{
+      {"ahead", 9000, "g", 0}, {"good", 20, "g", 1}, {"unchecked", 30, "g", 2}};
+  Order order{.recorded = {{"ahead", 10}, {"good", 20}}};
+  const auto chosen = [&](int64_t at_s) {
+    return choose_snapshot(in_recorded_order(all, order), at_s)->id;
+  };
+  EXPECT_EQ(chosen(0), "good");
+  EXPECT_EQ(chosen(9999), "good");
+  EXPECT_EQ(chosen(19), "ahead");
+  order.record_is_outdated = true;
+  EXPECT_EQ(chosen(0), "unchecked");
+  order = {.recorded = {{"ahead", 10}, {"replaced", 20}}};
+  EXPECT_EQ(chosen(0), "unchecked");
+}
+
+TEST(VolumeSnapshots, expire_by_their_order_within_each_group) {
+  const int64_t yesterday_s = noon_s - 86400;
+  const VolumeSnapshots earlier{{"forged", 1, "other", 99},     {"lost", 1, "old", 0},
+                                {"ahead", 9 * noon_s, "g", 1},  {"early", yesterday_s - 1, "g", 2},
+                                {"daily", yesterday_s, "g", 3}, {"third", noon_s - 2, "g", 4},
+                                {"second", noon_s - 1, "g", 5}};
+  const Order order{.ticket = {.attempt = 6, .began_s = noon_s}, .retention = {2, 2}};
+  EXPECT_EQ(expired_snapshots(earlier, order, "g"),
+            (std::vector<std::string>{"third", "early", "ahead", "forged"}));
 }
 
 TEST(VolumeSnapshots, may_lack_only_files_that_were_deleted) {

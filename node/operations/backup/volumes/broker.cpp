@@ -15,8 +15,12 @@
 namespace shoal::backup {
 namespace {
 
-constexpr size_t questions_max = 4;                  // under way for one worker
-constexpr size_t marks_max = 4096, blobs_max = 512;  // in one order
+// Under way for one worker, so it can fill only its own places. No answer waits for a pod or for
+// the bucket.
+constexpr size_t questions_max = 8;
+// In one order. Those who may push images can fill both lists. Further images are saved, but are
+// shown as unsaved. Further lost blobs get an order when earlier ones are restored or deleted.
+constexpr size_t marks_max = 4096, blobs_max = 512;
 // The pauses after a repository could not be searched for lost blobs, and after it was.
 constexpr Duration search_retry = 1min, search_again = 24h;
 
@@ -45,7 +49,13 @@ Result<std::string> Broker::answer(const std::string& node, std::string_view tex
                   json::text_at(question, "page")});
   // A backup that cannot be recorded would be repeated until it has displaced the older ones.
   if (!setup_.has_leader()) return Status(Code::unavailable, "the cluster has no leader");
-  if (topic == "order") return next_order(situation, ticket.restores);
+  if (topic == "order")
+    return next_order(situation, ticket.restores, busy_in(json::at(question, "busy")));
+  if (topic == "activity") {
+    SHOAL_ASSIGN(auto writes, record_activity(situation, ticket, json::text_at(question, "doing")));
+    std::ignore = write(situation.view, std::move(writes));  // the next question repeats it
+    return std::string();
+  }
   if (topic != "report") return Status(Code::bad_request, "the broker does not know this question");
   const OrderResult result = result_in(json::at(question, "result"));
   if (situation.is_self && ticket.restores && ticket.volume.empty())
@@ -55,12 +65,13 @@ Result<std::string> Broker::answer(const std::string& node, std::string_view tex
   return std::string();
 }
 
-Result<std::string> Broker::next_order(const Situation& situation, bool restores) {
+Result<std::string> Broker::next_order(const Situation& situation, bool restores,
+                                       const Busy& busy) {
   Dispatch next = restores ? next_restore(situation)
                            : next_backup(situation,
                                          situation.is_self ? held_images(situation.view)
                                                            : std::vector<std::string>(),
-                                         to_hex(entropy()) + to_hex(entropy()));
+                                         to_hex(entropy()) + to_hex(entropy()), busy);
   std::vector<objects::Operation> writes;
   if (next.write) writes.push_back(std::move(*next.write));
   const Status written = write(situation.view, std::move(writes));
@@ -100,7 +111,7 @@ std::optional<Order> Broker::next_image_restore(const Situation& situation) {
   if (std::exchange(lost_blobs_, lost) != lost) search_at_.clear();
   if (lost.empty()) return std::nullopt;
   auto repositories = all_repositories(situation.view);
-  std::ranges::sort(repositories, std::greater(), &Repository::good_s);
+  std::ranges::sort(repositories, std::greater(), &Repository::rank);
   for (const auto& repository : repositories) {
     if (!repository.claim.empty() || setup_.writer.clock->mono() < search_at_[repository.id])
       continue;
@@ -134,6 +145,7 @@ cluster::WorkerService broker_service(std::shared_ptr<Broker> broker, BlockingPo
       if (!text.ok()) return m.reply.answer(text.status());
       m.reply.answer(BrokerAnswer{*text});
     };
+    // Each worker has one queue in the pool, with at most questions_max entries.
     if (const Status posted = pool.post({"worker-backups", "broker/" + from.name}, job);
         !posted.ok())
       request.reply.answer(posted);

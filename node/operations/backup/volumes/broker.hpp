@@ -30,7 +30,7 @@ class Broker {
 
  private:
   Result<Situation> situation_of(const std::string& node) const;
-  Result<std::string> next_order(const Situation& situation, bool restores);
+  Result<std::string> next_order(const Situation& situation, bool restores, const Busy& busy);
   std::vector<std::string> held_images(const objects::View& view) const;
   std::optional<Order> next_image_restore(const Situation& situation);
   Status write(const objects::View& view, std::vector<objects::Operation> operations) const;

@@ -1,7 +1,8 @@
 #pragma once
 // The Syncs `volume-backups` and `volume-restores` of replicas and workers. Each asks the broker
-// for an order, runs shoal-backup for it, passes on the questions of that job, and reports the
-// result. There are two, so that a restore never waits for a backup.
+// for orders. For each order, it runs the pod's command and then shoal-backup, passes on the
+// questions of that job, and reports the result. There are two, so that a restore never waits for a
+// backup.
 
 #include "node/base/sync/sync.hpp"
 #include "node/operations/backup/volume_rules/order.hpp"

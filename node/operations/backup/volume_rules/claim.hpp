@@ -1,0 +1,16 @@
+#pragma once
+// What a backup takes from a claim and its pods, apart from the files. Pure.
+
+#include "node/operations/backup/volume_rules/repository.hpp"
+
+namespace shoal::backup {
+
+// Records all that a restore needs to create the claim again.
+void describe_claim(Repository& repository, const Source& source);
+
+// Returns the command that precedes the backup, which may be empty or have an obstacle. Returns
+// nothing if a scheduled backup should wait, because the pod with the command is still starting.
+std::optional<PodCommand> command_before(const objects::View& view, const Source& source,
+                                         const Repository& repository);
+
+}  // namespace shoal::backup
