@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
+#include <fstream>
 
 #include "node/guard/memory_folder.hpp"
 #include "node/network/child/output.hpp"
@@ -44,6 +45,14 @@ Result<std::string> make_child_folder(const std::string& data_dir, const std::st
   return Status(Code::unavailable, "the " + name + " process needs a tmpfs at /run or /dev/shm");
 }
 
+// An upgrade of a package replaces its libraries, but a running process keeps the old ones.
+bool uses_replaced_library(pid_t pid) {
+  std::ifstream maps("/proc/" + std::to_string(pid) + "/maps");
+  for (std::string line; std::getline(maps, line);)
+    if (line.ends_with(" (deleted)") && line.find(".so") != line.npos) return true;
+  return false;
+}
+
 class SupervisedChild final : public Child {
  public:
   SupervisedChild(ChildSpec spec, std::string folder, ChildAccount account)
@@ -66,6 +75,7 @@ class SupervisedChild final : public Child {
         drain(each);  // the previous shoald may have died before it sent the signal
         continue;
       }
+      if (uses_replaced_library(each.id.pid)) each.version = "outdated";
       sockets_ = take_sockets(each.pidfd.get(), spec_, has_wanted_sockets_);
       serving_serial_ = each.serial;
       log_info("child_adopted", {{"child", spec_.name}, {"pid", each.id.pid}});

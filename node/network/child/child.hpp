@@ -87,6 +87,7 @@ class Child {
 
   // Returns the version that was passed to start(). It is empty if no process serves, or if the
   // process has other sockets than the spec. Also kills processes that have drained for too long.
+  // An adopted process whose libraries have been replaced has the version "outdated".
   virtual std::string serving_version() = 0;
   // Opens the sockets that are not open yet. Returns the state of each socket of the spec.
   virtual std::vector<Status> open_sockets() = 0;

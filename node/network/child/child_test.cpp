@@ -64,6 +64,18 @@ class Children : public testing::Test {
   std::unique_ptr<Child> child_;
 };
 
+TEST_F(Children, are_outdated_after_a_restart_if_a_library_was_replaced) {
+  ASSERT_EQ(start("a").message(), "");
+  ASSERT_TRUE(child_->write_file("libtest.so.3", "old").ok());
+  ASSERT_EQ(value_of("len(kept := __import__('mmap').mmap(os.open('libtest.so.3', 0), 0, prot=1))"),
+            "3");
+  reopen();
+  EXPECT_EQ(child_->serving_version(), "a");
+  ASSERT_TRUE(child_->write_file("libtest.so.3", "new").ok());
+  reopen();
+  EXPECT_EQ(child_->serving_version(), "outdated");
+}
+
 TEST_F(Children, inherit_the_options_of_sanitizers) {
   setenv("UBSAN_OPTIONS", "print_stacktrace=1", 0);
   ASSERT_EQ(start("a").message(), "");
