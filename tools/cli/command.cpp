@@ -6,6 +6,7 @@
 #include <charconv>
 #include <cstdio>
 
+#include "tools/cli/terminal.hpp"
 #include "tools/machines/local/processes.hpp"
 
 namespace shoal::cli {
@@ -46,13 +47,12 @@ Status split_address(const std::string& text, std::string& host, uint16_t& port)
 }
 
 void say(const std::string& line) {
-  std::fprintf(stderr, "shoal: %s\n", line.c_str());
+  std::fprintf(stderr, "shoal: %s\n", escape_controls(line).c_str());
   std::fflush(stderr);
 }
 
 void print(const std::string& text) {
-  std::fwrite(text.data(), 1, text.size(), stdout);
-  std::fflush(stdout);
+  print_styled(escape_controls(text));
 }
 
 void print_secret(const std::string& text) {

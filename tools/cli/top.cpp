@@ -9,6 +9,7 @@
 #include "schema/model/walk/json_decode.hpp"
 #include "tools/cli/api_session.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/cli/terminal.hpp"
 #include "tools/operations/observe/cells.hpp"
 #include "tools/operations/observe/top.hpp"
 
@@ -60,7 +61,7 @@ Result<observe::Top> next_top(ApiSession& session, ActorSample& last, Duration w
     const std::string text = top.ok() ? observe::top_text(*top, options.by_kind, size.ws_col)
                                       : top.status().message() + "; trying again\n";
     // Clears the screen, and writes without wrapping lines.
-    print("\033[H\033[J\033[?7l" + text + "\033[?7h");
+    print_styled("\033[H\033[J\033[?7l" + escape_controls(text) + "\033[?7h");
     if (!top.ok()) std::this_thread::sleep_for(window);
   }
 }

@@ -15,6 +15,7 @@
 #include "schema/base/files.hpp"
 #include "tools/chaos/run/run_file.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/cli/terminal.hpp"
 #include "tools/operations/ui/assets.hpp"
 
 namespace shoal::cli {
@@ -109,7 +110,8 @@ Result<int> run_chaos_check(const Arguments& arguments) {
   const chaos::Report report = judge(run, run_on_two_threads);
   SHOAL_TRY(save_checked_run(arguments, run, report));
   const bool colors = isatty(STDOUT_FILENO) && !std::getenv("NO_COLOR");
-  print(arguments.json() ? report_json(run, report) : report_text(run, report, colors));
+  print_styled(arguments.json() ? escape_controls(report_json(run, report))
+                                : report_text(run, report, colors));
   return exit_code(report);
 }
 

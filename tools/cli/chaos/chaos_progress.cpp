@@ -1,4 +1,5 @@
 #include "tools/cli/chaos/chaos_commands.hpp"
+#include "tools/cli/terminal.hpp"
 
 #include <fmt/format.h>
 #include <signal.h>
@@ -64,9 +65,9 @@ void show_progress(const chaos::RunState& state, uint64_t shown) {
   std::string text = columns > 0 ? "\r\033[K" : "";
   const size_t fresh = std::min<size_t>(state.lines_total - shown, state.lines.size());
   for (size_t i = state.lines.size() - fresh; i < state.lines.size(); ++i)
-    text += state.lines[i] + "\n";
+    text += escape_controls(state.lines[i]) + "\n";
   if (columns > 0 && state.phase != chaos::RunPhase::finished)
-    text += run_status_line(state).substr(0, columns - 1);
+    text += escape_controls(run_status_line(state)).substr(0, columns - 1);
   std::fwrite(text.data(), 1, text.size(), stderr);
 }
 

@@ -14,6 +14,7 @@
 #include "tools/cli/chaos/chaos_commands.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/cli/terminal.hpp"
 #include "tools/operations/ui/assets.hpp"
 
 namespace shoal::cli {
@@ -72,7 +73,8 @@ struct RunOutput {
 void take_judgement(const chaos::Run& run, const chaos::Report& report, bool json,
                     RunOutput& output) {
   const bool colors = isatty(STDOUT_FILENO) && !std::getenv("NO_COLOR");
-  output.summary = json ? report_json(run, report) + "\n" : report_text(run, report, colors);
+  output.summary =
+      json ? escape_controls(report_json(run, report)) + "\n" : report_text(run, report, colors);
   output.code = exit_code(report);
   output.saved = save_run_folder(run, report, output.folder);
   if (output.junit.empty()) return;
@@ -178,7 +180,7 @@ Result<int> run_chaos_run(const Arguments& arguments) {
                                    }));
   if (const Status failure = follow_run(*run).failure; !failure.ok())
     return failed_before_run(failure);
-  print(output.summary);
+  print_styled(output.summary);
   if (output.saved.ok()) {
     say(fmt::format("wrote {0}/report.html and {0}/run.json", output.folder));
     if (output.code == 1)
