@@ -6,11 +6,13 @@ import base64
 import concurrent.futures
 import hashlib
 import json
+import socket
 import subprocess
 import sys
 import unittest
 
 import ingress_test
+from harness.local_cluster import inside
 from harness.pod_cluster import CORE, NETWORKING
 from harness.programs import ROOT
 from harness.waiting import until
@@ -62,6 +64,14 @@ class Annotations(ingress_test.WithBackend):
         self.expect(200, host, path="/admin")
         self.annotate("ranges", denylist_source_range=self.own_address())
         self.expect(403, host, path="/admin")
+
+    def test_a_link_local_address_does_not_pass_a_deny_list(self):
+        host = self.ingress("denied", denylist_source_range="192.0.2.1")
+        self.expect(200, host)
+        self.cluster.run("n1", "ip", "address", "add", "fe80::1/64", "dev", "lo", "nodad")
+        with inside(self.cluster.networks["n1"]), socket.create_connection(("fe80::1%lo", 80)) as link:
+            link.sendall(f"GET /app HTTP/1.1\r\nHost: {host}\r\n\r\n".encode())
+            self.assertIn(b" 403 ", link.recv(100))
 
     def test_passwords(self):
         def login(user, password):

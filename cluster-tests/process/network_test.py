@@ -395,10 +395,10 @@ class Network(WithPods, NameServerChecks):
         self.assertEqual(self.call("a", "b", 8080), DROPPED)
 
     def test_ipv6_does_not_bypass_a_policy(self):
-        def reaches_node():
+        def reaches_node(address="fd00::1"):
             with self.open("c", socket.SOCK_STREAM, socket.AF_INET6) as link:
                 link.settimeout(0.5)
-                return link.connect_ex(("fe80::1", 9, 0, index)) == errno.ECONNREFUSED
+                return link.connect_ex((address, 9, 0, index)) == errno.ECONNREFUSED
 
         veth = self.cluster.run("n2", "ip", "route", "get", self.ips["c"]).split()[2]
         setting = f"/proc/sys/net/ipv6/conf/{veth}/disable_ipv6"
@@ -406,7 +406,11 @@ class Network(WithPods, NameServerChecks):
         # CNI plugins leave IPv6 enabled.
         self.cluster.run("n2", "sh", "-ec", f"echo 0 > {setting}; ip address add fe80::1/64 dev {veth} nodad")
         index = int(self.cluster.run("c", "ip", "-oneline", "link", "show", "eth0").split(":")[0])
+        self.cluster.run("n2", "ip", "address", "add", "fd00::1/64", "dev", veth, "nodad")
+        for address in ("fd00::2/64", "fe80::2/64"):
+            self.cluster.run("c", "ip", "address", "add", address, "dev", "eth0", "nodad")
         until("c reaches its node", reaches_node)
+        self.assertFalse(reaches_node("fe80::1"), "the link-local address is closed even without a policy")
         self.policy("c", policyTypes=["Egress"])
         until("the policy applies", lambda: not any(reaches_node() for _ in range(3)))
 

@@ -167,7 +167,7 @@ class PolicySync final : public node::Sync {
     has_policies_ = !rules.items.all.empty();
     SHOAL_TRY(update_interfaces(view, last));
     table_.put("policies", std::move(rules.items));
-    ipv6_table_.put("policies", has_policies_ ? ipv6_policy_rules() : Items());
+    ipv6_table_.put("policies", ipv6_policy_rules(has_policies_));
     const auto reported = std::exchange(too_large_, {});
     for (const auto& [namespace_, name] : rules.too_large) {
       const auto policy = view.get<networking::NetworkPolicy>(namespace_, name);

@@ -357,10 +357,11 @@ PolicyRules policy_rules(const objects::View& view, const LocalNode& node) {
   return PolicyItems(view, node).take();
 }
 
-Items ipv6_policy_rules() {
+Items ipv6_policy_rules(bool has_policies) {
+  const std::string drop = has_policies ? "drop" : "ip6 saddr fe80::/10 meta l4proto tcp drop";
   Items items;
   items.hook("from-pods", "type filter hook prerouting priority -300",
-             {R"(iifname "vh*" drop)", R"(iifname "veth*" drop)"});
+             {R"(iifname "vh*" )" + drop, R"(iifname "veth*" )" + drop});
   return items;
 }
 

@@ -22,7 +22,9 @@ struct PolicyRules {
 // namespaces that their policies refer to.
 PolicyRules policy_rules(const objects::View& view, const LocalNode& node);
 // Drops the IPv6 packets of pods, which could otherwise reach their node at its link-local address.
-Items ipv6_policy_rules();
+// Without policies, it drops only their TCP from such addresses, which would bypass the node's
+// rules for IPv4. Interfaces of other programs have the same names, and may need the rest.
+Items ipv6_policy_rules(bool has_policies);
 
 // A running sandbox, as the container runtime reports it.
 struct Sandbox {

@@ -109,7 +109,9 @@ AccessConfig render_access(const routing::Access& access, const std::vector<rout
   AccessConfig out{source_acl("denied_source", access.denied) +
                    source_acl("allowed_source", access.allowed)};
   const std::string forbidden = "This address may not use this route";
-  if (!access.denied.empty()) out.rules += refusal(403, forbidden, "if denied_source");
+  // A denied pod or neighbour could otherwise come from its link-local IPv6 address.
+  if (!access.denied.empty())
+    out.rules += refusal(403, forbidden, "if denied_source or { src fe80::/10 }");
   if (!access.allowed.empty() && !access.address_or_password)
     out.rules += refusal(403, forbidden, "unless allowed_source");
   add_limits(access, out);
