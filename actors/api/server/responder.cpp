@@ -39,6 +39,19 @@ std::string failure_of(const http::Request& request) {
          (attempted.empty() ? "no credentials provided" : "attempted: " + attempted);
 }
 
+// When discovery fails, kubectl drops the message of the error, but it prints warnings.
+Answer answer_to_stranger(const Status& status, const http::Request& request,
+                          const ResponseFormat& format) {
+  if (status.code() != Code::unauthorized || request.peer_error.empty())
+    return status_answer(status, format);
+  const std::string why = "the client's credentials were refused: " + request.peer_error +
+                          ". To get a new kubeconfig, run `shoal kubeconfig` on a node, or ask "
+                          "your administrator";
+  Answer answer = status_answer({Code::unauthorized, "Unauthorized: " + why}, format);
+  answer.warnings.push_back(why);
+  return answer;
+}
+
 // Custom resources have no protobuf form, but their errors have one.
 class ProtobufErrors final : public http::ForwardingExchange {
  public:
@@ -85,7 +98,8 @@ void ApiResponder::handle_from(Authentication who, const http::Request& request,
     exchange = setup_->audit->observe(
         call, request, {print(call.trace), who.status.ok() ? "" : failure_of(request)},
         std::move(exchange));
-  if (!who.status.ok()) return respond(*exchange, status_answer(who.status, call.response_format));
+  if (!who.status.ok())
+    return respond(*exchange, answer_to_stranger(who.status, request, call.response_format));
   if (!call.kind || is_connect(call) || is_controller_session(call.target))
     call.request = std::make_shared<http::Request>(request);
   if (call.upgrades) exchange = streams::read_over_websocket(call, request, std::move(exchange));
