@@ -1,5 +1,6 @@
 #include "actors/cluster/context/cluster.hpp"
 
+#include "actors/cluster/context/peer_comparison.hpp"
 #include "actors/cluster/failure_detection/disk_actor.hpp"
 #include "actors/cluster/failure_detection/failure_detector_actor.hpp"
 #include "actors/cluster/inspection/clients.hpp"
@@ -36,6 +37,8 @@ class RealCluster final : public Cluster {
         placement_(make_ref<PlacementActor>(notifications_waiting_max)),
         disk_(make_ref<DiskActor>(notifications_waiting_max)),
         retention_(make_ref<RetentionActor>(notifications_waiting_max)) {
+    if (auto& comparison = cluster_->setup.comparison; !comparison)
+      comparison = std::make_shared<PeerComparison>(cluster_->name(), *cluster_->setup.clock);
     cluster_->read_later = [weak = std::weak_ptr(transport_)](std::function<void()> job) {
       if (auto transport = weak.lock()) transport->on_reader(std::move(job));
     };

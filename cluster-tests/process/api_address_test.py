@@ -110,6 +110,21 @@ class ApiAddress(unittest.TestCase):
                 pass
         return dead
 
+    def problem_of(self, node, asked):
+        conditions = self.cluster.client(asked).get(f"/api/v1/nodes/{node}")["status"]["conditions"]
+        return "".join(each["message"] for each in conditions if (each["type"], each["status"]) == ("MachineProblem", "True"))
+
+    def test_the_address_leaves_an_owner_behind_a_firewall(self):
+        self.configure(address=self.address)
+        for port in (6443, 443):
+            blocked = self.owner()
+            self.cluster.run(blocked, "/usr/sbin/nft", "add table inet wall; add chain inet wall input "
+                             f"{{ type filter hook input priority 0; }}; add rule inet wall input tcp dport {port} drop")
+            owner = self.owner(other_than=blocked)
+            until(f"{blocked} says why", lambda: f"cannot use port {port}" in self.problem_of(blocked, owner))
+            self.cluster.run(blocked, "/usr/sbin/nft", "delete table inet wall")
+            until(f"{blocked} has recovered", lambda: not self.problem_of(blocked, owner))
+
     def test_the_address_outlives_its_owner(self):
         self.check_bad_settings()
         self.configure(address=self.address, names="api.example.com")

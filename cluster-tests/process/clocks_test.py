@@ -13,7 +13,7 @@ from harness import group
 FALSE_CLOCK = os.environ.get("FALSE_CLOCK")  # the library built from false_clock.cpp
 DAY_S = 24 * 3600
 TOLERATION_S = 4
-SKEW_S = 60
+SKEW_S = 55  # less than the difference at which a node stands back
 PODS = "/api/v1/namespaces/default/pods"
 EVENTS = "/api/v1/namespaces/default/events"
 
@@ -68,6 +68,63 @@ class Certificates(FalseClocks):
             with self.subTest(days=days):
                 self.set_clock("n1", days * DAY_S)
                 self.until("a client is served", lambda: self.is_served(days * DAY_S))
+
+    def test_an_expired_kubeconfig_is_explained(self):
+        self.set_clock("n1", 400 * DAY_S)
+        self.client.tls.verify_mode = ssl.CERT_NONE
+        with self.assertRaisesRegex(group.api.Refused, "certificate has expired.*`shoal kubeconfig`"):
+            self.own_link("n1").get(PODS)
+
+
+class Comparison(FalseClocks):
+    def problem_of(self, name, at):
+        conditions = self.link(at).get(f"/api/v1/nodes/{name}")["status"]["conditions"]
+        return next((each["reason"] for each in conditions if each["type"] == "ClockProblem"), None)
+
+    def credentials_of(self, name):
+        node = self.nodes[name]
+        return ssl.get_server_certificate((node.host, node.api_port)), (node.data / "admin.kubeconfig").read_text()
+
+    def token_from(self, name):
+        return self.link(name).call("POST", "/api/v1/namespaces/default/serviceaccounts/default/token", {"spec": {}})
+
+    def test_a_node_with_a_wrong_clock_stands_back(self):
+        self.grow(3)
+        wrong = self.await_leader()
+        other = "n2" if wrong == "n1" else "n1"
+        self.until("it issues tokens", lambda: self.token_from(wrong))
+        before = self.credentials_of(wrong)
+        self.set_clock(wrong, 3 * DAY_S)
+        self.until("it is reported", lambda: self.problem_of(wrong, other) == "WrongClock")
+        self.until("it has handed over", lambda: self.leader(other) not in (None, wrong))
+        peer = self.link(other).get(f"{group.PEERS}/{wrong}")["status"]
+        self.assertEqual(("WrongClock", []), (peer["health"], peer.get("controllers", [])))
+        self.assertIn(f'shoal_member_clock_differs{{member="{wrong}"}} 1', self.link(other).get("/metrics"))
+        for refused in (lambda: self.token_from(wrong), lambda: self.link(wrong).get("/readyz/clock")):
+            self.assertRaisesRegex((group.api.Refused, group.api.Unsure), "clock", refused)
+        for command in (["kubeconfig"], ["token", "create"]):
+            self.assertIn("ahead of the majority", group.shoal(*command, *self.asked_at(wrong)).stderr)
+        self.assertEqual(before, self.credentials_of(wrong))  # the change of its record has caused a check
+
+        self.nodes[wrong].end(signal.SIGKILL)
+        self.start(wrong)
+        self.until("it has a valid certificate after a start with that clock", lambda: self.link(wrong).get(PODS))
+        self.set_clock(wrong, 0)
+        self.until("the report ends", lambda: self.problem_of(wrong, other) is None)
+        self.until("it issues tokens again", lambda: self.token_from(wrong))
+
+    def test_a_worker_is_compared_and_two_replicas_cannot_decide(self):
+        self.grow(2)
+        self.start("w1", *self.nodes["n1"].join_flags(), "--worker")
+        self.await_worker("w1")
+        self.set_clock("w1", -3 * DAY_S)
+        self.until("the worker is reported", lambda: self.problem_of("w1", "n1") == "WrongClock")
+        taints = self.client.get("/api/v1/nodes/w1")["spec"]["taints"]
+        self.assertIn("shoal.dev/wrong-clock", [each["key"] for each in taints])
+        self.set_clock("n2", -3 * DAY_S)
+        for name in ("n1", "n2"):
+            self.until(f"{name} is reported", lambda: self.problem_of(name, "n1") == "ClocksDiffer")
+        self.until("n1 still issues tokens", lambda: self.token_from("n1"))
 
 
 class Durations(FalseClocks):

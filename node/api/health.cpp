@@ -142,6 +142,12 @@ std::vector<HealthCheck> node_health(const HealthSetup& setup) {
                       await_bootstrap(ask, later, 0, reply);
                     },
                     true});
+  checks.push_back({"clock",
+                    [check = setup.check_clock](Reply<Done> reply) {
+                      const Status status = check();
+                      reply.answer(reported(status.ok(), status.message()));
+                    },
+                    true});
   checks.push_back(shutdown_check(setup));
   return checks;
 }

@@ -7,12 +7,13 @@
 //   apply     the replica has not stopped before an entry that crashes it     readyz
 //   replica   everything that was committed when the check began is applied   readyz
 //   bootstrap a new cluster has its default objects                           readyz
+//   clock     the clock does not differ from those of the majority            readyz
 //   shutdown  the node is not about to stop                                   readyz
 //
 // A worker has `shutdown` and these:
 //
 //   upstream  a replica has confirmed that the worker's state is current      readyz
-//   node      its Node is Ready                                               readyz
+//   node      its Node is Ready, and its clock is not wrong                   readyz
 //
 // Thread safe. Simultaneous requests share one check, so many clients cost no more than one.
 
@@ -49,6 +50,7 @@ struct HealthSetup {
   disk_pressure::DiskLimit disk_needed;
   std::function<bool()> bootstrapped;
   std::function<bool()> stopping;
+  std::function<Status()> check_clock = [] { return Status(); };
   Later later;
 };
 

@@ -136,7 +136,7 @@ TEST(NodeHealth, is_served_and_a_hanging_disk_makes_the_node_unready_but_live) {
   ASSERT_TRUE(node.until("/readyz", ready)) << node.last();
   EXPECT_EQ(node.get("/readyz?verbose").body.view(),
             "[+]ping ok\n[+]raft ok\n[+]leader ok\n[+]disk ok\n[+]apply ok\n[+]replica "
-            "ok\n[+]bootstrap ok\n[+]shutdown ok\n"
+            "ok\n[+]bootstrap ok\n[+]clock ok\n[+]shutdown ok\n"
             "readyz check passed\n");
   EXPECT_EQ(node.get("/livez?verbose").body.view(), "[+]ping ok\n[+]raft ok\nlivez check passed\n");
   EXPECT_EQ(node.get("/readyz/replica").body.view(), "ok");

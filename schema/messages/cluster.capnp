@@ -27,6 +27,7 @@ struct Member $Mail.converts("cluster::Member") {
   stalled @15 :Bool;
   # The leader has found that the node does not apply the log, so it gets no duties.
   simulatedNodes @16 :UInt32;  # How many simulated nodes a worker may host.
+  clock @17 :UInt8;  # What the leader has found about its clock. 0: agrees, 1: wrong, 2: disputed.
 }
 
 struct Members $Mail.converts("cluster::Members") {

@@ -165,7 +165,10 @@ struct NodeStatus {
   faultsStoppedBy @9 :Text;  # That user.
   startedAt @10 :Mail.WallTime;  # When its process started. 0: it does not report crashes.
   crashes @11 :List(CrashRow) $Mail.max(16);  # The newest ones, oldest first.
-  checks @12 :List(Check) $Mail.max(64);  # Whether the parts of the node work.
+  wall @12 :Mail.WallTime;  # The time of day of its machine. 0: it does not report that.
+  saveTime @13 :Mail.Duration;  # The median time of its last writes to the log. 0: not known.
+  portTests @14 :List(PortTest) $Mail.max(32);  # Its last tests of the other replicas.
+  checks @15 :List(Check) $Mail.max(64);  # Whether the parts of the node work.
 }
 
 struct Check $Mail.cpp("cluster::Check") {
@@ -193,6 +196,13 @@ enum CheckState $Mail.cpp("cluster::CheckState") {
   pending @3;
   unknown @4;
   failed @5;
+}
+
+struct PortTest {
+  # One replica has used a port of another one, as a client of the API address would.
+  node @0 :Text;  # The tested node.
+  port @1 :UInt16;  # A port of the API or of the Ingress.
+  error @2 :Text;  # Empty if the port has served. Otherwise, several tests in a row have failed.
 }
 
 struct CrashRow {

@@ -332,9 +332,13 @@ void RaftActor::write(raft::Save save, std::vector<raft::Message> after) {
   if (!save.empty()) {
     last_write_ = save.token;
     ++writes_under_way_;
+    // Other saves need no sync, so their time says little about the disk.
+    auto on_saved = save.entries.empty() ? nullptr : setup_->on_saved;
     setup_->disk->write(
         context().generation(), std::move(save),
-        [self = incarnation(), token = last_write_, began = context().now()](Status status) {
+        [self = incarnation(), token = last_write_, began = context().now(),
+         on_saved = std::move(on_saved), clock = &context().clock()](Status status) {
+          if (on_saved) on_saved(clock->mono() - began);
           self.send(LogSaved{token, began, std::move(status)});
         });
   }

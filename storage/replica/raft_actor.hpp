@@ -56,6 +56,8 @@ struct RaftSetup {
   Ref<ProposerMail> proposer;  // null on a witness
   // Creates an entry's payload from encoded transactions, with the leader's timestamp.
   std::function<Bytes(const std::vector<Bytes>& transactions, WallTime now)> make_entry;
+  // Gets the time that each write of entries has taken. Called on the disk's executor. May be null.
+  std::function<void(Duration)> on_saved;
   metrics::Registry* metrics = nullptr;  // may be null
 };
 

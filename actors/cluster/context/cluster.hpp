@@ -54,6 +54,8 @@ class LinkFaults;
 
 namespace shoal::cluster {
 
+class PeerComparison;
+
 struct ClusterSetup {
   Identity identity;
   Member self;  // as passed to enter_cluster(), with_known_role()
@@ -67,6 +69,7 @@ struct ClusterSetup {
   // DATA/identity, where the members are kept for a node that lost its log ("": not kept).
   std::string identity_dir;
   const Clock* clock = nullptr;
+  std::shared_ptr<PeerComparison> comparison;  // null: the Cluster creates one
   replica::Disk* disk = nullptr;
   Ref<replica::RaftActor::Mail> raft;
   replica::ProposerRef proposer;

@@ -1,5 +1,6 @@
 #include "actors/cluster/failure_detection/failure_detector_actor.hpp"
 
+#include "actors/cluster/context/peer_comparison.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/log/transaction.hpp"
 #include "storage/planted/planted.hpp"
@@ -18,6 +19,9 @@ constexpr Duration disk_probe_gap = std::chrono::seconds(2);
 constexpr Duration write_backoff_first = std::chrono::milliseconds(50);
 constexpr Duration write_backoff_max = std::chrono::seconds(1);
 constexpr Duration write_backoff_reset = std::chrono::seconds(2);  // without a write
+constexpr Duration report_gap = std::chrono::seconds(2);
+constexpr Duration worker_report_gap = std::chrono::seconds(10);
+constexpr Duration yield_gap = std::chrono::seconds(20);
 constexpr size_t verdicts_in_flight_max = 128;
 constexpr size_t node_cache_bytes_max = 4u << 20;
 
@@ -61,6 +65,7 @@ void FailureDetectorActor::reconcile() {
   rounds_.check(now + watch_round - now.time_since_epoch() % watch_round);
   const MonoTime running_since = cluster_->peer_observations.note_running(now);
   flaps_.follow(*cluster_->directory.members(), now);
+  collect_reports();
   if (!cluster_->leads()) return leader_state_.reset();
   if (leader_state_ && leader_state_->term != cluster_->setup.leadership->term())
     leader_state_.reset();
@@ -111,8 +116,12 @@ void FailureDetectorActor::judge() {
   for (const auto& name : deaths.back) wanted.at(name).dead = false;
   for (const auto& name : stalls.stalled) wanted.at(name).stalled = true;
   for (const auto& name : stalls.recovered) wanted.at(name).stalled = false;
+  judge_clocks(wanted);
   reconcile(view, members, wanted, restarts.expired);
-  if (stalls.stalled.contains(cluster_->name())) hand_over(members, stalls.keeping_up);
+  if (stalls.stalled.contains(cluster_->name()))
+    hand_over(members, stalls.keeping_up);
+  else
+    yield_to_better_voter(members, stalls.keeping_up);
   std::erase_if(leader_state_->asked,
                 [&](const auto& each) { return now - each.second >= member_ask_gap; });
   for (const auto& name : stalls.ask) ask(name);
@@ -123,6 +132,75 @@ void FailureDetectorActor::judge() {
   // A node that has lost only the leader must be declared stalled, so that its addresses move.
   if (deaths.disputed || deaths.ask_again) probe_disks();
   if (deaths.ask_again) rounds_.check(*deaths.ask_again);
+}
+
+// Only the leader asks the workers, because there may be a thousand.
+void FailureDetectorActor::collect_reports() {
+  const MonoTime now = context().now();
+  const auto& comparison = cluster_->setup.comparison;
+  const auto members =
+      cluster_->leads() ? cluster_->directory.members() : cluster_->directory.group();
+  comparison->follow(*members);
+  const Status clock = comparison->check_clock();
+  if (std::exchange(own_clock_ok_, clock.ok()) != clock.ok() && !clock.ok()) {
+    log_warning("own_clock_differs", {{"reason", clock.message()}});
+    reports_asked_.clear();  // the other clocks may have been set, too
+  }
+  std::erase_if(reports_asked_, [&](const auto& each) {
+    const auto member = members->find(each.first);
+    return member == members->end() ||
+           now - each.second >= (member->second.worker ? worker_report_gap : report_gap);
+  });
+  for (const auto& [name, member] : *members) {
+    if (name == cluster_->name() || reports_asked_.contains(name) || !cluster_->is_up(name))
+      continue;
+    reports_asked_[name] = now;
+    const Reply<NodeStatus> reply(
+        [comparison, from = member, asked = comparison->mono()](const Result<NodeStatus>& status) {
+          // If this node was paused, the answer can be older than its deadline.
+          if (status.ok() && comparison->mono() - asked <= clock_reading_error)
+            comparison->note_report(from, *status);
+        });
+    cluster_->inspect(name, GetNodeStatus{reply}, clock_reading_error);
+  }
+}
+
+// A verdict waits for the next reports, because all clocks may have been set at the same time.
+void FailureDetectorActor::judge_clocks(Members& wanted) {
+  const MonoTime now = context().now();
+  const auto before = std::exchange(leader_state_->clock_changes, {});
+  for (const auto& [name, verdict] : cluster_->setup.comparison->clock_verdicts()) {
+    const auto member = wanted.find(name);
+    if (member == wanted.end() || member->second.dead || member->second.clock == verdict) continue;
+    if (!before.contains(name)) reports_asked_.erase(name);
+    const MonoTime since = before.contains(name) ? before.at(name) : now;
+    leader_state_->clock_changes[name] = since;
+    if (now - since >= 2 * report_gap) member->second.clock = verdict;
+  }
+}
+
+// The leader's clock dates Events and log entries, and every write waits for its disk.
+void FailureDetectorActor::yield_to_better_voter(const Members& members,
+                                                 const std::vector<NodeName>& keeping_up) {
+  const auto self = members.find(cluster_->name());
+  if (self == members.end() || context().now() < yields_again_) return;
+  const bool wrong_clock = self->second.clock == ClockVerdict::wrong;
+  const raft::Membership& group = leader_state_->leader.group;
+  auto better = wrong_clock ? keeping_up : cluster_->setup.comparison->much_faster_members();
+  std::erase_if(better, [&](const NodeName& name) {
+    return !members.contains(name) || !group.is_voter(members.at(name).id);
+  });
+  // Without a fast majority, the writes of the next leader would wait for a slow disk, too.
+  if (!wrong_clock && 2 * better.size() <= group.voters.size()) return;
+  for (const NodeName& name : better) {
+    if (members.at(name).stands_back() || std::ranges::count(keeping_up, name) == 0) continue;
+    yields_again_ = context().now() + yield_gap;
+    log_warning("leader_yields",
+                {{"successor", name},
+                 {"reason", wrong_clock ? "its clock is wrong" : "its disk is much slower"}});
+    return cluster_->setup.raft.send_unbounded(
+        replica::TransferLeadership{members.at(name).id, {}});
+  }
 }
 
 // Asks a member for its position in the log, and for the members that it does not hear.
@@ -202,7 +280,8 @@ void FailureDetectorActor::write(const objects::View& view, const NodeName& host
   if (due > context().now()) return rounds_.check(due);
   // A Node that keeps changing must not delay the verdict.
   if (verdict && writes.failed) outdated.nodes.clear();
-  auto transaction = correct_nodes(view, host, outdated, context().wall(), context().random());
+  auto transaction =
+      correct_nodes(view, host, outdated, cluster_->setup.comparison->wall(), context().random());
   // The backoff grows while the same Nodes are corrected again, because a client undoes that.
   const bool advances = verdict || transaction.preconditions.size() < outdated.nodes.size();
   writes.backoff = advances

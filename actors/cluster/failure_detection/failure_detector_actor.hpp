@@ -6,6 +6,8 @@
 // the term in which it was decided as a precondition.
 //
 // The rounds run on every replica, because a node that becomes leader must know when it was paused.
+// They also collect the reports for PeerComparison. The leader records wrong clocks, and hands over
+// if its own clock is wrong or its own disk is slow.
 
 #include <map>
 
@@ -42,6 +44,8 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
     PlannedRestarts restarts = PlannedRestarts();
     std::map<NodeName, Writes> writes = {};
     std::map<NodeName, MonoTime> asked = {};
+    // Since when the clock of a member has got another verdict than its record has.
+    std::map<NodeName, MonoTime> clock_changes = {};
     MonoTime handed_over{};
     MonoTime probed{};
   };
@@ -49,6 +53,9 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
   void reconcile();
   void take_status(const raft::RaftStatus& status);
   void judge();
+  void collect_reports();
+  void judge_clocks(Members& wanted);
+  void yield_to_better_voter(const Members& members, const std::vector<NodeName>& keeping_up);
   void ask(const NodeName& name);
   void probe_disks();
   void hand_over(const Members& members, const std::vector<NodeName>& keeping_up);
@@ -64,6 +71,9 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
   NodeLiveness nodes_;
   FlapDamping flaps_;
   std::optional<LeaderState> leader_state_;
+  std::map<NodeName, MonoTime> reports_asked_;  // when each member was last asked for its report
+  bool own_clock_ok_ = true;                    // as last logged
+  MonoTime yields_again_{};  // it outlasts the term, so that leadership cannot circle quickly
   bool asking_raft_ = false;
   CheckTimer rounds_;
 };

@@ -53,12 +53,15 @@ struct Identity {
 
 // Saves the addresses of the members, in case this node loses its log. `identity` is DATA/identity.
 [[nodiscard]] Status save_members(const std::string& identity, const Members& members);
-// Selects the members for save_members(). Omits other workers, and clears `dead` and `stalled`.
+// Selects the members for save_members(). Omits other workers, and clears all verdicts.
 // Otherwise, a node would write the file when it is declared stalled, which is just when its disk
 // hangs.
 inline Members members_to_save(const Members& all, const NodeName& self) {
   Members saved = without_workers(all, self);
-  for (auto& [name, member] : saved) member.dead = member.stalled = false;
+  for (auto& [name, member] : saved) {
+    member.dead = member.stalled = false;
+    member.clock = {};
+  }
   return saved;
 }
 

@@ -1,6 +1,7 @@
 #include "actors/cluster/inspection/clients.hpp"
 
 #include "actors/cluster/admin/requests.hpp"
+#include "actors/cluster/context/peer_comparison.hpp"
 #include "actors/cluster/inspection/held_actor.hpp"
 #include "actors/cluster/inspection/views.hpp"
 #include "actors/cluster/membership/member_changes.hpp"
@@ -67,6 +68,8 @@ struct AdminAnswers {
   void operator()(const keys::Rotate& m) const {
     if (!cluster->setup.keys_actor)
       return m.reply.answer(Status(Code::conflict, "a witness has no keys; ask another node"));
+    if (const Status clock = cluster->setup.comparison->check_clock(); !clock.ok())
+      return m.reply.answer(clock);
     // If this fails, the reply is destroyed and reports the error.
     (void)cluster->setup.keys_actor.send(m);
   }

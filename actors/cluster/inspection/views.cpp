@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/cluster/context/peer_comparison.hpp"
 #include "actors/cluster/inspection/gather.hpp"
 #include "actors/cluster/rules/documents.hpp"
 #include "actors/cluster/rules/placement.hpp"
@@ -60,6 +61,7 @@ NodeStatus status_of(const ClusterContext& cluster, bool with_checks) {
                     LogIndex{cluster.notified.load()},
                     cluster.peer_observations.unheard_by(cluster.name())};
   if (cluster.worker()) status.notified = status.applied;
+  cluster.setup.comparison->describe(status);
   cluster.setup.describe_faults(status);
   if (with_checks) status.checks = cluster.setup.checks();
   return status;

@@ -225,6 +225,7 @@ bool register_self(const ClusterContextPtr& cluster) {
     self.generation = mine->second.generation;
     self.dead = mine->second.dead;  // changed only by the leader
     self.stalled = mine->second.stalled;
+    self.clock = mine->second.clock;
     if (mine->second == self) return true;
   }
   auto transaction =

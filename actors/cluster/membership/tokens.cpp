@@ -1,8 +1,8 @@
 #include "actors/cluster/membership/tokens.hpp"
 
+#include "actors/cluster/context/peer_comparison.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/net/tls/token.hpp"
-#include "actors/runtime/services/skewed_clock.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/sha256.hpp"
 
@@ -18,6 +18,7 @@ struct NewToken {
 };
 
 Result<NewToken> new_token(const ClusterContext& cluster, Duration lifetime, JoinRole role) {
+  SHOAL_TRY(cluster.setup.comparison->check_clock());
   const auto state = cluster.snapshot();
   SHOAL_ASSIGN(const auto validity, token_validity(cluster));
   if (valid_tokens(state, validity).size() >= join_tokens_max)
@@ -108,7 +109,7 @@ Result<JoinKey> join_key_of(const ClusterContext& cluster) {
 
 Result<TokenValidity> token_validity(const ClusterContext& cluster) {
   SHOAL_ASSIGN(const auto key, join_key_of(cluster));
-  return TokenValidity{key.issuer(), true_clock_of(*cluster.setup.clock).wall()};
+  return TokenValidity{key.issuer(), cluster.setup.comparison->wall()};
 }
 
 void make_token(const ClusterContextPtr& cluster, Duration lifetime, JoinRole role,

@@ -24,9 +24,11 @@ class PlacementActor final : public Actor<PlacementActor, PlacementMail> {
 
  private:
   void log_stalls(const Members& members);
+  void log_clocks(const Members& members);
 
   ClusterContextPtr cluster_;
   std::set<NodeName> stalled_;
+  std::map<NodeName, ClockVerdict> clocks_;  // those that do not agree, as last logged
 };
 
 }  // namespace shoal::cluster

@@ -129,6 +129,7 @@ Result<Recovered> begin_cluster_epoch(std::unique_ptr<engine::Engine> state_engi
     ++self->generation;
     self->dead = false;
     self->stalled = false;
+    self->clock = {};
     self->worker = false;
     self->simulated_nodes = 0;
   }

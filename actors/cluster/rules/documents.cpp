@@ -67,6 +67,12 @@ void write_checks(json::Writer& out, const std::vector<Check>& checks) {
   out.end_array();
 }
 
+const char* health_of(const Member& of) {
+  if (of.dead) return "Dead";
+  if (of.stalled) return "Stalled";
+  return of.clock == ClockVerdict::wrong ? "WrongClock" : "Healthy";
+}
+
 }  // namespace
 
 std::string peers_document(const std::vector<PeerRow>& rows) {
@@ -85,7 +91,7 @@ std::string peers_document(const std::vector<PeerRow>& rows) {
     member(out, "zone", row.member.zone);
     member(out, "declaredDead", row.member.dead);
     member(out, "stalled", row.member.stalled);
-    member(out, "health", row.member.dead ? "Dead" : row.member.stalled ? "Stalled" : "Healthy");
+    member(out, "health", health_of(row.member));
     member(out, "faultsAllowed", row.status.faults_allowed);
     if (const int64_t stopped = to_unix_ns(row.status.faults_stopped_at)) {
       member(out, "faultsStoppedAt", api::MicroTime::from_unix_ns(stopped).to_string());

@@ -145,6 +145,7 @@ Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request
   SHOAL_ASSIGN(Member member, within_role(request.member, allowed, own));
   member = with_joining_role(std::move(member), known);
   member.dead = member.stalled = false;
+  member.clock = {};
   if (auto* same = find_member(known, member.id); same && same->name != member.name)
     return Status(Code::conflict, "this member id belongs to " + same->name);
   if (!own && known.contains(member.name))

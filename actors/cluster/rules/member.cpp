@@ -17,9 +17,24 @@ constexpr std::string_view simulated_infix = "-sim-";
 }  // namespace
 
 MemberFields to_fields(const Member& m) {
-  return {m.name,          m.id.value, m.pin,          m.host,    m.port,           m.api,
-          m.zone,          m.pod_cidr, m.generation,   m.dead,    m.witness,        m.lowest_level,
-          m.highest_level, m.worker,   m.role_changes, m.stalled, m.simulated_nodes};
+  return {m.name,
+          m.id.value,
+          m.pin,
+          m.host,
+          m.port,
+          m.api,
+          m.zone,
+          m.pod_cidr,
+          m.generation,
+          m.dead,
+          m.witness,
+          m.lowest_level,
+          m.highest_level,
+          m.worker,
+          m.role_changes,
+          m.stalled,
+          m.simulated_nodes,
+          static_cast<uint8_t>(m.clock)};
 }
 
 Status from_fields(MemberFields f, Member& member) {
@@ -41,7 +56,8 @@ Status from_fields(MemberFields f, Member& member) {
             f.worker,
             f.role_changes,
             f.stalled,
-            f.simulated_nodes};
+            f.simulated_nodes,
+            std::min(static_cast<ClockVerdict>(f.clock), ClockVerdict::disputed)};
   return {};
 }
 

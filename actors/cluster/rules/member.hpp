@@ -25,6 +25,13 @@ inline constexpr std::string_view pod_cidr_pool = "pod-cidr";
 inline constexpr std::string_view cluster_cidr_pool = "cluster-cidr";
 inline constexpr Ipv4Range default_cluster_cidr{10u << 24 | 244u << 16, 14};
 
+// How the clock of a member compares with the others (comparison.hpp).
+enum class ClockVerdict : uint8_t {
+  agrees,
+  wrong,     // it differs from the clocks of a majority
+  disputed,  // it differs from another clock, and no majority shows which one is right
+};
+
 struct Member {
   NodeName name;
   MemberId id;
@@ -43,6 +50,9 @@ struct Member {
   uint64_t role_changes = 0;     // how often `worker` has changed
   bool stalled = false;          // does not apply the log, so it gets no duties (stall.hpp)
   uint32_t simulated_nodes = 0;  // how many simulated nodes a worker may host
+  ClockVerdict clock = ClockVerdict::agrees;
+  // Whether its duties go to other members.
+  bool stands_back() const { return stalled || clock == ClockVerdict::wrong; }
   bool has_replica() const { return !witness && !worker; }
   PeerAddress address() const { return {name, host, port}; }
   // A record that names no levels supports only the first one.

@@ -68,11 +68,42 @@ void set_stalled(core::Node& node, bool stalled, api::Time now) {
   taint.timeAdded = now;
 }
 
-core::Node corrected(core::Node node, HostState host, WallTime now) {
+bool is_clock_taint(const core::Taint& taint) {
+  return taint.key == wrong_clock_taint;
+}
+
+std::optional<ClockVerdict> shown_clock(const core::Node& node) {
+  const auto status = condition_status(node, clock_condition);
+  const bool tainted = std::ranges::any_of(node.spec.taints, is_clock_taint);
+  if (status == "True") return tainted ? ClockVerdict::wrong : ClockVerdict::disputed;
+  if (status.empty() && !tainted) return ClockVerdict::agrees;
+  return std::nullopt;
+}
+
+void show_clock(core::Node& node, ClockVerdict verdict, api::Time now) {
+  auto& all = node.status.conditions;
+  std::erase_if(all, [](const auto& each) { return each.type == clock_condition; });
+  std::erase_if(node.spec.taints, is_clock_taint);
+  if (verdict == ClockVerdict::agrees) return;
+  auto& condition = *all.emplace(all.begin());  // some clients take the last condition for Ready
+  condition.type = clock_condition;
+  condition.status = "True";
+  condition.lastTransitionTime = condition.lastHeartbeatTime = now;
+  condition.reason = verdict == ClockVerdict::wrong ? "WrongClock" : "ClocksDiffer";
+  condition.message = clock_problem(verdict);
+  if (verdict != ClockVerdict::wrong) return;
+  auto& taint = node.spec.taints.emplace_back();
+  taint.key = wrong_clock_taint;
+  taint.effect = "NoSchedule";
+  taint.timeAdded = now;
+}
+
+core::Node corrected(core::Node node, HostState host, ClockVerdict clock, WallTime now) {
   if (host == HostState::lost) return declare_dead(std::move(node), now);
   if (is_back(node)) node = declare_back(std::move(node));
   if (const bool stalled = host == HostState::stalled; !shows_stalled(node, stalled))
     set_stalled(node, stalled, api::Time::from_unix_ns(to_unix_ns(now)));
+  if (shown_clock(node) != clock) show_clock(node, clock, api::Time::from_unix_ns(to_unix_ns(now)));
   return node;
 }
 
@@ -145,6 +176,14 @@ void end_restart_of_stand_in(const objects::View& view, const NodeName& member,
 
 }  // namespace
 
+const char* clock_problem(ClockVerdict verdict) {
+  if (verdict == ClockVerdict::wrong)
+    return "The node's clock differs from those of the majority by more than a minute, so it gets "
+           "no duties and no new pods. Set its clock, for example with `timedatectl set-ntp true`.";
+  return "The node's clock differs from another node's by more than a minute, and no majority "
+         "shows which is right. Check the clocks of all nodes with `timedatectl`.";
+}
+
 HostState state_of(const Member& member) {
   return member.dead ? HostState::lost : member.stalled ? HostState::stalled : HostState::healthy;
 }
@@ -168,7 +207,8 @@ void NodeLiveness::refresh(const objects::View& view) {
                                 {agrees(*node, HostState::healthy),
                                  agrees(*node, HostState::stalled), agrees(*node, HostState::lost)},
                                 node->spec.podCIDR,
-                                restart ? *restart : std::string()};
+                                restart ? *restart : std::string(),
+                                shown_clock(*node)};
     }
     return true;
   });
@@ -208,7 +248,9 @@ std::map<NodeName, OutdatedNodes> NodeLiveness::outdated(
     const auto member = members.find(host);
     const HostState state = member == members.end() ? HostState::lost : state_of(member->second);
     const auto range = member == members.end() ? std::string_view() : member->second.pod_cidr;
+    const auto clock = member == members.end() ? ClockVerdict::agrees : member->second.clock;
     if (summary.agrees[static_cast<size_t>(state)] &&
+        (state == HostState::lost || summary.clock == clock) &&
         (simulated ||
          !(is_other_range(summary.pod_cidr, range) || expired_restarts.contains(name))))
       continue;
@@ -216,6 +258,7 @@ std::map<NodeName, OutdatedNodes> NodeLiveness::outdated(
       continue;
     auto& outdated = by_host[host];
     outdated.host = state;
+    outdated.clock = clock;
     outdated.pod_cidr = range;
     outdated.restart_expired = expired_restarts.contains(host);
     outdated.nodes.insert(simulated ? outdated.nodes.end() : outdated.nodes.begin(), name);
@@ -238,7 +281,7 @@ log::Transaction correct_nodes(const objects::View& view, const NodeName& host,
       break;
     const auto node = view.get<core::Node>("", name);
     if (!node) continue;
-    core::Node next = corrected(*node, outdated.host, now);
+    core::Node next = corrected(*node, outdated.host, outdated.clock, now);
     if (name == host) correct_range(next.spec, outdated.pod_cidr);
     if (name == host && outdated.restart_expired)
       next.metadata.annotations.erase(planned_restart_annotation);

@@ -7,6 +7,9 @@
 //   stalled   the condition Stalled and the taint `stalled`, which keeps new pods away
 //   lost      all conditions Unknown, the taint `unreachable`, and a higher node epoch
 //
+// The Node of a host that is not lost has the condition ClockProblem unless its clock agrees with
+// the others. With a wrong clock, it also has the taint `wrong-clock`.
+//
 // A host is lost if it is declared dead or is no longer a member. A Node that a client has created
 // and that never belonged to a member is left alone. Pure; it only caches what it has decoded.
 //
@@ -29,6 +32,11 @@ namespace shoal::cluster {
 
 inline constexpr std::string_view stalled_condition = "Stalled";
 inline constexpr std::string_view stalled_taint = "shoal.dev/stalled";
+inline constexpr std::string_view clock_condition = "ClockProblem";
+inline constexpr std::string_view wrong_clock_taint = "shoal.dev/wrong-clock";
+
+// Explains a verdict other than `agrees`, and names the next step.
+const char* clock_problem(ClockVerdict verdict);
 
 // Limits of one transaction. The remaining Nodes are left for the next one.
 inline constexpr size_t liveness_nodes_max = 500;
@@ -42,6 +50,7 @@ struct OutdatedNodes {
   std::vector<NodeName> nodes;  // the host's own Node comes first
   std::string pod_cidr = {};    // the host's range; empty if it has none
   bool restart_expired = false;
+  ClockVerdict clock = ClockVerdict::agrees;
 };
 
 class NodeLiveness {
@@ -60,6 +69,7 @@ class NodeLiveness {
     std::array<bool, 3> agrees{true, true, true};  // with each HostState
     std::string pod_cidr;
     std::string planned_restart;
+    std::optional<ClockVerdict> clock;  // nothing: the condition and the taint fit no verdict
   };
   void refresh(const objects::View& view);
 

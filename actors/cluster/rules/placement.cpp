@@ -53,7 +53,7 @@ std::vector<NodeName> live_members(const Members& members) {
 }
 
 std::vector<NodeName> prefer_unstalled(std::vector<NodeName> candidates, const Members& members) {
-  const auto stalled = [&](const NodeName& name) { return members.at(name).stalled; };
+  const auto stalled = [&](const NodeName& name) { return members.at(name).stands_back(); };
   if (!std::ranges::all_of(candidates, stalled)) std::erase_if(candidates, stalled);
   return candidates;
 }

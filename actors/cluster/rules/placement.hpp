@@ -24,7 +24,7 @@ std::vector<NodeName> live_nodes(const Members& members);
 // Returns the members with a replica that are not declared dead.
 std::vector<NodeName> live_members(const Members& members);
 
-// Returns the candidates for a duty that are not stalled. If all are stalled, returns all, so that
+// Returns the candidates for a duty that do not stand back. If all of them do, returns all, so that
 // the duty has a host. The candidates must be members.
 std::vector<NodeName> prefer_unstalled(std::vector<NodeName> candidates, const Members& members);
 

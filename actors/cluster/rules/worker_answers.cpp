@@ -41,6 +41,7 @@ void confine(NodeStatus& answer, const Member& sender, const store::Snapshot&) {
   answer.member = sender.id;
   answer.role = sender.witness ? "Witness" : "Worker";
   answer.held_at = {};
+  answer.port_tests.clear();
   if (!sender.witness) answer.unheard.clear();  // a witness helps to decide who is dead
   if (answer.faults_stopped_by.size() > stopping_user_bytes_max) answer.faults_stopped_by.clear();
   std::erase_if(answer.crashes, [](const CrashRow& crash) {

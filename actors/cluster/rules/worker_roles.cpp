@@ -115,7 +115,7 @@ NodeName choose_upstream(const Members& members, const Member& self,
   std::map<std::pair<bool, bool>, std::vector<NodeName>> ranked;
   for (const auto& [name, member] : members)
     if (name != self.name && member.has_replica() && candidates.contains(name))
-      ranked[{member.dead || member.stalled, member.zone != self.zone}].push_back(name);
+      ranked[{member.dead || member.stands_back(), member.zone != self.zone}].push_back(name);
   return ranked.empty() ? "" : host_of(self.name, ranked.begin()->second);
 }
 

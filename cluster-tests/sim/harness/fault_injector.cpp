@@ -37,6 +37,7 @@ void FaultInjector::end_all() {
     auto& node = cluster_.node(i);
     node.heal_disks();
     node.clock().drift(0);
+    node.clock().set_right();
     node.start();
   }
 }

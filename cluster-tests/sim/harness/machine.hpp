@@ -23,6 +23,7 @@ class SimClock final : public Clock {
   // The first simulated moment at which mono() is `t` or later.
   Duration simulated(MonoTime t) const;
   void jump(Duration by) { wrong_ += by; }
+  void set_right() { wrong_ = loop_.now() - ran(loop_.now()); }  // the wall clock
   // From now on, the clock gains `ppm` microseconds per second. Negative values slow it down.
   void drift(int64_t ppm);
 

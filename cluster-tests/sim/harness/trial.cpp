@@ -10,9 +10,11 @@ constexpr Duration hang_lasts = 8s;
 constexpr Duration append_arrives = 50ms;
 constexpr Duration election_max = 5s;
 constexpr uint64_t slower_disks = 20;
+constexpr Duration crawling_job = 100ms;  // too short to count as a hang
+constexpr Duration slow_leader_max = 25s;
 constexpr size_t chain_max = 5;  // in a longer line, no node reaches a majority
 constexpr std::string_view names[trials] = {"hung_disk", "broken_link", "everybody_reaches_one",
-                                            "chain"};
+                                            "chain", "slow_disk"};
 
 // While it exists, it writes through every node and records the longest time without success.
 struct Probe {
@@ -53,6 +55,9 @@ void begin(Trial trial, SimCluster& cluster, const std::vector<size_t>& voters) 
   switch (trial) {
     case Trial::hung_disk:
       cluster.node(leads).speed().hung_until = cluster.loop().now() + trial_lasts;
+      return;
+    case Trial::slow_disk:
+      cluster.node(leads).speed().typical = crawling_job;
       return;
     case Trial::broken_link:
       return cut(cluster, leads, other);
@@ -139,6 +144,9 @@ void run_trial(Trial trial, SimCluster& cluster, StoreClients& store_clients) {
   begin(trial, cluster, voters);
   probe(probing, 0);
   cluster.run_for(trial_lasts);
+  const auto is_replaced = [&] { return cluster.leader() && cluster.leader() != leader; };
+  if (trial == Trial::slow_disk && !cluster.run_until(slow_leader_max, is_replaced))
+    cluster.violations().add("keeps_serving", "slow_disk: the leader has not handed over");
   probing->running = false;
   probing->longest = std::max(probing->longest, cluster.loop().now() - probing->last_success);
   const auto name = std::string(names[static_cast<size_t>(trial)]);

@@ -11,13 +11,14 @@ enum class Trial : uint8_t {
   broken_link,            // between the leader and a follower; the leader must stay
   everybody_reaches_one,  // all nodes reach only one follower
   chain,                  // a line of nodes
+  slow_disk,              // of the leader, which must hand over
 };
-inline constexpr size_t trials = 4;
+inline constexpr size_t trials = 5;
 inline constexpr Duration trial_lasts = 6s;
 inline constexpr Duration outage_max = 2500ms;
 
-// Adds `keeps_serving` when the longest time without an acknowledged write was above outage_max, or
-// a healthy leader was deposed.
+// Adds `keeps_serving` when the longest time without an acknowledged write was above outage_max, a
+// healthy leader was deposed, or a leader with a slow disk has stayed.
 void run_trial(Trial trial, SimCluster& cluster, StoreClients& store_clients);
 
 // These two trials last long enough for FailoverChecker, which judges them. Each returns when its

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include "actors/cluster/context/peer_comparison.hpp"
 #include "node/agent/plugins/driver_sync.hpp"
 #include "node/agent/volumes/claims/volume_folders.hpp"
 #include "node/network/child/child.hpp"
@@ -93,16 +94,36 @@ doctor::Findings ingress_findings(const std::vector<std::string>& port_errors,
   return findings;
 }
 
+node::SyncSpec port_tests(const network::ApiAddressSetup& setup, const options::Options& options,
+                          std::shared_ptr<doctor::SharedFindings> published) {
+  std::vector<uint16_t> ingress_ports{options.listen_http.port, options.listen_https.port};
+  std::erase(ingress_ports, 0);
+  return network::port_tests_sync(setup, ingress_ports, [=](const network::PortErrors& errors) {
+    doctor::Findings findings;
+    for (const auto& [port, error] : errors) {
+      const bool of_api = port == setup.api_port;
+      if (!of_api && setup.shared->ingress_fails) continue;  // ingress_findings() has the cause
+      findings.push_back({of_api ? "api" : "ingress", doctor::Finding::Level::error,
+                          "The other nodes cannot use port " + std::to_string(port) + " (" + error +
+                              "), so the API address avoids this node",
+                          "open the port in this machine's firewall; if it is open, see the log "
+                          "of this node"});
+    }
+    published->publish(std::move(findings));
+  });
+}
+
 std::vector<node::SyncSpec> network_and_doctor(
     const network::NetworkSetup& setup, const options::Options& options,
     std::shared_ptr<const doctor::SharedFindings> of_ingress,
+    std::shared_ptr<const doctor::SharedFindings> of_ports,
     std::shared_ptr<node::HealthBoard> health) {
   const bool has_cni = options.runtime == options::RuntimeChoice::cri;
   auto specs = network::network_syncs(setup);
-  for (auto& spec :
-       doctor::doctor_syncs({setup.node, options.open_firewall, options.cluster_cidr,
-                             has_cni ? options.containers.cni_config_dir : "", options.resolv_conf,
-                             setup.paths, setup.replica, setup.writer, of_ingress, health}))
+  for (auto& spec : doctor::doctor_syncs({setup.node, options.open_firewall, options.cluster_cidr,
+                                          has_cni ? options.containers.cni_config_dir : "",
+                                          options.resolv_conf, setup.paths, setup.replica,
+                                          setup.writer, of_ingress, of_ports, health}))
     specs.push_back(std::move(spec));
   for (auto& spec : specs) spec.area = cluster::Area::network;
   return specs;
@@ -122,14 +143,18 @@ Result<std::unique_ptr<node::Syncs>> open_syncs(
   if (options.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options, own.pod_cidr));
     this_node = node;
+    const auto of_ports = std::make_shared<doctor::SharedFindings>();
     specs =
         network_and_doctor({node, &state.store().window(), writer, own.runtime.ref, setup.replica,
                             setup.catch_up, own.policy_gate, api_address->partly_cut_off},
-                           options, of_ingress, setup.health);
-    if (!state.self().worker)
-      specs.push_back(network::api_address_sync(
-          {node, options.listen_api.host, options.listen_api.port, public_ports(options),
-           state.member(), &state.leadership(), setup.catch_up, api_address}));
+                           options, of_ingress, of_ports, setup.health);
+    if (!state.self().worker) {
+      const network::ApiAddressSetup address{
+          node,           options.listen_api.host, options.listen_api.port, public_ports(options),
+          state.member(), &state.leadership(),     setup.catch_up,          api_address};
+      specs.push_back(network::api_address_sync(address));
+      specs.push_back(port_tests(address, options, of_ports));
+    }
     specs.push_back(dns::dns_sync({node.dns_ip, options.data_dir, options.resolv_conf, writer,
                                    &state.store().window(), setup.metrics}));
     specs.back().area = cluster::Area::network;
@@ -137,7 +162,10 @@ Result<std::unique_ptr<node::Syncs>> open_syncs(
     network::remove_child(options.data_dir, "dns");
     const dns::DnsMetrics unused(*setup.metrics);  // every node lists the same metrics
   }
-  if (!state.self().worker) specs.push_back(acme::issuer_sync(writer));
+  // By this clock, a good certificate does not look expired when the machine's clock is wrong.
+  const Clock* agreed_clock = api_address->comparison.get();
+  if (!state.self().worker)
+    specs.push_back(acme::issuer_sync({options.name, own.writer, agreed_clock}));
   if (options.serves_ingress()) {
     const auto on_result = [=](const auto& port_errors, const Status& start) {
       if (api_address) api_address->ingress_fails = !port_errors.empty() || !start.ok();
@@ -145,8 +173,8 @@ Result<std::unique_ptr<node::Syncs>> open_syncs(
     };
     specs.push_back(network::ingress_sync(
         {ingress_addresses(options), this_node, options.manage_network, options.data_dir,
-         access_log_of(options), options.ingress_proxies, writer, &state.store().window(), &clock,
-         setup.metrics, on_result, setup.health}));
+         access_log_of(options), options.ingress_proxies, writer, &state.store().window(),
+         agreed_clock, setup.metrics, on_result, setup.health}));
   } else {
     network::remove_child(options.data_dir, "ingress");
     const network::IngressMetrics unused(*setup.metrics);

@@ -8,6 +8,7 @@
 #include "actors/api/writes/admission/admission.hpp"
 #include "actors/api/writes/webhook/client/webhook_client.hpp"
 #include "actors/api/writes/webhook/hooks.hpp"
+#include "actors/cluster/context/peer_comparison.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 #include "node/api/administration.hpp"
 #include "node/api/api_files.hpp"
@@ -33,6 +34,7 @@ std::vector<api::HealthCheck> health_checks(Parts& node) {
   setup.disk_needed = node.options.disk_limits.critical;
   setup.bootstrapped = [&node] { return node.control_plane->bootstrapped(); };
   setup.stopping = [&node] { return node.stopping.load(); };
+  setup.check_clock = std::bind_front(&cluster::PeerComparison::check_clock, node.comparison);
   setup.later = node.later();
   return api::node_health(setup);
 }
@@ -159,7 +161,7 @@ Status add_streams(Parts& node) {
 // Aggregated APIs, the metrics API, and the requests of the shoal command.
 Status add_extensions(Parts& node) {
   aggregator::AggregatorSetup setup{
-      node.state.get(), &node.clock, node.proxy, node.keys->front_proxy(), {}};
+      node.state.get(), node.comparison.get(), node.proxy, node.keys->front_proxy(), {}};
   if (!node.options.api_only) {
     const auto actor = make_ref<metrics_api::MetricsActor>();
     node.add(worker<metrics_api::MetricsActor>(

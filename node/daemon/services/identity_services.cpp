@@ -1,6 +1,6 @@
 // The services that use the keys of the cluster.
 
-#include "actors/runtime/services/skewed_clock.hpp"
+#include "actors/cluster/context/peer_comparison.hpp"
 #include "node/api/api_files.hpp"
 #include "node/daemon/services/services.hpp"
 #include "node/identity/certificates_actor.hpp"
@@ -8,12 +8,29 @@
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::daemon {
+namespace {
+
+// Returns a copy of `tokens` that signs nothing while this node's clock is wrong.
+std::shared_ptr<const api::Tokens> with_clock_check(
+    api::Tokens tokens, const std::shared_ptr<const cluster::PeerComparison>& comparison) {
+  const auto checked = [&](auto sign) {
+    return [comparison, sign](const auto& content) -> Result<std::string> {
+      SHOAL_TRY(comparison->check_clock());
+      return sign(content);
+    };
+  };
+  tokens.sign = checked(tokens.sign);
+  tokens.sign_certificate = checked(tokens.sign_certificate);
+  return std::make_shared<const api::Tokens>(std::move(tokens));
+}
+
+}  // namespace
 
 Status open_keys(Parts& node) {
   SHOAL_ASSIGN(node.keys, identity::ClusterKeys::open(node.options, *node.state));
-  node.tokens = node.keys->tokens();
-  node.certificates = std::make_unique<identity::NodeCertificates>(
-      node.options, *node.keys, *node.state, true_clock_of(node.clock));
+  node.tokens = with_clock_check(*node.keys->tokens(), node.comparison);
+  node.certificates = std::make_unique<identity::NodeCertificates>(node.options, *node.keys,
+                                                                   *node.state, *node.comparison);
   return {};
 }
 
@@ -22,7 +39,7 @@ Status add_authentication(Parts& node) {
   node.api->client_trust =
       std::bind_front(&identity::NodeCertificates::client_trust, node.certificates.get());
   SHOAL_ASSIGN(node.api->external_tokens,
-               api::open_external_tokens(node.options, *node.tokens, true_clock_of(node.clock),
+               api::open_external_tokens(node.options, *node.tokens, *node.comparison,
                                          node.system->blocking_pool(), node.webhook_loop));
   return {};
 }

@@ -85,6 +85,8 @@ struct Parts {
 
   std::shared_ptr<CrashHistory> crashes;
   api::DisabledPlugins disabled_plugins;
+  // It is also the clock by which the node renews its own certificates.
+  std::shared_ptr<cluster::PeerComparison> comparison;
   std::unique_ptr<node::State> state;
   std::unique_ptr<identity::ClusterKeys> keys;
   std::shared_ptr<const api::Tokens> tokens;

@@ -58,6 +58,14 @@ void measure_members(metrics::Registry& registry, node::State& state) {
         for (const auto& [name, member] : cluster::members_of(state.store().snapshot()))
           if (!member.worker) emit({name}, member.dead ? 1 : 0);
       });
+  registry.gauges_read(
+      "shoal_member_clock_differs", "Whether the clock of a member differs from the others",
+      {"member"}, [&state](const metrics::Registry::Emit& emit) {
+        for (const auto& [name, member] : cluster::members_of(state.store().snapshot())) {
+          const bool differs = member.clock != cluster::ClockVerdict::agrees;
+          if (differs || !member.worker) emit({name}, differs ? 1 : 0);
+        }
+      });
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/cluster/context/peer_comparison.hpp"
 #include "actors/cluster/feed/receiver.hpp"
 #include "actors/cluster/identity/cluster_epoch.hpp"
 #include "actors/cluster/identity/note_files.hpp"
@@ -66,6 +67,7 @@ void connect_to_keys(Parts& node, cluster::ClusterSetup& setup) {
   setup.data_key = std::bind_front(&identity::ClusterKeys::data_key, node.keys.get());
   setup.rotated_keys = std::bind_front(&identity::ClusterKeys::rotated_keys, node.keys.get());
   setup.kubeconfig = [&node](int64_t seconds, const std::string& server) -> Result<std::string> {
+    SHOAL_TRY(node.comparison->check_clock());
     SHOAL_ASSIGN(const auto signer, node.keys->authority());
     const options::Options named =
         identity::with_api_names(node.options, api::api_settings_of(node.state->view()));
@@ -77,6 +79,7 @@ void connect_to_keys(Parts& node, cluster::ClusterSetup& setup) {
 }  // namespace
 
 Status open_state(Parts& node) {
+  node.comparison = std::make_shared<cluster::PeerComparison>(node.options.name, node.clock);
   SHOAL_ASSIGN(node.state, node.environment.open_state(node.metrics));
   if (const auto held = node.state->disk().held_at())
     log_error(
@@ -108,6 +111,7 @@ Status open_links(Parts& node) {
   setup.worker_simulated_nodes_max = node.options.worker_simulated_nodes_max;
   setup.extra_patience = extra_patience(node.options);
   setup.clock = &node.clock;
+  setup.comparison = node.comparison;
   setup.disk = &state.disk();
   setup.raft = node.raft;
   setup.proposer = node.proposer;
@@ -167,6 +171,7 @@ Status add_raft(Parts& node) {
   setup->leadership = &state.leadership();
   setup->route = &node.environment.leader_route(*node.cluster);
   if (!node.options.witness) setup->proposer = node.proposer;
+  setup->on_saved = std::bind_front(&cluster::PeerComparison::note_save, node.comparison);
   setup->make_entry = [&state](const std::vector<Bytes>& transactions, WallTime now) {
     auto entry = log::encode_entry(state.store().snapshot().cluster_epoch(), now, transactions);
     // The size of a batch is limited when its transactions are accepted.

@@ -2,8 +2,9 @@
 
 #include <unistd.h>
 
+#include "actors/cluster/context/peer_comparison.hpp"
+#include "actors/cluster/rules/node_liveness.hpp"
 #include "actors/net/http/client/forwarder.hpp"
-#include "actors/runtime/services/skewed_clock.hpp"
 #include "node/api/health.hpp"
 #include "node/api/worker_listener.hpp"
 #include "node/daemon/hosting/streams/worker_responder.hpp"
@@ -26,6 +27,10 @@ identity::AskIssuer issuer_of(Parts& node) {
 }
 
 Status check_node_ready(const Parts& node) {
+  const auto members = node.cluster->members();
+  if (const auto self = members.find(node.options.name);
+      self != members.end() && self->second.clock == cluster::ClockVerdict::wrong)
+    return {Code::unavailable, cluster::clock_problem(self->second.clock)};
   const auto own = node.state->view().get<core::Node>("", node.options.name);
   if (own)
     for (const auto& condition : own->status.conditions)
@@ -103,8 +108,7 @@ Status add_credentials_issuer(Parts& node) {
   node.add(worker<identity::IssuerActor>(
       "worker-credentials", actor,
       identity::IssuerSetup{&node.options, node.state.get(), node.keys.get(),
-                            node.api->external_tokens, node.catch_up(),
-                            &true_clock_of(node.clock)}));
+                            node.api->external_tokens, node.catch_up(), node.comparison.get()}));
   node.cluster->serve_workers(identity::credentials_target, identity::credentials_service(actor));
   node.state->on_object_changed(keys::record_key,
                                 [actor] { (void)actor.send(identity::AuthoritiesChanged{}); });

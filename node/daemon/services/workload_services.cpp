@@ -1,7 +1,7 @@
 // The services that act on the objects of the API: controllers, the scheduler, and the agents.
 
 #include "actors/api/audit/log/audit_log.hpp"
-#include "actors/runtime/services/skewed_clock.hpp"
+#include "actors/cluster/context/peer_comparison.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/api/api_files.hpp"
 #include "node/api/sessions/endpoint.hpp"
@@ -47,7 +47,7 @@ void publish_authorities(const Parts& node, ControlPlaneSetup& setup) {
     SHOAL_ASSIGN(const auto client_ca,
                  identity::client_authorities(node.keys->trusted_pem(), node.options));
     return node.keys->front_proxy()->publish(std::move(published), client_ca,
-                                             true_clock_of(node.clock).wall());
+                                             node.comparison->wall());
   };
 }
 
@@ -159,6 +159,14 @@ Status add_machine(Parts& node) {
   const node::SyncSetup setup{node.state.get(), node.catch_up(), &node.metrics, node.health};
   const auto address = node.api_address = std::make_shared<network::ApiAddress>();
   address->partly_cut_off = std::bind_front(&cluster::Cluster::partly_cut_off, node.cluster.get());
+  address->comparison = node.comparison;
+  address->credentials = [&node] {
+    // Clients verify a certificate from a file with an authority that this node may not know.
+    const bool from_file = !node.options.tls_cert_file.empty();
+    return http::ClientOptions{.ca_pem = node.keys->trusted_pem(),
+                               .server_name = from_file ? identity::internal_server_name : "",
+                               .certificate = node.certificates->client_certificate()};
+  };
   std::vector<node::SyncSpec> others;
   if (node.images && node.state->self().worker)
     others.push_back(images::downloads_sync(node.images));

@@ -1,5 +1,6 @@
 # Keeps the API address on one node that serves, and moves it when that node fails or stops.
 shoal_module(api_address
-             LINKS api_address_rules api_settings node_sync network_kernel cluster_rules services logging
+             LINKS api_address_rules api_settings node_sync network_kernel network_probe cluster cluster_rules
+                   http_client services logging
              EXTERNAL asio mnl)
 shoal_subfolders()

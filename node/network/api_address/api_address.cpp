@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "actors/api/writes/api_settings/api_settings.hpp"
+#include "actors/cluster/context/peer_comparison.hpp"
 #include "actors/cluster/rules/placement.hpp"
 #include "node/network/api_address/keeper.hpp"
 #include "node/network/api_address/rules/translation.hpp"
@@ -23,7 +24,8 @@ class ApiAddressSync final : public node::Sync {
     const auto address = api::api_settings_of(view).address;
     if (std::exchange(address_, address) != address) keeper_.reset();
     if (!address) return delete_table();
-    const bool serves = setup_.shared->serves;
+    // With a wrong clock, this node would refuse the valid credentials of its local clients.
+    const bool serves = setup_.shared->serves && setup_.shared->comparison->check_clock().ok();
     table_.put("address", api_address_items(*address, setup_.node, setup_.ports, serves));
     may_have_table_ = true;
     SHOAL_TRY(apply_table(table_, verify));

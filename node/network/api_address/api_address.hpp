@@ -3,10 +3,16 @@
 // docs/internals/api-address.md.
 
 #include <atomic>
+#include <map>
 
+#include "actors/net/http/client/client.hpp"
 #include "node/base/sync/sync.hpp"
 #include "node/network/rules/addresses.hpp"
 #include "storage/replica/leadership.hpp"
+
+namespace shoal::cluster {
+class PeerComparison;
+}
 
 namespace shoal::network {
 
@@ -17,7 +23,10 @@ struct ApiAddress {
   void hand_over();
 
   const node::SyncWaker wake;
-  std::function<bool()> partly_cut_off;  // see CandidateState; set before the Sync starts
+  // These three are set before the Syncs start.
+  std::function<bool()> partly_cut_off;  // see CandidateState
+  std::shared_ptr<cluster::PeerComparison> comparison;
+  std::function<http::ClientOptions()> credentials;  // for tests of the other nodes' API
   std::atomic<bool> serves{false};
   std::atomic<bool> ingress_fails{false};  // the address also carries the ports of the Ingress
   std::atomic<bool> owns{false};
@@ -38,5 +47,11 @@ struct ApiAddressSetup {
 
 // Call `shared->wake` when the ConfigMap changes.
 node::SyncSpec api_address_sync(const ApiAddressSetup& setup);
+
+// The Sync `port-tests` uses the API and the `ingress_ports` of the other candidates as a client
+// would. After each run, `report` gets this node's own ports that keep failing such tests.
+using PortErrors = std::map<uint16_t, std::string>;
+node::SyncSpec port_tests_sync(const ApiAddressSetup& setup, std::vector<uint16_t> ingress_ports,
+                               std::function<void(const PortErrors&)> report);
 
 }  // namespace shoal::network

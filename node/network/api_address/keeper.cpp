@@ -8,6 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <list>
 
+#include "actors/cluster/context/peer_comparison.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 #include "node/network/api_address/rescue.hpp"
 #include "node/network/api_address/rules/election.hpp"
@@ -106,12 +107,25 @@ class EthernetKeeper final : public AddressKeeper {
     candidate_.leads = setup_.leadership->leader() == setup_.member;
     candidate_.partly_cut_off = setup_.shared->partly_cut_off();
     candidate_.ingress_fails = setup_.shared->ingress_fails;
+    compare_with_others();
     const auto tick = election_.tick(candidate_);
     send(tick.send);
     if (tick.rescue) rescue_.rescue();
     rescue_.tick(election_.owner(), candidate_.serves);
     timer_.expires_after(address_tick);
     timer_.async_wait([this](auto) { tick_regularly(); });
+  }
+
+  void compare_with_others() {
+    const cluster::PeerComparison& comparison = *setup_.shared->comparison;
+    if (!comparison.check_clock().ok()) candidate_.fit = false;
+    candidate_.slow_disk = comparison.much_faster_members().size() > 1;  // one may be a witness
+    for (const cluster::PortTest& test : comparison.failing_ports()) {
+      if (test.port == setup_.api_port)
+        candidate_.fit = false;
+      else
+        candidate_.ingress_fails = true;
+    }
   }
 
   // A node whose disk hangs has a leader, and cannot read in its own state that it is stalled.

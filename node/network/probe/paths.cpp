@@ -147,4 +147,37 @@ std::vector<int> try_connections(const std::vector<Address>& targets, Duration t
   return errors;
 }
 
+std::vector<int> try_servers(const std::vector<Address>& targets, Duration timeout) {
+  const MonoTime deadline = system_clock().mono() + timeout;
+  std::deque<Fd> sockets;
+  std::vector<int> errors;
+  std::vector<pollfd> waiting;  // the descriptor is -1 once the result is known
+  for (const auto& target : targets) {
+    const int fd =
+        sockets.emplace_back(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)).get();
+    const auto to = socket_address(target.ip, target.port);
+    const bool began =
+        connect(fd, reinterpret_cast<const sockaddr*>(&to), sizeof to) == 0 || errno == EINPROGRESS;
+    errors.push_back(began ? ETIMEDOUT : errno);
+    waiting.push_back({began ? fd : -1, POLLOUT});
+  }
+  while (std::ranges::any_of(waiting, [](const pollfd& each) { return each.fd >= 0; }) &&
+         TEMP_FAILURE_RETRY(poll(waiting.data(), waiting.size(), milliseconds_until(deadline))) > 0)
+    for (size_t i = 0; i < waiting.size(); ++i) {
+      pollfd& each = waiting[i];
+      if (!each.revents) continue;
+      int error = 0;
+      socklen_t size = sizeof error;
+      if (each.events == POLLOUT) getsockopt(each.fd, SOL_SOCKET, SO_ERROR, &error, &size);
+      if (each.events == POLLOUT && !error) {
+        shutdown(each.fd, SHUT_WR);
+        each.events = POLLIN;
+      } else {
+        errors[i] = error;
+        each.fd = -1;
+      }
+    }
+  return errors;
+}
+
 }  // namespace shoal::network

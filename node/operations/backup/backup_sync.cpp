@@ -120,7 +120,8 @@ class BackupSync final : public node::Sync {
     SHOAL_ASSIGN(round.settings, read_backup_settings(view));
     for (const auto& [name, member] : cluster::members_of(view.snapshot())) {
       if (member.has_replica()) round.replicas.push_back(name);
-      if (member.has_replica() && !member.dead && !member.stalled) round.healthy.push_back(name);
+      if (member.has_replica() && !member.dead && !member.stands_back())
+        round.healthy.push_back(name);
     }
     if (!std::ranges::count(round.replicas, self())) return {};
     save(round);

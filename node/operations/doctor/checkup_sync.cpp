@@ -81,6 +81,7 @@ class CheckupSync final : public node::Sync {
     SHOAL_ASSIGN(const auto networks, read_used_networks(cards, setup_.resolv_conf));
     // The first error gives the reason, and ServingNodes looks for that of the Ingress.
     Findings findings = *setup_.of_ingress->get();
+    append(findings, *setup_.of_ports->get());
     append(findings, check_ranges(neighbours->ranges, networks));
     if (!setup_.cni_config_dir.empty()) {
       append(findings, check_cni(setup_.cni_config_dir, setup_.node.pod_range.to_string(), true));

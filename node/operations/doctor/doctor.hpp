@@ -22,8 +22,8 @@ struct DoctorSetup {
   std::shared_ptr<network::MeasuredPaths> paths;
   const objects::LocalReplica* replica = nullptr;
   node::WriterSetup writer;
-  std::shared_ptr<const SharedFindings> of_ingress;  // not null
-  std::shared_ptr<node::HealthBoard> health;         // gets the results of `checkup`
+  std::shared_ptr<const SharedFindings> of_ingress, of_ports;  // not null
+  std::shared_ptr<node::HealthBoard> health;                   // gets the results of `checkup`
 };
 
 // Call this before pods start, because it makes the node's CNI file sort first.

@@ -35,7 +35,7 @@ std::vector<http::Backend> relay_backends(const cluster::Member& self,
     replicas.push_back(&members.at(best));
   }
   std::ranges::stable_sort(replicas, {}, [&](const cluster::Member* each) {
-    return std::pair(each->stalled, each->zone != self.zone);
+    return std::pair(each->stands_back(), each->zone != self.zone);
   });
   std::vector<http::Backend> backends;
   for (const cluster::Member* replica : replicas)

@@ -40,6 +40,7 @@ InventoryNode node_of_peer(const json::Value& peer) {
   const std::string health = json::text_at(status, "health");
   if (json::at(status, "connected") != json::Value(true)) node.problem = "does not answer";
   if (health == "Stalled") node.problem = "is stalled";
+  if (health == "WrongClock") node.problem = "has a wrong clock";
   if (health == "Dead") node.problem = "is dead";
   node.allows_faults = json::at(status, "faultsAllowed") == json::Value(true);
   for (const auto& shard : json::list_at(status, "controllers"))

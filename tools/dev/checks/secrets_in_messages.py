@@ -11,6 +11,7 @@ SUSPECT = re.compile(r"(?i)(secret|token|password|credential|authorization|cooki
 # Fields that only have such a name.
 HARMLESS = {
     "Explanation.message",  # the message of the condition PodScheduled
+    "PortTest.error",  # the error of a connection between two nodes
 }
 
 

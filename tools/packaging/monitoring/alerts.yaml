@@ -17,6 +17,13 @@ groups:
     annotations:
       summary: A replica or witness is dead.
       description: 'The cluster may not survive the loss of another node. Start {{ $labels.member }} again, or remove it with shoal raft remove.'
+  - alert: ShoalClockDiffers
+    expr: max by (member) (shoal_member_clock_differs) == 1
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: The clock of a node differs from the others by more than a minute.
+      description: 'Run timedatectl on {{ $labels.member }}, and turn on its time synchronization.'
   - alert: ShoalFrequentLeaderChanges
     expr: increase(etcd_server_leader_changes_seen_total[15m]) >= 4 and on (instance) shoal_build_info
     for: 5m

@@ -15,7 +15,7 @@ bool is_fit(const store::Snapshot& state, const NodeName& node) {
   const auto record = state.get(cluster::member_key(node));
   if (!record) return false;
   const auto member = cluster::decode_member(store::body_of(*record));
-  return !member.ok() || (!member->dead && !member->stalled);
+  return !member.ok() || (!member->dead && !member->stands_back());
 }
 
 bool may_host(const store::Snapshot& state, std::string_view shard, const NodeName& node) {
@@ -30,7 +30,7 @@ log::Record release_shard(const store::Snapshot& state, const std::string& shard
 std::vector<std::string> other_servers(const store::Snapshot& state, const NodeName& node) {
   std::vector<std::string> urls;
   for (const auto& [name, member] : cluster::members_of(state)) {
-    if (name == node || member.dead || member.stalled || !member.has_replica()) continue;
+    if (name == node || member.dead || member.stands_back() || !member.has_replica()) continue;
     if (member.api.empty() || member.api.ends_with(":0")) continue;
     urls.push_back("https://" + member.api);
     if (urls.size() == other_servers_max) break;

@@ -16,7 +16,8 @@ constexpr size_t standbys_max = 16;
 
 ProbeSender fitness_of(const CandidateState& candidate) {
   if (!candidate.fit) return ProbeSender::unfit;
-  return candidate.ingress_fails ? ProbeSender::without_ingress : ProbeSender::fit;
+  return candidate.ingress_fails || candidate.slow_disk ? ProbeSender::without_ingress
+                                                        : ProbeSender::fit;
 }
 
 }  // namespace

@@ -17,13 +17,14 @@ inline constexpr Duration address_tick = std::chrono::milliseconds(50);
 // How well this node could serve the clients of the address.
 struct CandidateState {
   bool serves = false;  // its API port is open, and it is not about to stop
-  bool fit = false;     // it also has a leader, and keeps up with the log
+  bool fit = false;     // it also has a leader and a right clock, and clients can use its API
   size_t rank = 0;      // among the candidates; nodes with a higher one wait longer
   bool alone = false;   // there is no other candidate
   bool leads = false;   // it is the leader
   // It does not reach the leader, but its peers may. ARP may then hide a better owner from it.
   bool partly_cut_off = false;
   bool ingress_fails = false;
+  bool slow_disk = false;  // the writes of its clients wait for its disk, also on a follower
 };
 
 class AddressElection {

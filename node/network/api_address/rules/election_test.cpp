@@ -144,6 +144,13 @@ TEST(AddressElection, a_node_without_ingress_ranks_between_fit_and_unfit_nodes) 
   lan.expect_peace(2);
 }
 
+TEST(AddressElection, an_owner_with_a_slow_disk_yields) {
+  Ethernet lan(3);
+  lan.nodes[0].candidate.slow_disk = true;
+  lan.run(half_a_second + 1);
+  lan.expect_peace(1);
+}
+
 TEST(AddressElection, an_owner_that_stops_yields_to_any_node_that_serves) {
   Ethernet lan(3);
   EXPECT_EQ(lan.nodes[0].election.standbys().size(), 2u);

@@ -34,6 +34,7 @@ function healthOf(belief, own, heardByLeader) {
   if (!own) return belief.declaredDead ? "dead" : "unreachable";
   if (!heardByLeader) return "isolated";
   if (belief.declaredDead) return "dead";
+  if (belief.health === "WrongClock") return "wrongClock";
   return belief.stalled ? "stalled" : "healthy";
 }
 

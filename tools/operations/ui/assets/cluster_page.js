@@ -12,6 +12,7 @@ const shownPodsMax = 12;
 const healths = {
   healthy: { tone: "good", label: "Healthy" },
   stalled: { tone: "warn", label: "Stalled" },
+  wrongClock: { tone: "warn", label: "Wrong clock" },
   isolated: { tone: "warn", label: "Cut off" },
   unreachable: { tone: "bad", label: "No answer" },
   dead: { tone: "bad", label: "Dead" },

@@ -9,6 +9,7 @@ tests:
   - {series: 'etcd_server_has_leader{instance="an-etcd"}', values: 0x400}
   - {series: 'etcd_server_has_leader{instance="n1"}', values: 1x400}
   - {series: 'shoal_member_declared_dead{instance="n1", member="n3"}', values: 0x400}
+  - {series: 'shoal_member_clock_differs{instance="n1", member="n3"}', values: 0x400}
   - {series: 'etcd_server_leader_changes_seen_total{instance="n1"}', values: 1x395 2x4}
   - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{instance="n1", le="0.256"}', values: 0+9x400}
   - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{instance="n1", le="1.024"}', values: 0+9x400}
@@ -37,6 +38,7 @@ tests:
   - {series: 'shoal_build_info{instance="n2", version="2"}', values: 1x400}
   - {series: 'etcd_server_has_leader{instance="n1"}', values: 0x400}
   - {series: 'shoal_member_declared_dead{instance="n1", member="n3"}', values: 1x400}
+  - {series: 'shoal_member_clock_differs{instance="n1", member="n3"}', values: 1x400}
   - {series: 'etcd_server_leader_changes_seen_total{instance="n1"}', values: 0+1x400}
   - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{instance="n1", le="0.256"}', values: 0x400}
   - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{instance="n1", le="1.024"}', values: 0+9x400}
@@ -68,6 +70,7 @@ tests:
     exp_samples:
     - {labels: '{alertname="ShoalNoLeader"}', value: 1}
     - {labels: '{alertname="ShoalMemberDead"}', value: 1}
+    - {labels: '{alertname="ShoalClockDiffers"}', value: 1}
     - {labels: '{alertname="ShoalFrequentLeaderChanges"}', value: 1}
     - {labels: '{alertname="ShoalSlowDisk"}', value: 1}
     - {labels: '{alertname="ShoalWritesFail"}', value: 1}
