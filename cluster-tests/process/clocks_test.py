@@ -92,7 +92,7 @@ class Comparison(FalseClocks):
         self.grow(3)
         wrong = self.await_leader()
         other = "n2" if wrong == "n1" else "n1"
-        self.until("it issues tokens", lambda: self.token_from(wrong))
+        token = self.until("it issues tokens", lambda: self.token_from(wrong))["status"]["token"]
         before = self.credentials_of(wrong)
         self.set_clock(wrong, 3 * DAY_S)
         self.until("it is reported", lambda: self.problem_of(wrong, other) == "WrongClock")
@@ -105,10 +105,13 @@ class Comparison(FalseClocks):
         for command in (["kubeconfig"], ["token", "create"]):
             self.assertIn("ahead of the majority", group.shoal(*command, *self.asked_at(wrong)).stderr)
         self.assertEqual(before, self.credentials_of(wrong))  # the change of its record has caused a check
+        review = self.link(wrong).call("POST", "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": token}})
+        self.assertTrue(review["status"].get("authenticated"), review)
 
         self.nodes[wrong].end(signal.SIGKILL)
+        self.set_clock(wrong, -3 * DAY_S)
         self.start(wrong)
-        self.until("it has a valid certificate after a start with that clock", lambda: self.link(wrong).get(PODS))
+        self.until("it serves clients after a start with a wrong clock", lambda: self.link(wrong).get(PODS))
         self.set_clock(wrong, 0)
         self.until("the report ends", lambda: self.problem_of(wrong, other) is None)
         self.until("it issues tokens again", lambda: self.token_from(wrong))

@@ -35,11 +35,11 @@ Status ApiListeners::install(const tls::KeyPair& certificate,
                              const std::string& client_ca_pem) {
   if (source == identity::RenewableCertificate::Source::authority)
     SHOAL_TRY(serve_kubelet_api(certificate, client_ca_pem));
-  http::ServerOptions serve;
+  http::ServerOptions serve{.clock = &clock_};
   if (!options_.tls_cert_file.empty()) {
     auto& context =
         source == identity::RenewableCertificate::Source::file ? file_tls_ : issued_tls_;
-    SHOAL_ASSIGN(auto renewed, http::TlsContext::server(certificate, client_ca_pem));
+    SHOAL_ASSIGN(auto renewed, http::TlsContext::server(certificate, client_ca_pem, &clock_));
     context.publish(std::move(renewed));
     if (api_server_ || !*file_tls_.get()) return {};
     serve.tls = http::TlsContext::by_server_name([this](std::string_view name) {
@@ -65,7 +65,8 @@ Status ApiListeners::serve_kubelet_api(const tls::KeyPair& certificate,
                                       .port = options_.listen_kubelet.port,
                                       .certificate = certificate,
                                       .client_ca_pem = client_ca_pem,
-                                      .limits = kubelet_limits},
+                                      .limits = kubelet_limits,
+                                      .clock = &clock_},
                                      kubelet_);
   if (!server.ok())
     return {server.status().code(), server.status().message() + "; see --listen-kubelet"};

@@ -14,10 +14,12 @@ namespace shoal::api {
 
 class ApiListeners final : public identity::TlsServers {
  public:
-  // `options` must outlive this object.
-  ApiListeners(const options::Options& options, std::shared_ptr<http::Responder> api,
-               std::shared_ptr<http::Responder> kubelet, SupervisorRef supervisor)
+  // `options` and `clock` must outlive this object. Client certificates are checked by that clock.
+  ApiListeners(const options::Options& options, const Clock& clock,
+               std::shared_ptr<http::Responder> api, std::shared_ptr<http::Responder> kubelet,
+               SupervisorRef supervisor)
       : options_(options),
+        clock_(clock),
         api_(std::move(api)),
         kubelet_(std::move(kubelet)),
         supervisor_(std::move(supervisor)) {}
@@ -36,6 +38,7 @@ class ApiListeners final : public identity::TlsServers {
   Status serve_kubelet_api(const tls::KeyPair& certificate, const std::string& client_ca_pem);
 
   const options::Options& options_;
+  const Clock& clock_;
   const std::shared_ptr<http::Responder> api_, kubelet_;
   const SupervisorRef supervisor_;
   Published<std::shared_ptr<const http::TlsContext>> issued_tls_, file_tls_;  // --tls-cert-file

@@ -44,8 +44,8 @@ Credentials credentials_of(const http::Request& request) {
 Authentication AuthenticatingResponder::check_credentials(const http::Request& request) const {
   return authenticate(credentials_of(request), [this](std::string_view token) {
     if (!setup_->tokens) return TokenAnswer();
-    return check_token(*setup_->tokens, setup_->view(), true_clock_of(*setup_->clock).wall(),
-                       token);
+    const Clock& clock = setup_->token_clock ? *setup_->token_clock : true_clock_of(*setup_->clock);
+    return check_token(*setup_->tokens, setup_->view(), clock.wall(), token);
   });
 }
 

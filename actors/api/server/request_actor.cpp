@@ -87,7 +87,9 @@ WriteContext RequestActor::write_context(const Call& call) {
   made.audit = call.audit;
   made.by_client = true;
   const bool of_token = call.target.plural == "tokenreviews" || call.target.subresource == "token";
-  made.now = of_token ? true_clock_of(context().clock()).wall() : context().wall();
+  const Clock& token_clock =
+      setup_->token_clock ? *setup_->token_clock : true_clock_of(context().clock());
+  made.now = of_token ? token_clock.wall() : context().wall();
   made.seed = context().random().seed();
   made.tokens = setup_->tokens;
   made.disabled_plugins = setup_->disabled_plugins;

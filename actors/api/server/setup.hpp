@@ -92,7 +92,8 @@ struct ApiSetup {
   replica::WriteJournal* writes = nullptr;  // null: writes are not recorded
   replica::AppliedGate* applied = nullptr;
   const Clock* clock = nullptr;
-  std::shared_ptr<const Tokens> tokens;             // null: no tokens are accepted
+  const Clock* token_clock = nullptr;    // by which tokens expire; null: `clock` without its faults
+  std::shared_ptr<const Tokens> tokens;  // null: no tokens are accepted
   std::shared_ptr<ExternalTokens> external_tokens;  // null: tokens of others are refused
   std::shared_ptr<AuditLog> audit;                  // null: there is no audit log
   std::shared_ptr<fairness::FlowGate> flow_gate;    // null: no priority and fairness

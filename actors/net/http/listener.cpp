@@ -30,7 +30,8 @@ class ServerService final : public Service {
 Result<std::shared_ptr<Listener>> Listener::open(ServerOptions options,
                                                  std::shared_ptr<Responder> responder) {
   if (!options.plain && !options.tls) {
-    SHOAL_ASSIGN(options.tls, TlsContext::server(options.certificate, options.client_ca_pem));
+    SHOAL_ASSIGN(options.tls,
+                 TlsContext::server(options.certificate, options.client_ca_pem, options.clock));
   }
   SHOAL_TRY(open_port(options));
   return std::shared_ptr<Listener>(new Listener(std::move(options), std::move(responder)));
@@ -67,7 +68,7 @@ Result<std::shared_ptr<Server>> Listener::start_server() {
 Status Listener::set_certificate(const tls::KeyPair& certificate,
                                  const std::string& client_ca_pem) {
   std::lock_guard lock(mutex_);
-  SHOAL_ASSIGN(options_.tls, TlsContext::server(certificate, client_ca_pem));
+  SHOAL_ASSIGN(options_.tls, TlsContext::server(certificate, client_ca_pem, options_.clock));
   const auto server = server_.lock();
   return server ? server->set_certificate(certificate, client_ca_pem) : Status();
 }

@@ -139,7 +139,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
 
 Status Server::Impl::set_certificate(const tls::KeyPair& certificate,
                                      const std::string& client_ca_pem) {
-  SHOAL_ASSIGN(auto context, TlsContext::server(certificate, client_ca_pem));
+  SHOAL_ASSIGN(auto context, TlsContext::server(certificate, client_ca_pem, options_.clock));
   std::lock_guard lock(mutex_);
   tls_ = std::move(context);
   return Status();
@@ -357,7 +357,8 @@ void Server::Impl::stop(Duration drain) {
 Result<std::unique_ptr<Server>> Server::start(ServerOptions options,
                                               std::shared_ptr<Responder> responder) {
   if (!options.plain && !options.tls) {
-    SHOAL_ASSIGN(options.tls, TlsContext::server(options.certificate, options.client_ca_pem));
+    SHOAL_ASSIGN(options.tls,
+                 TlsContext::server(options.certificate, options.client_ca_pem, options.clock));
   }
   SHOAL_TRY(open_port(options));
   auto impl = std::make_shared<Impl>(std::move(options), std::move(responder));

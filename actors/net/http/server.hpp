@@ -74,6 +74,7 @@ struct ServerOptions {
   std::shared_ptr<const TlsContext> tls;  // if set, replaces `certificate` and `client_ca_pem`
   // A listening socket, which replaces `address` and `port`. The server closes it.
   int listener = -1;
+  const Clock* clock = nullptr;  // for client certificates, see TlsContext::server()
 };
 
 // Sets `listener` to a new socket for `address` and `port`, unless it is set, and `port` to its

@@ -43,6 +43,11 @@ int judge_later(int, X509_STORE_CTX*) {
   return 1;
 }
 
+int verify_by_clock(X509_STORE_CTX* chain, void* clock) {
+  X509_STORE_CTX_set_time(chain, 0, unix_seconds(static_cast<const Clock*>(clock)->wall()));
+  return X509_verify_cert(chain) > 0;
+}
+
 Status use_certificate(SSL_CTX* context, const tls::KeyPair& pair) {
   tls::BioPtr bio = tls::pem_bio(pair.certificate_pem);
   tls::CertificatePtr leaf(PEM_read_bio_X509_AUX(bio.get(), nullptr, tls::no_passphrase, nullptr));
@@ -125,7 +130,8 @@ std::unique_ptr<TlsContext::Impl> new_context(bool is_server) {
 }  // namespace
 
 Result<std::shared_ptr<const TlsContext>> TlsContext::server(const tls::KeyPair& certificate,
-                                                             const std::string& client_ca_pem) {
+                                                             const std::string& client_ca_pem,
+                                                             const Clock* clock) {
   auto impl = new_context(true);
   SSL_CTX* context = impl->context.get();
   SHOAL_TRY(use_certificate(context, certificate));
@@ -133,6 +139,8 @@ Result<std::shared_ptr<const TlsContext>> TlsContext::server(const tls::KeyPair&
   if (!client_ca_pem.empty()) {
     SHOAL_TRY(trust(context, client_ca_pem, true));
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER, judge_later);
+    if (clock)
+      SSL_CTX_set_cert_verify_callback(context, verify_by_clock, const_cast<Clock*>(clock));
   }
   return std::make_shared<const TlsContext>(std::move(impl));
 }

@@ -26,9 +26,11 @@ struct TlsClientRules {
 class TlsContext {
  public:
   // If `client_ca_pem` is set, clients are asked for a certificate. A certificate that is not
-  // accepted does not end the connection; see TlsChannel::peer_error().
+  // accepted does not end the connection; see TlsChannel::peer_error(). Its dates are compared
+  // with `clock`, which must outlive the context, or else with the machine's clock.
   static Result<std::shared_ptr<const TlsContext>> server(const tls::KeyPair& certificate,
-                                                          const std::string& client_ca_pem);
+                                                          const std::string& client_ca_pem,
+                                                          const Clock* clock = nullptr);
   static Result<std::shared_ptr<const TlsContext>> client(const TlsClientRules& rules);
   // TLS 1.3 in which both sides must present a certificate and prove that they have its key. The
   // certificate is not verified: the caller identifies the peer by TlsChannel::peer_certificate().

@@ -114,6 +114,7 @@ Status add_api(Parts& node) {
   setup->writes = &node.writes;
   setup->applied = &state.gate();
   setup->clock = &node.clock;
+  setup->token_clock = node.comparison.get();
   setup->advertise = options.advertise + ":" + std::to_string(options.listen_api.port);
   setup->version = std::string(version);
   setup->id_seed = node.environment.seed();
@@ -183,8 +184,8 @@ Status add_extensions(Parts& node) {
 Status open_api_ports(Parts& node) {
   const auto kubelet =
       std::make_shared<api::KubeletResponder>(node.api, node.api_actors, node.options.name);
-  node.listeners = std::make_unique<api::ApiListeners>(node.options, node.responder, kubelet,
-                                                       node.api_actors.supervisor);
+  node.listeners = std::make_unique<api::ApiListeners>(
+      node.options, *node.comparison, node.responder, kubelet, node.api_actors.supervisor);
   SHOAL_TRY(node.certificates->open(*node.listeners));
   if (node.api_address) node.api_address->begin_serving();
   return {};

@@ -24,7 +24,7 @@ class ApiAddressSync final : public node::Sync {
     const auto address = api::api_settings_of(view).address;
     if (std::exchange(address_, address) != address) keeper_.reset();
     if (!address) return delete_table();
-    // With a wrong clock, this node would refuse the valid credentials of its local clients.
+    // With a wrong clock, this node would issue no credentials to its local clients.
     const bool serves = setup_.shared->serves && setup_.shared->comparison->check_clock().ok();
     table_.put("address", api_address_items(*address, setup_.node, setup_.ports, serves));
     may_have_table_ = true;
