@@ -143,6 +143,7 @@ class DiskSync final : public node::Sync {
     own.observedGeneration = pool->metadata.generation;
     own.unreachable = unreachable_disks(view, *pool);
     own.problem = result->message();
+    own.lacksCeph = result->code() == Code::not_found;
     if (!pool->spec.id.empty())
       own.disk = json::text_at(
           json::parse_or_null(read_file(steps_.folder(setup_, *pool) + "/record.json")), "uuid");

@@ -17,7 +17,7 @@ namespace {
 constexpr Duration step_backoff_min = 250ms, step_backoff_max = 10s;
 constexpr off_t daemon_log_bytes_max = 1 << 20;
 
-// The request has keys, so it is not an argument.
+// The request contains secrets, so it goes through standard input, not the command line.
 Result<Fd> spawn_step(const StorageSetup& setup, const char* name, const json::Value& request) {
   if (access("/usr/bin/python3", X_OK) != 0)
     return Status(Code::not_found,
@@ -65,7 +65,7 @@ std::optional<Result<json::Value>> Step::finish(MonoTime now) {
   backoff_ = std::clamp(2 * backoff_, step_backoff_min, step_backoff_max);
   retry_at_ = now + backoff_;
   if (!start_error_.ok()) return start_error_;
-  return Status(Code::unavailable,
+  return Status(json::is_true_at(value, {"not_installed"}) ? Code::not_found : Code::unavailable,
                 json::text_at(value, "error", "shoal-ceph has taken too long, or was killed"));
 }
 

@@ -18,7 +18,8 @@ class Step {
  public:
   // The result of a previous run that has not ended is dropped.
   void start(const StorageSetup& setup, const char* name, const json::Value& request);
-  // Returns the result once, when the program has ended.
+  // Returns the result once, when the program has ended. The error is not_found if this node cannot
+  // run Ceph at all.
   std::optional<Result<json::Value>> finish(MonoTime now);
   bool running() const { return running_; }
   bool may_start(MonoTime now) const { return !running_ && now >= retry_at_; }

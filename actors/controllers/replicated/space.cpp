@@ -14,6 +14,12 @@ int64_t source_bytes(const Space& space, const ReplicatedVolume& volume) {
   return source ? source->status.reservedBytes : 0;
 }
 
+// A copy also needs room for a snapshot of its source.
+int64_t needed_bytes(const Space& space, const ReplicatedVolume& volume) {
+  const int64_t reserved = volume.status.reservedBytes;
+  return volume.spec.bytes - reserved + (reserved == 0 ? source_bytes(space, volume) : 0);
+}
+
 std::string whole_mebibytes(int64_t bytes) {
   return api::Quantity::bytes(bytes >> 20 << 20).to_string();
 }
@@ -60,6 +66,11 @@ std::string Space::pool_problem() const {
   return "";
 }
 
+bool Space::is_too_full_for(const ReplicatedVolume& volume) const {
+  return pool_problem().empty() &&
+         needed_bytes(*this, volume) > pool->status.capacityBytes - reserved_bytes;
+}
+
 std::string Space::refusal(const ReplicatedVolume& volume) const {
   if (std::string problem = pool_problem(); !problem.empty()) return problem;
   if (volume.status.reservedBytes == 0 && volume.metadata.annotations.contains(found_annotation))
@@ -75,7 +86,7 @@ std::string Space::refusal(const ReplicatedVolume& volume) const {
   for (const auto& each : volumes)
     if (each->spec.source == volume.metadata.name && is_being_created(*each))
       return "the volume is being copied, and grows after that";
-  const int64_t needed = volume.spec.bytes - volume.status.reservedBytes + temporary;
+  const int64_t needed = needed_bytes(*this, volume);
   const int64_t free = std::max<int64_t>(pool->status.capacityBytes - reserved_bytes, 0);
   if (needed <= free) return "";
   return "the storage pool is full: this needs " + whole_mebibytes(needed) +

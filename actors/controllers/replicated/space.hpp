@@ -29,6 +29,8 @@ struct Space {
   std::string pool_problem() const;
   // Returns why status.reservedBytes cannot be raised to spec.bytes now, or "".
   std::string refusal(const ReplicatedVolume& volume) const;
+  // Whether the pool has too little free space for that.
+  bool is_too_full_for(const ReplicatedVolume& volume) const;
 };
 
 }  // namespace shoal::replicated

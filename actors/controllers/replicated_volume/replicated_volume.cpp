@@ -59,21 +59,16 @@ Plan reserve(const Space& space) {
 }
 
 // A node that lacks only the room or the memory for a disk can still mount volumes.
-bool has_ceph(const PoolNode& report) {
-  return report.problem.find("apt-get install") == std::string::npos &&
-         report.problem.find("as root") == std::string::npos;
-}
-
 Plan label_replicas(const View& view, const StoragePool& pool) {
   Plan plan;
   for (const PoolNode& report : pool.status.nodes) {
     const auto node = view.get<core::Node>("", report.name);
-    if (!node || has_writer_label(*node) == has_ceph(report)) continue;
+    if (!node || has_writer_label(*node) == !report.lacksCeph) continue;
     // A worker may have the name of a former replica.
     if (cluster::members_of(view.snapshot())[report.name].worker) continue;
     core::Node next = *node;
     next.metadata.labels[writer_label] = "true";
-    if (!has_ceph(report)) next.metadata.labels.erase(writer_label);
+    if (report.lacksCeph) next.metadata.labels.erase(writer_label);
     plan.units.push_back(objects::unit_of(objects::update_of(std::move(next)),
                                           "say whether " + report.name + " has Ceph"));
   }

@@ -27,14 +27,18 @@ class Failure(Exception):
     """Its text is for the administrator."""
 
 
+class NotInstalled(Failure):
+    """This node cannot run Ceph at all."""
+
+
 def check_installation():
     if os.geteuid() != 0:
-        raise Failure("replicated volumes need a node that runs as root")
+        raise NotInstalled("replicated volumes need a node that runs as root")
     missing = [each for each in PROGRAMS if not shutil.which(each)]
     missing += [f"python3-{each}" for each in ("rados", "rbd") if not importlib.util.find_spec(each)]
     if missing:
-        raise Failure(f"{missing[0]} is missing; on this node, run `apt-get install --no-install-recommends "
-                      "/usr/share/shoal/shoal-storage.deb`")
+        raise NotInstalled(f"{missing[0]} is missing; on this node, run `apt-get install --no-install-recommends "
+                           "/usr/share/shoal/shoal-storage.deb`")
 
 
 def end_of(output):

@@ -81,6 +81,8 @@ struct PoolNode {
   # The UUID of its disk, once it has one.
   unreachable @4 :List(Text) $Api.proto(5);
   # The running nodes with disks that it has not reached for some seconds.
+  lacksCeph @5 :Bool $Api.proto(6);
+  # True if the node cannot run Ceph's programs at all. It then cannot mount volumes either.
 }
 
 struct PoolMonitor {

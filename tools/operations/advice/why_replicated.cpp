@@ -99,7 +99,7 @@ struct ReplicatedCase {
     // A pod does not wait for an expansion.
     if (space.awaits_room(*volume) && (volume->status.reservedBytes == 0 || !pod))
       if (const std::string refusal = space.refusal(*volume); !refusal.empty())
-        return Diagnosis{mentions(refusal, "is full") ? "PoolFull" : "VolumeUnavailable",
+        return Diagnosis{space.is_too_full_for(*volume) ? "PoolFull" : "VolumeUnavailable",
                          subject + " does not get its space: " + refusal};
     if (bound && bound->metadata.annotations.contains(backup::restore_annotation))
       return Diagnosis{"Starting", "the data of " + subject + " is being restored"};
