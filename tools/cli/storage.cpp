@@ -20,6 +20,8 @@ namespace {
 using replicated::StoragePool;
 
 constexpr Duration pool_check_wait_max = 90s, pool_write_wait_max = 30s;
+// A node that has just joined can count as down, or as a worker, for a moment.
+constexpr Duration new_member_wait_max = 10s;
 
 Result<replicated::PoolWish> pool_wish(const Arguments& arguments) {
   replicated::PoolWish wish{.anew = arguments.has("new"), .force = arguments.has("force")};
@@ -78,7 +80,7 @@ class PoolSetup {
     SHOAL_ASSIGN(const auto state, cluster_->state());
     for (const auto& node : state.nodes) {
       const auto replica = node.connected ? running : down;
-      members_[node.name] = node.worker || !node.has_node ? without_replica : replica;
+      members_[node.name] = node.worker || node.witness ? without_replica : replica;
     }
     return {};
   }
@@ -150,10 +152,18 @@ class PoolSetup {
   Status await_checks() {
     say("the nodes check their packages, memory and disks");
     replicated::NodeChecks checks;
+    const MonoTime began = cluster_->now();
+    bool has_explained = false;
     const Status waited = cluster_->poll(pool_check_wait_max, [&]() -> Status {
       SHOAL_TRY(read_pool());
+      SHOAL_TRY(read_members());
       checks = judge_checks(pool_, wish_, members_);
-      return checks.complete ? Status() : Status(Code::conflict, "");
+      const bool is_late = cluster_->now() - began > new_member_wait_max;
+      const bool may_improve = !checks.verdict.ok() && checks.has_absent && !is_late;
+      if (checks.complete && !may_improve) return {};
+      if (is_late && !std::exchange(has_explained, true))
+        for (const auto& problem : checks.problems) say("still waiting; " + problem);
+      return {Code::conflict, ""};
     });
     for (const auto& problem : checks.problems) say(problem);
     return waited.ok() || waited.code() == Code::conflict ? checks.verdict : waited;
@@ -173,8 +183,7 @@ class PoolSetup {
           return {Code::gone, "the StorageClass replicated has another provisioner; delete it"};
         awaited = "the StorageClass";
       }
-      for (const auto& node : pool_.status.nodes)
-        if (!node.problem.empty()) awaited += " (" + node.name + ": " + node.problem + ")";
+      for (const auto& problem : known_problems(pool_)) awaited += " (" + problem + ")";
       if (std::exchange(said, awaited) != awaited) say("waiting for " + awaited);
       return {Code::timeout,
               "the time is over, and the nodes continue; see `shoal storage status`"};

@@ -38,6 +38,7 @@ NodeChecks judge_checks(const StoragePool& pool, const PoolWish& wish, const Can
   NodeChecks checks;
   int fit = 0;
   for (const auto& [node, candidate] : members) {
+    checks.has_absent |= candidate != Candidate::running;
     if (candidate == Candidate::without_replica) continue;
     if (std::ranges::count(pool.spec.excludedNodes, node)) continue;
     const auto report = std::ranges::find(pool.status.nodes, node, &PoolNode::name);
@@ -48,16 +49,30 @@ NodeChecks judge_checks(const StoragePool& pool, const PoolWish& wish, const Can
       ++fit;
       continue;
     }
-    checks.problems.push_back(node + ": " + (answered ? report->problem : "it does not answer"));
+    const char* silence = candidate == Candidate::down
+                              ? "it is down; see `shoal status`"
+                              : "it has not reported its check; see its log";
+    checks.problems.push_back(node + ": " + (answered ? report->problem : silence));
     if (wish.devices.contains(node))
       checks.verdict = {Code::conflict, node + " cannot use " + wish.devices.at(node)};
   }
-  if (checks.verdict.ok() && pool.spec.id.empty() && fit < wanted_copies)
-    checks.verdict = {Code::conflict,
-                      fmt::format("replicated volumes need three fit nodes that are neither "
-                                  "workers nor witnesses, and the cluster has {}",
-                                  fit)};
+  if (!checks.verdict.ok() || !pool.spec.id.empty() || fit >= wanted_copies) return checks;
+  for (const auto& [node, candidate] : members)
+    if (candidate == Candidate::without_replica)
+      checks.problems.push_back(node + ": it is a worker or a witness");
+  checks.verdict = {Code::conflict,
+                    fmt::format("replicated volumes need three fit nodes that are neither "
+                                "workers nor witnesses, and the cluster has {}",
+                                fit)};
   return checks;
+}
+
+std::vector<std::string> known_problems(const StoragePool& pool) {
+  std::vector<std::string> problems;
+  for (const auto& node : pool.status.nodes)
+    if (!node.problem.empty()) problems.push_back(node.name + ": " + node.problem);
+  if (!pool.status.health.problem.empty()) problems.push_back(pool.status.health.problem);
+  return problems;
 }
 
 std::string awaited_of(const StoragePool& pool, const PoolWish& wish, const Candidates& members) {

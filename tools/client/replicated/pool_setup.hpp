@@ -29,10 +29,14 @@ Status check_disks_are_gone(const StoragePool& pool, const Candidates& members);
 
 struct NodeChecks {
   bool complete = true;               // all running replicas have answered
+  bool has_absent = false;            // a member is down, or has no replica
   std::vector<std::string> problems;  // "NODE: TEXT"
   Status verdict;
 };
 NodeChecks judge_checks(const StoragePool& pool, const PoolWish& wish, const Candidates& members);
+
+// Returns the errors that the nodes and the last check have reported.
+std::vector<std::string> known_problems(const StoragePool& pool);
 
 // Returns what the command still waits for, or "".
 std::string awaited_of(const StoragePool& pool, const PoolWish& wish, const Candidates& members);

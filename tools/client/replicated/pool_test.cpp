@@ -65,6 +65,10 @@ TEST(PoolSetup, needs_current_reports_of_three_nodes_and_of_each_named_one) {
   const NodeChecks refused = judge_checks(pool, {}, five_members);
   EXPECT_TRUE(refused.complete && !refused.verdict.ok());
   EXPECT_EQ(refused.problems.at(0), "c: too little memory");
+  EXPECT_EQ(refused.problems.at(1), "down: it is down; see `shoal status`");
+  EXPECT_EQ(refused.problems.at(2), "worker: it is a worker or a witness");
+  pool.status.health.problem = "no quorum";
+  EXPECT_EQ(known_problems(pool), (std::vector<std::string>{"c: too little memory", "no quorum"}));
   pool.status.nodes[2].problem = "";
   EXPECT_TRUE(judge_checks(pool, {}, five_members).verdict.ok());
   EXPECT_FALSE(judge_checks(pool, {{{"down", "/dev/x"}}}, five_members).verdict.ok());

@@ -39,7 +39,6 @@ NodeState state_of(const json::Value& peer, const json::Value& raft, const json:
   const std::string address = json::text_at(peer, {"status", "peerAddress"});
   const auto& node =
       element_with(json::list_at(nodes, {"items"}), {"metadata", "name"}, state.name);
-  state.has_node = !node.is_null();
   state.host = address.substr(0, address.rfind(':'));
   state.api = json::text_at(peer, {"status", "address"});
   state.ssh = json::text_at(node, {"metadata", "annotations", "shoal.dev/ssh"});
@@ -55,6 +54,7 @@ NodeState state_of(const json::Value& peer, const json::Value& raft, const json:
                   json::is_true_at(peer, {"status", "declaredDead"});
   const std::string role = json::text_at(peer, {"status", "role"});
   state.worker = role == "Worker";
+  state.witness = role == "Witness";
   state.learner =
       !element_with(json::list_at(raft, {"configuration", "learners"}), {}, state.name).is_null();
   const auto& progress = element_with(json::list_at(raft, {"peers"}), {"name"}, state.name);

@@ -28,7 +28,7 @@ struct NodeState {
   std::string api;   // HOST:PORT
   std::string ssh;   // the destination that `shoal create` has used; may be empty
   bool connected = false;
-  bool has_node = false;  // a witness has no Node object
+  bool witness = false;  // as the node itself reports
   bool learner = false;
   bool worker = false;   // as the node itself reports
   bool follows = false;  // it has the leader's log, or needs none
