@@ -8,6 +8,7 @@
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/framework/stable_pods.hpp"
+#include "actors/controllers/replicated/writer.hpp"
 #include "schema/base/invariant.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod.hpp"
@@ -21,9 +22,26 @@ using objects::Plan;
 
 constexpr Duration retry_rollback = std::chrono::seconds(30);
 
+std::string exclusive_claim_of(const objects::View& view, const apps::Deployment& deployment) {
+  if (deployment.spec.strategy.type == "Recreate") return "";
+  return replicated::exclusive_claim(view, deployment.metadata.namespace_,
+                                     deployment.spec.template_.spec);
+}
+
+void explain_recreation(const std::string& claim, Rollout& rollout) {
+  for (auto* set : rollout.old_sets())
+    if (set->replicas() > 0)
+      set->reports.push_back(
+          {false, "ExclusiveVolume",
+           "The old pods stop before the new ones start, because both write the replicated claim " +
+               claim + ". If they may share it, annotate the claim with " +
+               replicated::shared_annotation + "=true."});
+}
+
 Rollout rollout_of(const ObservedDeployment& observed) {
   Rollout rollout;
   rollout.deployment = observed.copies.resolved.get();
+  rollout.must_recreate = !observed.exclusive_claim.empty();
   for (const auto& set : observed.owned) rollout.sets.push_back({set, *set, {}, false});
   std::stable_sort(rollout.sets.begin(), rollout.sets.end(),
                    [](const RolloutSet& a, const RolloutSet& b) {
@@ -81,6 +99,7 @@ bool step(const ObservedDeployment& observed, Rollout& rollout) {
   if (rollout.rolling()) {
     roll(rollout);
   } else {
+    if (rollout.must_recreate) explain_recreation(observed.exclusive_claim, rollout);
     recreate(rollout, old_pods_run(observed, rollout));
   }
   return true;
@@ -181,9 +200,9 @@ void enqueue_deployment_of_pod(const ObjectChange& seen, const objects::View& vi
   auto deployment = view.get<apps::Deployment>(namespace_, above->name);
   if (!deployment) return;
   const auto& status = deployment->status;
-  if (deployment->spec.strategy.type == "Recreate"
-          ? ended
-          : came_up && status.updatedReplicas != status.replicas)
+  const bool recreates = deployment->spec.strategy.type == "Recreate" ||
+                         !exclusive_claim_of(view, *deployment).empty();
+  if (recreates ? ended : came_up && status.updatedReplicas != status.replicas)
     out.push_back({&objects::View::kind_of<apps::Deployment>(), namespace_, above->name});
 }
 
@@ -200,7 +219,8 @@ DeploymentController::Observed DeploymentController::observe(const objects::View
     if (controlled_by(set->metadata, uid)) observed.owned.push_back(std::move(set));
   }
   observed.unowned = view.by_index<apps::ReplicaSet>("unowned", object.namespace_);
-  if (deployment.spec.strategy.type == "Recreate") {
+  observed.exclusive_claim = exclusive_claim_of(view, deployment);
+  if (deployment.spec.strategy.type == "Recreate" || !observed.exclusive_claim.empty()) {
     for (const auto& set : observed.owned) {
       auto pods = view.owned_by<core::Pod>(set->metadata);
       if (std::any_of(pods.begin(), pods.end(), [](const auto& pod) { return !is_finished(*pod); }))

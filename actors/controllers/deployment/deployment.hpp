@@ -30,6 +30,8 @@ struct DeploymentController {
     std::map<Uid, std::vector<objects::Typed<core::Pod>>> pods;
     // Another ReplicaSet has the name of the one to be created.
     bool name_taken = false;
+    // A replicated claim that makes a rolling update act like Recreate, or empty.
+    std::string exclusive_claim;
     ConfigCopies copies;
     std::optional<std::string> rollback_cause;  // set if an automatic rollback is due
   };

@@ -40,9 +40,11 @@ struct Rollout {
   std::optional<std::string> revision;
   // Reason and message of the condition Progressing; empty if a step does not change them.
   std::string progress_reason, progress_message;
+  // The pods write a volume that admits no new pod while an old one runs.
+  bool must_recreate = false;
 
   int32_t wanted() const { return deployment->spec.replicas.value_or(1); }
-  bool rolling() const { return deployment->spec.strategy.type != "Recreate"; }
+  bool rolling() const { return deployment->spec.strategy.type != "Recreate" && !must_recreate; }
   int32_t surge_max() const;        // pods above wanted(), rounded up
   int32_t unavailable_max() const;  // pods below wanted(), rounded down
   RolloutSet* current_set() { return current ? &sets[*current] : nullptr; }

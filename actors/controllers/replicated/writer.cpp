@@ -12,9 +12,14 @@ std::vector<std::string> admitted_pods(const VolumeWriter& writer, const Demand&
   for (const auto& pod : demand.pods)
     if (pod.node == writer.node && std::ranges::count(writer.pods, pod.uid))
       uids.push_back(pod.uid);
+  // A pod that was deleted by force may still run, so its successor needs a new epoch.
+  if (uids.empty() && !writer.pods.empty()) return {};
+  const auto is_admitted = [&](const std::string& uid) {
+    return std::ranges::count(uids, uid) > 0;
+  };
   for (const auto& pod : demand.pods)
-    if (pod.node == writer.node && pod.can_start && !std::ranges::count(uids, pod.uid) &&
-        (!demand.one_pod || uids.empty()))
+    if (pod.node == writer.node && pod.can_start && !is_admitted(pod.uid) &&
+        std::ranges::none_of(pod.waits_for, is_admitted) && (!demand.one_pod || uids.empty()))
       uids.push_back(pod.uid);
   std::ranges::sort(uids);
   return uids;
@@ -28,7 +33,57 @@ bool is_private_or_read_only(const core::Volume& volume) {
          (volume.csi && volume.csi->readOnly.value_or(false));
 }
 
+bool writes_exclusively(const core::PodSpec& spec, const core::PersistentVolumeClaim& claim) {
+  const auto* shared = claim.metadata.annotations.get(shared_annotation);
+  if (shared && *shared == "true") return false;
+  return std::ranges::any_of(spec.volumes, [&](const core::Volume& volume) {
+    const auto& source = volume.persistentVolumeClaim;
+    return source && source->claimName == claim.metadata.name && !source->readOnly;
+  });
+}
+
+struct PodOrigin {
+  std::string workload;  // empty if the pod has no controller
+  std::string revision;  // differs between the templates of a workload
+};
+
+PodOrigin origin_of_pod(const core::Pod& pod) {
+  for (const auto& owner : pod.metadata.ownerReferences) {
+    if (!owner.controller.value_or(false)) continue;
+    PodOrigin origin{owner.kind + "/" + owner.name, owner.uid};
+    // The names of a Deployment's ReplicaSets differ only in this hash.
+    const auto* hash = pod.metadata.labels.get("pod-template-hash");
+    if (hash && origin.workload.ends_with(*hash))
+      origin.workload.resize(origin.workload.size() - hash->size());
+    if (const auto* revision = pod.metadata.labels.get("controller-revision-hash"))
+      origin.revision += *revision;
+    return origin;
+  }
+  return {};
+}
+
 }  // namespace
+
+std::string exclusive_claim(const objects::View& view, const std::string& namespace_,
+                            const core::PodSpec& spec) {
+  for (const auto& volume : spec.volumes) {
+    if (!volume.persistentVolumeClaim) continue;
+    const auto claim =
+        view.get<core::PersistentVolumeClaim>(namespace_, volume.persistentVolumeClaim->claimName);
+    if (!claim || !writes_exclusively(spec, *claim)) continue;
+    const auto bound = view.get<core::PersistentVolume>("", claim->spec.volumeName);
+    if (bound && !handle_of(*bound).empty()) return claim->metadata.name;
+  }
+  return "";
+}
+
+bool must_wait_for(const core::Pod& pod, const core::Pod& holder,
+                   const core::PersistentVolumeClaim& claim) {
+  if (!writes_exclusively(pod.spec, claim)) return false;
+  const PodOrigin own = origin_of_pod(pod), other = origin_of_pod(holder);
+  return !own.workload.empty() && own.workload == other.workload &&
+         (own.revision != other.revision || !holder.metadata.deletionTimestamp.is_zero());
+}
 
 VolumeWriter next_writer(VolumeWriter writer, const Demand& demand) {
   const auto first = std::ranges::find(demand.pods, true, &Demand::Pod::can_start);

@@ -7,7 +7,8 @@
 
 namespace shoal::core {
 struct Pod;
-}
+struct PodSpec;
+}  // namespace shoal::core
 
 namespace shoal::replicated {
 
@@ -18,11 +19,23 @@ inline constexpr const char* writer_label = "node-restriction.kubernetes.io/repl
 // While a PersistentVolume has this annotation, it is attached although no pod uses it.
 inline constexpr const char* backup_due_annotation = "shoal.dev/backup-due";
 
+// On a claim: "true" lets a pod use the volume together with the pod that it replaces.
+inline constexpr const char* shared_annotation = "shoal.dev/shared";
+
+// Returns the first replicated claim that such a pod writes, and that is not shared; or "".
+std::string exclusive_claim(const objects::View& view, const std::string& namespace_,
+                            const core::PodSpec& spec);
+// Whether `pod` must not start on this claim before `holder` has ended, because it replaces that
+// pod: both belong to one workload, and the holder is terminating or has another template.
+bool must_wait_for(const core::Pod& pod, const core::Pod& holder,
+                   const core::PersistentVolumeClaim& claim);
+
 // Who wants a volume.
 struct Demand {
   struct Pod {
     std::string uid, node;
     bool can_start = true;  // it is not terminating, and its node is alive and has the label
+    std::vector<std::string> waits_for = {};  // the uids of pods; see must_wait_for()
   };
   std::vector<Pod> pods;  // scheduled and unfinished; the oldest first
   bool one_pod = false;   // ReadWriteOncePod

@@ -42,10 +42,15 @@ void add_pods(const View& view, const Claim& claim, Demand& demand) {
       pods_with_claim(view, claim.metadata.namespace_, ClaimKind::volume, claim.metadata.name);
   std::ranges::stable_sort(pods, {},
                            [](const auto& pod) { return pod->metadata.creationTimestamp; });
+  std::erase_if(pods, [](const auto& pod) {
+    return pod->spec.nodeName.empty() || is_finished(*pod) || awaits_only_finalizers(*pod);
+  });
   for (const auto& pod : pods) {
     const std::string& node = pod->spec.nodeName;
-    if (node.empty() || is_finished(*pod) || awaits_only_finalizers(*pod)) continue;
     demand.pods.push_back({pod->metadata.uid, node, is_active(*pod) && can_mount(view, node)});
+    for (const auto& other : pods)
+      if (other->spec.nodeName == node && must_wait_for(*pod, *other, claim))
+        demand.pods.back().waits_for.push_back(other->metadata.uid);
   }
   demand.one_pod |= std::ranges::count(claim.spec.accessModes, "ReadWriteOncePod") > 0;
 }

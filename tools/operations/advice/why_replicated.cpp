@@ -61,6 +61,22 @@ struct ReplicatedCase {
       view.get<replicated::ReplicatedVolume>(
           "", bound ? replicated::handle_of(*bound) : "pvc-" + std::string(claim.metadata.uid));
 
+  std::optional<Diagnosis> awaited_pod() const {
+    const auto& holders = volume->status.writer.pods;
+    if (std::ranges::count(holders, pod->metadata.uid)) return std::nullopt;
+    for (const auto& other : view.list<core::Pod>(claim.metadata.namespace_))
+      if (std::ranges::count(holders, other->metadata.uid) &&
+          replicated::must_wait_for(*pod, *other, claim))
+        return Diagnosis{
+            "VolumeInUse",
+            subject + " is still used by pod " + other->metadata.name + ", which this pod replaces",
+            {"Delete that pod, or wait until it has ended.",
+             fmt::format(
+                 "If both may write at the same time: kubectl annotate -n {} pvc/{} {}=true",
+                 claim.metadata.namespace_, claim.metadata.name, replicated::shared_annotation)}};
+    return std::nullopt;
+  }
+
   std::optional<Diagnosis> writer_problem() const {
     if (!pod || pod->spec.nodeName.empty() || controllers::is_ready(*pod)) return std::nullopt;
     if (const auto node = view.get<core::Node>("", pod->spec.nodeName); node && !may_mount(node))
@@ -75,7 +91,7 @@ struct ReplicatedCase {
                        subject + " has one writer at a time, and that is node " + writer.node,
                        {"Stop the pods that use it there. Give a Deployment one replica and the "
                         "strategy Recreate."}};
-    if (writer.phase == replicated::phase::mounted) return std::nullopt;
+    if (writer.phase == replicated::phase::mounted) return awaited_pod();
     if (volume->status.problem.empty()) return Diagnosis{"Starting", subject + " is being mounted"};
     return Diagnosis{"VolumeUnavailable", subject + " cannot be mounted"};
   }
