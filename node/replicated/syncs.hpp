@@ -29,6 +29,8 @@ node::SyncSpec pool_sync(const StorageSetup& setup);
 node::SyncSpec image_sync(const StorageSetup& setup);
 // For all nodes.
 node::SyncSpec mount_sync(const StorageSetup& setup);
+// For all nodes that manage their network.
+node::SyncSpec port_sync();
 
 void measure_pool(metrics::Registry& metrics, std::function<objects::View()> view,
                   const Clock& clock);

@@ -27,6 +27,7 @@ CLASSES = f"/usr/lib/{sysconfig.get_config_var('MULTIARCH')}/rados-classes"
 GIB = 1 << 30
 DISK_BYTES_MIN = 2 * GIB
 AVAILABLE_MEMORY_MIN = GIB
+MEMORY_MAX = {"ceph-mon": 3 * GIB // 2, "ceph-osd": 4 * GIB}  # a daemon that needs more ends, and is started again
 LABEL = b"bluestore block device\n"  # followed by the disk's UUID
 STARTUP_S = 2  # a daemon that ends sooner is reported as a problem
 
@@ -49,7 +50,7 @@ def save(record):
 
 def start(program, name, *options):
     if not pid_of(program):
-        start_daemon(program, program, "--foreground", "--id", name, *OPTIONS, *options)
+        start_daemon(program, program, "--foreground", "--id", name, *OPTIONS, *options, memory_max=MEMORY_MAX[program])
         settled = time.monotonic() + STARTUP_S
         await_daemon(program, lambda: time.monotonic() > settled, 60)
 

@@ -9,6 +9,7 @@ import importlib.util
 import json
 import os
 import pathlib
+import resource
 import shutil
 import signal
 import struct
@@ -19,6 +20,8 @@ LIBC = ctypes.CDLL(None, use_errno=True)
 PR_SET_IO_FLUSHER = 57
 PROGRAMS = ["ceph-mon", "ceph-osd", "qemu-nbd", "nbdfuse", "mkfs.ext4"]
 INHERITED_VARIABLES = ["PATH", "SHOAL_LOCAL_NODE"]
+# When memory runs out, the kernel kills Ceph after most pods, but before shoald and its other children.
+OOM_SCORE = -500
 QUOTED_LENGTH_MAX = 300
 EXT4_MAGIC, BLOCK_BYTES = 0xEF53, 4096
 
@@ -122,13 +125,22 @@ def pid_of(name):
     return None
 
 
-def start_daemon(name, *command, **options):
+def limit_memory(bytes_max):
+    """A cgroup would take the daemon out of the node's service. This limit also counts the unused parts of its stacks."""
+    resource.setrlimit(resource.RLIMIT_DATA, (bytes_max, bytes_max))
+    with contextlib.suppress(PermissionError):  # without CAP_SYS_RESOURCE, the score cannot fall
+        pathlib.Path("/proc/self/oom_score_adj").write_text(str(OOM_SCORE))
+
+
+def start_daemon(name, *command, memory_max=None, **options):
     """The daemon writes to NAME.log."""
     with opened(f"{name}.lock", os.O_RDWR | os.O_CREAT) as lock, open(f"{name}.log", "ab") as log:
         def prepare():
             fcntl.lockf(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             # Its allocations must not wait for the writeback that it serves. This fails in some containers.
             LIBC.prctl(PR_SET_IO_FLUSHER, *map(ctypes.c_ulong, (1, 0, 0, 0)))
+            if memory_max:
+                limit_memory(memory_max)
 
         subprocess.Popen([str(word) for word in command], stdin=subprocess.DEVNULL, stdout=log, stderr=log, pass_fds=[lock],
                          env={each: os.environ[each] for each in INHERITED_VARIABLES if each in os.environ},

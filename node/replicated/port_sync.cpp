@@ -1,0 +1,82 @@
+// The Sync that keeps the rules of rules/ports.hpp in the packet filter. A StoragePool exists
+// before it has an id, so the rules are there before Ceph listens.
+
+#include <pwd.h>
+
+#include "actors/cluster/rules/member.hpp"
+#include "actors/controllers/replicated/space.hpp"
+#include "actors/controllers/replicated/writer.hpp"
+#include "node/network/kernel/kernel.hpp"
+#include "node/network/kernel/scripts.hpp"
+#include "node/replicated/rules/ports.hpp"
+#include "node/replicated/step.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "storage/objects/outline.hpp"
+
+namespace shoal::replicated {
+namespace {
+
+// The clients run as root, and the daemons as ceph.
+std::set<uint32_t> users_of_ceph() {
+  passwd entry{};
+  passwd* found = nullptr;
+  char buffer[4096];
+  getpwnam_r("ceph", &entry, buffer, sizeof buffer, &found);
+  return {0, found ? found->pw_uid : 0};
+}
+
+bool is_labeled(const objects::View& view, const NodeName& name) {
+  const auto node = objects::get_node_outline(view, name);
+  const auto* value = node ? node->metadata.labels.get(writer_label) : nullptr;
+  return value && *value == "true";
+}
+
+PortAccess port_access(const objects::View& view, const Space& space) {
+  // A worker that has lost its label must still flush its volumes, and a former replica runs its
+  // daemons until others have replaced them.
+  std::set<NodeName> writers, with_daemons;
+  for (const auto& volume : space.volumes) writers.insert(volume->status.writer.node);
+  for (const auto& each : space.pool->status.monitors) with_daemons.insert(each.node);
+  for (const auto& each : space.pool->status.disks) with_daemons.insert(each.node);
+  PortAccess access{.users = users_of_ceph()};
+  for (const auto& [name, member] : cluster::members_of(view.snapshot())) {
+    const auto address = parse_ipv4(member.host);
+    if (!address) continue;
+    const bool serves = member.has_replica() || with_daemons.contains(name);
+    if (serves) access.servers.insert(*address);
+    if (serves || writers.contains(name) || is_labeled(view, name)) access.clients.insert(*address);
+  }
+  return access;
+}
+
+class PortSync final : public node::Sync {
+ public:
+  Status run(const objects::View& view, bool verify) override {
+    const auto space = view.derived<Space>();
+    if (!space->pool) return remove_table();
+    if (!cluster::unreadable_members(view.snapshot()).empty())
+      return {Code::unavailable, "the record of a member cannot be read"};
+    table_.put("ports", port_rules(port_access(view, *space)));
+    return network::apply_table(table_, verify);
+  }
+
+ private:
+  Status remove_table() {
+    if (!network::has_rules(table_, network::Table::probe_chain)) return {};
+    table_.reset();
+    return network::run_nft("delete table ip " + table_.name());
+  }
+
+  network::Table table_{"shoal-ceph"};
+};
+
+}  // namespace
+
+// Nodes change often, so a new label takes effect only with the next regular run.
+node::SyncSpec port_sync() {
+  return {.name = "ceph-ports",
+          .sources = {pools_prefix, volumes_prefix, cluster::members_prefix},
+          .make = [] { return std::make_unique<PortSync>(); }};
+}
+
+}  // namespace shoal::replicated

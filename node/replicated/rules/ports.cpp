@@ -1,0 +1,38 @@
+#include "node/replicated/rules/ports.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "schema/base/ipv4.hpp"
+#include "schema/kinds/replicated/replicated_names.hpp"
+
+namespace shoal::replicated {
+namespace {
+
+std::string address_set(const std::set<uint32_t>& addresses) {
+  std::vector<std::string> texts;
+  for (const uint32_t each : addresses) texts.push_back(print_ipv4(each));
+  return fmt::format("{{ {} }}", fmt::join(texts, ", "));
+}
+
+}  // namespace
+
+network::Items port_rules(const PortAccess& access) {
+  // A reply can have one of these ports as its destination, because masquerading chooses any port.
+  const std::string to_ceph =
+      fmt::format("tcp dport {{ {}, {}-{} }} ip daddr {} ct direction original", monitor_port,
+                  disk_port_min, disk_port_max, address_set(access.servers));
+  network::Items items;
+  items.hook("input", "type filter hook input priority 0",
+             {to_ceph + " ip saddr != " + address_set(access.clients) + " drop"});
+  // Pods, and the clients of a Service that leads to Ceph, could leave with this node's address.
+  items.hook("forward", "type filter hook forward priority 0", {to_ceph + " drop"});
+  // So do the Ingress and the pods in the network of the host.
+  items.hook(
+      "output", "type filter hook output priority 0",
+      {to_ceph + " ct status dnat drop",
+       fmt::format("{} meta skuid != {{ {} }} drop", to_ceph, fmt::join(access.users, ", "))});
+  return items;
+}
+
+}  // namespace shoal::replicated
