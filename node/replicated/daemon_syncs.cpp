@@ -17,6 +17,9 @@ namespace {
 
 constexpr Duration daemon_poll_gap = 500ms;
 constexpr Duration unreachable_after = 3s;  // a node that has failed is declared dead sooner
+// A disk that was taken out must work for this time before it returns. The time doubles if the disk
+// fails again within relapse_within, because some disks are slow only under load.
+constexpr Duration probation_min = 10s, probation_max = 320s, relapse_within = 10min;
 
 // Runs a daemon's step when its request has changed, the step has failed, or the daemon has ended.
 class DaemonSteps {
@@ -47,6 +50,12 @@ class DaemonSteps {
       step_.start(setup, name_, request);
     }
     return result_;
+  }
+
+  // The daemon was killed on purpose, so its end is no crash.
+  void forget() {
+    started_ = false;
+    request_ = {};
   }
 
   // Stops the daemon after the pool was deleted. Its data stays.
@@ -81,17 +90,52 @@ class MonitorSync final : public node::Sync {
     for (const PoolMonitor& each : pool->status.monitors)
       if (each.node == setup_.node) name = each.name;
     active_ = !name.empty() || !read_file(steps_.folder(setup_, *pool) + "/record.json").empty();
-    if (!active_) return {};
+    if (!active_) return report(view, pool, "");
     SHOAL_ASSIGN(const auto request, request_of(view, *pool, pool_secret(pool->spec.id),
                                                 {{"name", name},
                                                  {"address", own_address(view, setup_)},
                                                  {"formed", pool->status.formed}}));
-    return steps_.keep(setup_, *pool, request).value_or(Status());
+    if (const auto seen = watch_.finish(setup_.clock->mono()))
+      disk_state_ = seen->ok() ? json::text_at(**seen, "state") : "";
+    if (name.empty())
+      disk_state_.clear();
+    else if (pool->status.formed)
+      start_watch(*pool, request);
+    const std::string advice = " (check the disk of " + setup_.volumes_dir + ")";
+    if (disk_state_ == "stopped") {
+      steps_.forget();
+      return report(view, pool, "is stopped until its disk works" + advice);
+    }
+    const auto result = steps_.keep(setup_, *pool, request);
+    if (!result) return {};
+    if (result->ok()) return report(view, pool, disk_state_.empty() ? "" : "is slow" + advice);
+    SHOAL_TRY(report(view, pool, "fails: " + result->message()));
+    return *result;
   }
 
  private:
+  void start_watch(const StoragePool& pool, json::Value request) {
+    if (!watch_.may_start(setup_.clock->mono())) return;
+    request.set("folder", steps_.folder(setup_, pool));
+    request.set("state", disk_state_);
+    watch_.start(setup_, "watch_monitor", request);
+  }
+
+  Status report(const objects::View& view, const objects::Typed<StoragePool>& pool,
+                const std::string& problem) {
+    StoragePool next = *pool;
+    for (PoolNode& each : next.status.nodes)
+      if (each.name == setup_.node) each.monitorProblem = problem;
+    if (next.status == pool->status) return {};
+    return writes_.write(setup_, view, pool.revision,
+                         only(objects::update_status_of(std::move(next))));
+  }
+
   const StorageSetup setup_;
   DaemonSteps steps_{"mon", "run_monitor"};
+  Step watch_;
+  std::string disk_state_;  // the last result of watch_monitor() in shoal_ceph/probes.py
+  StatusWrites writes_;
   bool active_ = false;
 };
 
@@ -115,6 +159,35 @@ std::vector<objects::Operation> begin_pool(const objects::View& view, StoragePoo
     writes.push_back(objects::create_of(std::move(keys)));
   return writes;
 }
+
+// Tests the node's disk while that is taken out, because no other node reaches it then.
+class Probation {
+ public:
+  // Returns PoolNode::recoveredFrom.
+  int64_t advance(const StorageSetup& setup, const std::string& folder, int64_t taken_out_at) {
+    const MonoTime now = setup.clock->mono();
+    if (std::exchange(taken_out_at_, taken_out_at) != taken_out_at) {
+      step_ = {};
+      passed_ = false;
+      if (taken_out_at != 0)
+        length_ = now < relapse_until_ ? std::min(2 * length_, probation_max) : probation_min;
+    }
+    if (taken_out_at == 0) return 0;
+    relapse_until_ = now + relapse_within;
+    if (const auto result = step_.finish(now)) passed_ = result->ok();
+    if (!passed_ && step_.may_start(now))
+      step_.start(setup, "test_disk",
+                  json::Members{{"folder", folder}, {"seconds", int64_t(length_ / 1s)}});
+    return passed_ ? taken_out_at : 0;
+  }
+
+ private:
+  int64_t taken_out_at_ = 0;  // the PoolDisk::takenOutAt to which step_ and passed_ belong
+  Step step_;
+  bool passed_ = false;
+  Duration length_{};
+  MonoTime relapse_until_;  // a fault before this time doubles length_
+};
 
 // It also writes the node's entry in the status of the pool.
 class DiskSync final : public node::Sync {
@@ -147,6 +220,10 @@ class DiskSync final : public node::Sync {
     if (!pool->spec.id.empty())
       own.disk = json::text_at(
           json::parse_or_null(read_file(steps_.folder(setup_, *pool) + "/record.json")), "uuid");
+    for (const PoolDisk& disk : pool->status.disks)
+      if (disk.uuid == own.disk)
+        own.recoveredFrom =
+            probation_.advance(setup_, steps_.folder(setup_, *pool), disk.takenOutAt);
     if (next.status == pool->status) return {};
     return writes_.write(setup_, view, pool.revision,
                          only(objects::update_status_of(std::move(next))));
@@ -194,6 +271,7 @@ class DiskSync final : public node::Sync {
 
   const StorageSetup setup_;
   DaemonSteps steps_{"osd", "run_disk"};
+  Probation probation_;
   std::map<NodeName, MonoTime> silent_since_;
   StatusWrites writes_;
   bool active_ = false;

@@ -10,7 +10,9 @@
 namespace shoal::replicated {
 namespace {
 
-constexpr Duration check_settled_every = 10s, check_unsettled_every = 2s;
+constexpr Duration check_settled_every = 5s, check_unsettled_every = 2s;
+// The step ends itself sooner, unless it waits for a disk that hangs.
+constexpr Duration check_time_max = 35s;
 constexpr Duration replace_after = 10min;  // longer than a reboot
 
 Observation observation_in(const Result<json::Value>& result) {
@@ -55,6 +57,7 @@ struct CheckHistory {
   std::string pool_id;
   Step step;
   MonoTime next_check;
+  MonoTime overdue_at;                 // of the running check
   int64_t began_s = 0;                 // of the running check
   std::optional<Observation> pending;  // until the status shows it
   PoolChanges changes;                 // for the next check
@@ -84,6 +87,10 @@ class PoolSync final : public node::Sync {
         for (auto& write : match_images(view, **result))
           SHOAL_TRY(StatusWrites().write(setup_, view, {}, only(std::move(write))));
     }
+    if (history_.step.running() && now >= history_.overdue_at) {
+      history_.overdue_at = now + check_time_max;
+      remember(observation_in(Status(Code::timeout, "the check hangs on " + setup_.node)), now);
+    }
     if (pool->status.monitors.empty()) history_.pending.emplace();
     if (history_.pending) return record(view, pool, members);
     if (std::exchange(nodes_, pool->status.nodes) != pool->status.nodes) history_.next_check = now;
@@ -98,6 +105,10 @@ class PoolSync final : public node::Sync {
       changes = {};
     json::Members weights;
     for (const auto& [uuid, bytes] : changes.weights) weights.push_back({uuid, bytes});
+    json::Array keep_down;
+    for (const PoolDisk& disk : pool.status.disks)
+      if (disk.takenOutAt != 0 || (!disk.node.empty() && disk.node == pool.status.isolated))
+        keep_down.push_back(disk.uuid);
     json::Members volumes;  // the uid of each that must have an image
     for (const auto& each : view.list<ReplicatedVolume>(""))
       volumes.push_back(
@@ -106,9 +117,10 @@ class PoolSync final : public node::Sync {
                                                 {{"remove_monitor", changes.remove_monitor},
                                                  {"weights", std::move(weights)},
                                                  {"volumes", std::move(volumes)},
-                                                 {"isolate", pool.status.isolated},
+                                                 {"keep_down", std::move(keep_down)},
                                                  {"purge_disk", changes.purge_disk}}));
     history_.began_s = unix_seconds(setup_.clock->wall());
+    history_.overdue_at = setup_.clock->mono() + check_time_max;
     history_.step.start(setup_, "check_pool", request);
     return {};
   }
@@ -152,6 +164,9 @@ class PoolSync final : public node::Sync {
     const bool is_calm = decision.status.health.settled && decision.changes == PoolChanges() &&
                          std::ranges::all_of(decision.status.monitors, &PoolMonitor::inQuorum);
     history_.next_check = now + (is_calm ? check_settled_every : check_unsettled_every);
+    // Volumes wait until the next check has marked such a disk down.
+    for (const PoolDisk& disk : decision.status.disks)
+      if (disk.up && disk.takenOutAt == decision.status.health.checkedAt) history_.next_check = now;
     return {};
   }
 
@@ -193,6 +208,15 @@ void measure_pool(metrics::Registry& metrics, std::function<objects::View()> vie
   metrics.gauges_read("shoal_storage_copies",
                       "Current copies of replicated volumes; 0: not counted in the last minute", {},
                       read);
+  const auto read_problem = [view](const metrics::Registry::Emit& emit) {
+    if (const auto pool = current_pool(view()))
+      emit({}, !pool->status.health.problem.empty() ||
+                   !std::ranges::all_of(pool->status.monitors, &PoolMonitor::inQuorum));
+  };
+  metrics.gauges_read(
+      "shoal_storage_problem",
+      "Whether the last check has found a sick disk, a missing monitor or another problem", {},
+      read_problem);
 }
 
 node::SyncSpec pool_sync(const StorageSetup& setup) {

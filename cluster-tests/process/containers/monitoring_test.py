@@ -73,7 +73,8 @@ class Monitoring(ContainerTest):
         queries += [target["expr"] for panel in json.loads((MONITORING / "dashboard.json").read_text())["panels"] for target in panel["targets"]]
         names = set(re.findall(r"\b[a-z]+_[a-z_]+\b(?!\()", " ".join(queries)))
         self.assertIn("etcd_server_has_leader", names)
-        names -= {"exported_namespace", "shoal_volume_backup_age_seconds", "shoal_storage_copies"}  # a label; no bucket; no pool
+        names -= {"exported_namespace", "shoal_volume_backup_age_seconds"}  # a label; no bucket
+        names -= {"shoal_storage_copies", "shoal_storage_problem", "shoal_storage_volume_used_ratio"}  # no pool
 
         def missing():  # only one node runs the scheduler
             pages = self.page("/metrics") + self.page("/metrics", "n2")

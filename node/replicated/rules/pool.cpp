@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "actors/cluster/rules/placement.hpp"
+#include "node/replicated/rules/sick_disks.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::replicated {
@@ -105,7 +106,7 @@ void decide_disks(const PoolInput& input, PoolDecision& decision) {
     const bool abandoned = is_abandoned(input, disk);
     if (disk.draining && abandoned) {
       if (status.health.settled) changes.purge_disk = disk.uuid;
-    } else if (disk.draining && disk.up) {
+    } else if (disk.draining && disk.up && disk.bytes > 0) {
       if (is_large_enough(disk.bytes, sizes, input.reserved_bytes))
         changes.weights[disk.uuid] = disk.bytes;
       else
@@ -207,12 +208,15 @@ PoolDecision decide_pool(const PoolInput& input, const Observation& seen) {
         own != hosts.end() && !input.pool.status.monitors.empty())
       status.host = own + 1 == hosts.end() ? hosts.front() : own[1];
     for (PoolMonitor& monitor : status.monitors) monitor.inQuorum = false;
+    for (const auto& part : sick_parts(status)) add_problem(status.health, part);
     return decision;
   }
   status.formed = true;
   for (const PoolDisk& before : std::exchange(status.disks, seen.disks))
     for (PoolDisk& disk : status.disks)
       if (disk.uuid == before.uuid && disk.bytes == 0) disk.bytes = before.bytes;
+  judge_disks(input.pool.status.disks, status);
+  for (const auto& part : sick_parts(status)) add_problem(status.health, part);
   decide_monitors(input, seen, decision);
   decide_disks(input, decision);
   // While data moves, the pool promises no more than before.

@@ -175,6 +175,67 @@ TEST_F(Pool, DataMovesOnlyWhereItFits) {
   EXPECT_EQ(decide().weights, (Weights{{"disk-a", 0}}));
 }
 
+class SickDisks : public Pool {
+ protected:
+  SickDisks() {
+    seen.health.copies = 3;
+    for (auto& disk : seen.disks) disk.dispensable = true;
+  }
+  // Takes the time of each disk, or 0 if it is down. Returns the nodes whose disks are taken out.
+  std::string check(const std::vector<int32_t>& write_ms) {
+    ++seen.health.checkedAt;
+    for (size_t i = 0; i < write_ms.size(); ++i) {
+      seen.disks[i].writeMilliseconds = write_ms[i];
+      seen.disks[i].up = write_ms[i] > 0;
+    }
+    decide();
+    std::string nodes;
+    for (const auto& disk : status.disks)
+      if (disk.takenOutAt != 0) nodes += disk.node;
+    return nodes;
+  }
+};
+
+TEST_F(SickDisks, AHungDiskStaysOutUntilItsNodeHasSeenItWork) {
+  EXPECT_EQ(check({5, 3000, 499}), "b");
+  EXPECT_EQ(check({5, 0, 5}), "b");
+  EXPECT_TRUE(status.health.problem.starts_with("the disk of b hangs and is taken out"));
+  status.nodes[1].recoveredFrom = status.disks[1].takenOutAt;
+  EXPECT_EQ(check({5, 0, 5}), "");
+  EXPECT_EQ(check({5, 3000, 5}), "b");
+  EXPECT_EQ(check({5, 0, 5}), "b");  // the earlier report does not count
+}
+
+TEST_F(SickDisks, ADiskMustBeSlowAndMuchSlowerThanTheOthers) {
+  EXPECT_EQ(check({1, 499, 1}), "");
+  EXPECT_EQ(check({1, 900, 100}), "");
+  EXPECT_EQ(status.health.problem, "");
+  EXPECT_EQ(check({3000, 3000, 5}), "");
+  EXPECT_EQ(check({500, 3000, 500}), "");
+  EXPECT_NE(status.health.problem, "");
+  EXPECT_EQ(check({1, 500, 50}), "b");
+}
+
+TEST_F(SickDisks, ADiskWhoseDataIsNeededStaysOrReturns) {
+  seen.disks[1].dispensable = false;
+  EXPECT_EQ(check({5, 2000, 5}), "");
+  seen.disks[1].dispensable = true;
+  seen.health.copies = 0;  // so the previous count holds
+  EXPECT_EQ(check({5, 2000, 5}), "");
+  EXPECT_EQ(check({0, 3000, 5}), "");
+  EXPECT_EQ(check({5, 3000, 5}), "b");
+  EXPECT_EQ(check({5, 0, 3000}), "b");
+  EXPECT_EQ(check({5, 0, 0}), "");
+}
+
+TEST_F(SickDisks, FewReadErrorsAreOnlyReported) {
+  seen.disks[2].readErrors = 4;
+  EXPECT_EQ(check({5, 5, 5}), "");
+  EXPECT_EQ(status.disks[2].fault, "Damaged");
+  seen.disks[2].readErrors = 5;
+  EXPECT_EQ(check({5, 5, 5}), "c");
+}
+
 TEST(PoolCapacity, ALargeDiskHoldsOnlyOneCopy) {
   EXPECT_EQ(expected_capacity({10 * gib, 10 * gib}), 0);
   EXPECT_EQ(expected_capacity({10 * gib, 900 * gib, 900 * gib}), 8 * gib - gib / 4);

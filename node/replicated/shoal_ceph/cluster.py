@@ -64,10 +64,10 @@ def volume_user(volume, epoch):
 class Cluster:
     """Each call fails after `timeout_s`."""
 
-    def __init__(self, request, user="client.admin", key=None, timeout_s=10):
+    def __init__(self, request, user="client.admin", key=None, timeout_s=10, **more):
         import rados  # the steps that stop things must work without Ceph
         settings = settings_for(request, key=key or request.key, keyring="/dev/null", client_mount_timeout=5,
-                                rados_mon_op_timeout=timeout_s, rados_osd_op_timeout=timeout_s)
+                                rados_mon_op_timeout=timeout_s, rados_osd_op_timeout=timeout_s, **more)
         self.rados = rados.Rados(name=user, conf={name: str(value) for name, value in settings.items()})
         try:
             self.rados.connect()

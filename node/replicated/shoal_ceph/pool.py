@@ -2,7 +2,9 @@
 
 The state comes from the disks themselves, so Ceph needs no manager daemon.
 """
+import contextlib
 import json
+import math
 import pathlib
 import tempfile
 import time
@@ -11,11 +13,13 @@ import rados
 import rbd
 
 from shoal_ceph.cluster import IMAGE_BYTES, OBJECT_BYTES, PLACEMENT_GROUPS, POOL, Cluster, image_id, output_of
+from shoal_ceph.probes import DEADLINE_S, READ_COUNTERS, read_errors, time_disks
 from shoal_ceph.system import BLOCK_BYTES, Failure, ext4_bytes, run
 
 COPIES = 3
 QUERIES_S = 8
 WARNINGS = ["MON_CLOCK_SKEW", "MON_DISK_CRIT", "OSD_FULL", "OSD_BACKFILLFULL", "OSD_NEARFULL"]
+UNCOUNTED = {"problem": "a disk does not answer, so the number of copies is unknown"}
 VOLUME_BYTES_MIN = 64 << 20
 
 
@@ -32,11 +36,11 @@ def purge_disk(cluster, number):
     cluster.command("osd purge-actual", id=number, yes_i_really_mean_it=True)
 
 
-def isolate(cluster, node, osd_map, disks):
-    """Keeps the disks of this node down, and lets all others start."""
+def keep_down(cluster, uuids, osd_map, disks):
+    """Keeps these disks down, and lets all others start."""
     for each in osd_map["osds"]:
         disk = disks[each["osd"]]
-        wanted = bool(node) and disk["node"] == node
+        wanted = disk["uuid"] in uuids
         if wanted != ("noup" in each["state"]):
             cluster.command("osd set-group" if wanted else "osd unset-group", flags="noup", who=[f"osd.{each['osd']}"])
         if wanted and disk["up"]:
@@ -76,17 +80,28 @@ def read_disks(cluster, osd_map):
     nodes = {child: each["name"].removeprefix("node-") for each in tree if each["type"] == "host" for child in each["children"]}
     weights = {each["id"]: each.get("crush_weight", 0) for each in tree}
     return {each["osd"]: {"number": each["osd"], "uuid": each["uuid"], "node": nodes.get(each["osd"], ""), "up": bool(each["up"]),
-                          "draining": not weights.get(each["osd"]), "groups": 0} for each in osd_map["osds"]}
+                          "draining": not weights.get(each["osd"]), "groups": 0, "dispensable": True} for each in osd_map["osds"]}
 
 
 def measure_disk(cluster, disk):
-    command = json.dumps({"prefix": "perf dump", "logger": "osd", "format": "json"})
-    code, output, _ = cluster.rados.osd_command(disk["number"], command, b"")
+    code, output, _ = cluster.rados.osd_command(disk["number"], json.dumps(READ_COUNTERS), b"")
     if code == 0:
-        counters = json.loads(output)["osd"]
-        disk.update(bytes=counters["stat_bytes"], usedBytes=counters["stat_bytes_used"])
-    else:
-        disk["up"] = False
+        counters = json.loads(output)
+        disk.update(bytes=counters["osd"]["stat_bytes"], usedBytes=counters["osd"]["stat_bytes_used"], readErrors=read_errors(counters))
+    return code == 0
+
+
+def measure_disks(cluster, disks):
+    """Returns whether all disks that are up have answered."""
+    times = time_disks(cluster, [number for number, disk in disks.items() if disk["up"]])
+    silent = {number for number, seconds in times.items() if seconds >= DEADLINE_S or not measure_disk(cluster, disks[number])}
+    for each in cluster.read("osd dump")["osds"] if silent else []:
+        if each["osd"] in silent and not each["up"]:  # Ceph has noticed by now that it is dead
+            disks[each["osd"]]["up"] = False
+            del times[each["osd"]]
+    for number, seconds in times.items():
+        disks[number]["writeMilliseconds"] = math.ceil(1000 * seconds)
+    return not silent & times.keys()
 
 
 def read_group(cluster, name, disks):
@@ -97,7 +112,10 @@ def read_group(cluster, name, disks):
     for number in group["up"]:
         disks[number]["groups"] += 1
     complete = map(int, stats["avail_no_missing"]) if "degraded" in states else group["acting"]
-    copies = sum(disks[number]["up"] for number in complete)
+    holders = [disks[number] for number in complete if disks[number]["up"]]
+    copies = len(holders)
+    for disk in holders:
+        disk["dispensable"] &= copies >= COPIES
     objects = stats["stat_sum"]["num_objects_degraded"] + stats["stat_sum"]["num_objects_misplaced"]
     return {"copies": copies if "active" in states and "laggy" not in states else min(copies, 1), "repair_bytes": objects * OBJECT_BYTES,
             "settled": copies >= COPIES and "clean" in states and not states & {"remapped", "laggy"}, "damaged": "inconsistent" in states}
@@ -111,7 +129,7 @@ def read_health(cluster, pool, disks):
             if time.monotonic() > deadline:
                 raise Failure()
     except Failure:
-        return {"problem": "a disk does not answer, so the number of copies is unknown"}
+        return UNCOUNTED
     checks = cluster.read("health")["checks"]
     problems = ["Ceph reports: " + checks[name]["summary"]["message"] for name in WARNINGS if name in checks]
     if any(each["damaged"] for each in groups):
@@ -123,7 +141,7 @@ def read_health(cluster, pool, disks):
 
 def check_pool(request):
     """Carries out the PoolChanges of node/replicated/rules/pool.hpp, and returns an Observation."""
-    cluster = Cluster(request, timeout_s=4)
+    cluster = Cluster(request, timeout_s=DEADLINE_S)
     if request.remove_monitor:
         remove_monitor(cluster, request.remove_monitor)
     for disk in cluster.read("osd dump")["osds"] if request.weights else []:
@@ -131,13 +149,11 @@ def check_pool(request):
             cluster.command("osd crush reweight", name=f"osd.{disk['osd']}", weight=request.weights[disk["uuid"]] / (1 << 40))
     osd_map = cluster.read("osd dump")
     disks = read_disks(cluster, osd_map)
-    isolate(cluster, request.isolate, osd_map, disks)
-    for disk in disks.values():
-        if disk["up"]:
-            measure_disk(cluster, disk)
+    keep_down(cluster, request.keep_down, osd_map, disks)
+    all_answer = measure_disks(cluster, disks)
     health = {}
     if pool := next((each for each in osd_map["pools"] if each["pool_name"] == POOL), None):
-        health = read_health(cluster, pool, disks)
+        health = read_health(cluster, pool, disks) if all_answer else UNCOUNTED
     elif sum(not each["draining"] for each in disks.values()) >= COPIES:
         create_pool(cluster)
     for disk in list(disks.values()):
@@ -146,6 +162,9 @@ def check_pool(request):
     status = cluster.read("quorum_status")
     monitors = [{"name": each["name"], "node": each["name"].rpartition(".")[0], "address": each["public_addr"].split(":")[0],
                  "inQuorum": each["name"] in status["quorum_names"]} for each in status["monmap"]["mons"]]
-    return {"monitors": monitors, "disks": list(disks.values()), "health": health,
-            **(compare_images(cluster, request.volumes) if health.get("copies", 0) >= 2 else {}),
+    images = {}
+    if health.get("copies", 0) >= 2:
+        with contextlib.suppress(rados.TimedOut, rbd.Timeout):  # a slow disk must not hide the report that names it
+            images = compare_images(cluster, request.volumes)
+    return {"monitors": monitors, "disks": list(disks.values()), "health": health, **images,
             "shares": {each["uuid"]: each["groups"] / PLACEMENT_GROUPS for each in disks.values()}}

@@ -83,6 +83,10 @@ struct PoolNode {
   # The running nodes with disks that it has not reached for some seconds.
   lacksCeph @5 :Bool $Api.proto(6);
   # True if the node cannot run Ceph's programs at all. It then cannot mount volumes either.
+  monitorProblem @6 :Text $Api.proto(7);
+  # Why its monitor does not run or is slow, and what to do. Empty if it works.
+  recoveredFrom @7 :Int64 $Api.proto(8);
+  # The takenOutAt of its disk, once the node has seen that disk work again.
 }
 
 struct PoolMonitor {
@@ -113,6 +117,16 @@ struct PoolDisk {
   # Its size.
   usedBytes @6 :Int64 $Api.proto(7);
   # The space in use, if it is up.
+  writeMilliseconds @7 :Int32 $Api.proto(8);
+  # The median time of the check's writes to this disk; 3000 if they did not end. 0 if it is down.
+  readErrors @8 :Int64 $Api.proto(9);
+  # The reads that have failed or had a wrong checksum since its daemon has started.
+  dispensable @9 :Bool $Api.proto(10);
+  # True if all data had two current copies on other disks when the copies were last counted.
+  fault @10 :Text $Api.proto(11);
+  # Hung, Slow or Damaged. Empty if the check has found no fault.
+  takenOutAt @11 :Int64 $Api.proto(12);
+  # The checkedAt of the check since which the disk is kept down for its fault. 0 if it is in use.
 }
 
 struct PoolHealth {

@@ -36,6 +36,17 @@ std::set<std::string> dead_nodes(const objects::View& view, const StoragePool& p
   return names;
 }
 
+// Names the parts that the check has found down. health.problem names those that are sick.
+std::string down_text(const StoragePoolStatus& status) {
+  std::string text;
+  for (const auto& disk : status.disks)
+    if (!disk.up && !disk.draining && disk.fault.empty())
+      text += "; the disk of " + disk.node + " is down";
+  for (const auto& monitor : status.monitors)
+    if (!monitor.inQuorum) text += "; the monitor of " + monitor.node + " is down";
+  return text;
+}
+
 json::Value node_row(const StoragePool& pool, const PoolDisk& disk, bool dead, bool checked) {
   const auto state = [&](bool up) { return !checked ? "unknown" : up && !dead ? "up" : "down"; };
   std::string source = "file", monitor, problem;
@@ -46,7 +57,9 @@ json::Value node_row(const StoragePool& pool, const PoolDisk& disk, bool dead, b
     if (each.node == disk.node) monitor = state(each.inQuorum);
   for (const auto& each : pool.status.nodes)
     if (each.name == disk.node) problem = each.problem;
-  const std::string disk_state = state(disk.up) + std::string(disk.draining ? ", draining" : "");
+  std::string disk_state = disk.takenOutAt != 0 ? "taken out" : state(disk.up);
+  if (!disk.fault.empty()) disk_state += " (" + disk.fault + ")";
+  if (disk.draining) disk_state += ", draining";
   return json::Members{{"node", disk.node},
                        {"source", source},
                        {"disk", disk.uuid.empty() ? "" : disk_state},
@@ -131,7 +144,7 @@ Redundancy redundancy_of(const StoragePool& pool, const std::set<std::string>& d
     return {"Unknown", "Unknown: by this machine's clock, no check was made in the last minute"};
   Redundancy now{.copies = health.copies};
   for (const auto& disk : pool.status.disks)
-    if (disk.up && down.contains(disk.node) && now.copies > 0) --now.copies;
+    if (disk.up && disk.takenOutAt == 0 && down.contains(disk.node) && now.copies > 0) --now.copies;
   for (const auto& monitor : pool.status.monitors)
     if (monitor.inQuorum && !down.contains(monitor.node)) ++now.monitors;
   const int spare_monitors = now.monitors - int(pool.status.monitors.size() / 2 + 1);
@@ -151,7 +164,7 @@ Redundancy redundancy_of(const StoragePool& pool, const std::set<std::string>& d
   if (now.serves())
     now.text += fmt::format("; survives {} failure{} without an outage, {} without loss", spare,
                             spare == 1 ? "" : "s", now.without_loss);
-  now.text += repair_text(health) + problem;
+  now.text += repair_text(health) + down_text(pool.status) + problem;
   return now;
 }
 

@@ -146,6 +146,13 @@ groups:
     annotations:
       summary: Replicated volumes have fewer than three copies.
       description: 'shoal storage status says why.'
+  - alert: ShoalStorageProblem
+    expr: max(avg_over_time(shoal_storage_problem[5m])) > 0.3
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: A disk or a monitor of the replicated storage needs attention.
+      description: 'shoal storage status names it.'
   - alert: ShoalRecoveryKeyNotSaved
     expr: min(shoal_backup_key_unsaved) == 1
     for: 1h
