@@ -5,6 +5,7 @@
 #include "actors/controllers/replicated/attachment.hpp"
 #include "actors/controllers/replicated/space.hpp"
 #include "node/replicated/step.hpp"
+#include "node/replicated/volume_meter.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/objects/operation.hpp"
@@ -68,6 +69,7 @@ struct MountJob {
   Duration pause{};
   MonoTime attach_at, check_at;
   Revision checked;  // the version of the volume that needs nothing until check_at
+  VolumeMeter meter;
   StatusWrites writes;
 };
 
@@ -105,6 +107,7 @@ class MountSync final : public node::Sync {
     const auto result = job.step.finish(now);
     if (!result) return;
     const NodeStep step = std::exchange(job.running, NodeStep::none);
+    job.meter = {};
     if (!result->ok()) return fail(name, job, result->status(), now);
     if (step == NodeStep::mount) job.pause = {};
   }
@@ -131,7 +134,9 @@ class MountSync final : public node::Sync {
       if (job.step.running()) start(job, NodeStep::discard, json::Members{{"volume", name}});
     }
     if (job.step.running()) return {};
-    SHOAL_ASSIGN(const auto attachment, read_attachment(folder(name)));
+    SHOAL_ASSIGN(auto attachment, read_attachment(folder(name)));
+    if (attachment && attachment->mounted_bytes > 0)
+      job.meter.fill(*attachment, folder(name) + "/mount", now);
     if (attachment && attachment->mounted_bytes > 0 && writer.phase == phase::mounted &&
         volume->status.problem == job.failure && now >= job.attach_at)
       job.failure.clear();  // repeats an expansion

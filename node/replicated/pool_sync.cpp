@@ -209,14 +209,26 @@ void measure_pool(metrics::Registry& metrics, std::function<objects::View()> vie
                       "Current copies of replicated volumes; 0: not counted in the last minute", {},
                       read);
   const auto read_problem = [view](const metrics::Registry::Emit& emit) {
+    const auto space = view().derived<Space>();
+    const auto is_stalled = [](const auto& volume) { return volume->status.stalled; };
     if (const auto pool = current_pool(view()))
-      emit({}, !pool->status.health.problem.empty() ||
+      emit({}, std::ranges::any_of(space->volumes, is_stalled) ||
+                   !pool->status.health.problem.empty() ||
                    !std::ranges::all_of(pool->status.monitors, &PoolMonitor::inQuorum));
   };
   metrics.gauges_read(
       "shoal_storage_problem",
       "Whether the last check has found a sick disk, a missing monitor or another problem", {},
       read_problem);
+  const auto read_usage = [view](const metrics::Registry::Emit& emit) {
+    const auto space = view().derived<Space>();
+    for (const auto& volume : space->volumes)
+      if (volume->status.writer.phase == phase::mounted)
+        emit({volume->metadata.name}, volume->status.usedPercent / 100.0);
+  };
+  metrics.gauges_read("shoal_storage_volume_used_ratio",
+                      "Part of a mounted replicated volume that is in use, in steps of 0.05",
+                      {"volume"}, read_usage);
 }
 
 node::SyncSpec pool_sync(const StorageSetup& setup) {

@@ -249,7 +249,8 @@ std::vector<Command> storage_verbs() {
        "NO-OUTAGE is the number of further nodes that may fail while a volume keeps working.\n"
        "NO-LOSS is the number that may be destroyed while a copy and most monitors remain.\n"
        "The exit code is 1 unless a check of the last minute has found three copies and three\n"
-       "monitors, their nodes are alive, and no volume is lost.\n",
+       "monitors, their nodes are alive, no disk is sick, and no volume is lost, stalled\n"
+       "or nearly full.\n",
        with_cluster_options({}), run_storage_status}};
 }
 

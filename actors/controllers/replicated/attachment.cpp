@@ -27,6 +27,8 @@ NodeDecision while_connected(const ReplicatedVolumeStatus& status, const Attachm
   ReplicatedVolumeStatus next = status;
   next.writer.phase = phase::mounted;
   next.fileSystemBytes = attachment.mounted_bytes;
+  next.usedPercent = attachment.used_percent;
+  next.stalled = attachment.stalled;
   next.problem = failure;
   return {next == status ? NodeStep::none : NodeStep::report, next};
 }
@@ -57,6 +59,7 @@ NodeDecision decide_on_node(const std::string& node, const ReplicatedVolume* vol
 
 ReplicatedVolumeStatus after_fence(ReplicatedVolumeStatus status) {
   const int64_t epoch = status.writer.epoch + 1;
+  status.stalled = false;
   status.writer = {};
   status.writer.epoch = epoch;
   return status;

@@ -20,12 +20,16 @@ namespace shoal::replicated {
 // Returns the name of its ReplicatedVolume, or "" if the volume has another driver.
 std::string handle_of(const core::PersistentVolume& volume);
 
+inline constexpr int32_t nearly_full_percent = 90;  // also in the alert ShoalVolumeAlmostFull
+
 // What a node has of a volume. It survives a restart of shoald.
 struct Attachment {
   std::string uid;  // of the ReplicatedVolume
   int64_t epoch = 0;
   std::string client;         // empty: it has not connected, or has died
   int64_t mounted_bytes = 0;  // the size of the file system; 0: not mounted
+  int32_t used_percent = 0;   // these two are as in ReplicatedVolumeStatus
+  bool stalled = false;
 };
 
 enum class NodeStep : uint8_t {

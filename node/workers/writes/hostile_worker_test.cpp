@@ -459,7 +459,8 @@ TEST_F(HostileWorker, reports_only_the_next_step_of_its_own_attachment) {
   EXPECT_FALSE(may(own + "Connected", "", "w1-sim-0"));
   EXPECT_TRUE(may(own + "Connected")) << last_.message();
   EXPECT_FALSE(may(own + "Mounted", "fileSystemBytes: 9"));
-  const std::string size = "fileSystemBytes: 8";
+  EXPECT_FALSE(may(own + "Mounted", "fileSystemBytes: 8, usedPercent: 101"));
+  const std::string size = "fileSystemBytes: 8, usedPercent: 95";
   EXPECT_TRUE(may(own + "Mounted", size));
   EXPECT_FALSE(may("client: '192.168.0.1:0/8', phase: Mounted", size));
   EXPECT_FALSE(may("phase: Fencing, stopped: true", size));

@@ -188,6 +188,11 @@ struct ReplicatedVolumeStatus {
   # The node that may write.
   problem @4 :Text $Api.proto(5) $Api.max(2048);
   # Why the last step has failed.
+  usedPercent @5 :Int32 $Api.proto(6);
+  # The part of its blocks or of its inodes that is in use, whichever is larger, rounded down to a
+  # multiple of 5. The writer measures it every 10 seconds.
+  stalled @6 :Bool $Api.proto(7);
+  # True if reads or writes wait on the writer, and none has ended for 30 seconds.
 }
 
 struct VolumeWriter {

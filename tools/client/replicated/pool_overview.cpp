@@ -94,7 +94,8 @@ json::Array volume_rows(const objects::View& view, const Redundancy& redundancy)
     const auto& status = volume->status;
     const bool lost = view.derived<Space>()->is_lost(*volume),
                stored = !lost && !status.pool.empty();
-    const std::string phase = status.writer.phase.empty() ? "Unused" : status.writer.phase;
+    std::string phase = status.writer.phase.empty() ? "Unused" : status.writer.phase;
+    if (status.stalled) phase = "Stalled";
     const std::string absent = lost ? "Lost" : "Pending";
     const auto if_known = [&](int number) {
       return stored && redundancy.copies > 0 ? json::Value(int64_t(number)) : json::Value();
@@ -102,6 +103,9 @@ json::Array volume_rows(const objects::View& view, const Redundancy& redundancy)
     rows.push_back(json::Members{{"volume", volume->metadata.name},
                                  {"claim", claims[volume->metadata.name]},
                                  {"bytes", volume->spec.bytes},
+                                 {"used_percent", stored && status.fileSystemBytes > 0
+                                                      ? json::Value(int64_t(status.usedPercent))
+                                                      : json::Value()},
                                  {"state", stored ? phase : absent},
                                  {"writer", status.writer.node},
                                  {"failures_without_outage", if_known(redundancy.without_outage)},
@@ -111,12 +115,29 @@ json::Array volume_rows(const objects::View& view, const Redundancy& redundancy)
   return rows;
 }
 
+// Names the first few mounted volumes that need attention. Empty if there are none.
+std::string volume_warnings(const json::Array& volumes) {
+  constexpr int named_max = 3;
+  std::string text;
+  int count = 0;
+  for (const auto& row : volumes) {
+    const std::string state = json::text_at(row, "state"), claim = json::text_at(row, "claim");
+    const bool is_full =
+        state == phase::mounted && json::integer_at(row, "used_percent") >= nearly_full_percent;
+    if ((!is_full && state != "Stalled") || ++count > named_max) continue;
+    text += "; claim " + claim +
+            (is_full ? " is nearly full (delete files, or raise its request)"
+                     : " does not answer (see `shoal why`)");
+  }
+  return count > named_max ? fmt::format("{}; and {} more", text, count - named_max) : text;
+}
+
 // Workers write the problems of volumes, which must not control the user's terminal.
 std::string cell_text(const json::Value& row, const std::string& key) {
   const json::Value& value = json::at(row, key);
   const int64_t number = json::integer_at(row, key);
   if (key.ends_with("bytes")) return number == 0 ? "-" : size_text(number);
-  if (value.is_integer()) return std::to_string(number);
+  if (value.is_integer()) return std::to_string(number) + (key == "used_percent" ? "%" : "");
   std::string text(value.text_or_empty());
   std::ranges::replace_if(text, [](unsigned char c) { return c < ' ' || c > '~'; }, ' ');
   return text.empty() ? "-" : text;
@@ -196,7 +217,8 @@ PoolOverview pool_overview(const objects::View& view, int64_t now_s) {
   const auto volumes = volume_rows(view, now);
   const auto lost = std::ranges::count_if(
       volumes, [](const json::Value& row) { return json::text_at(row, "state") == "Lost"; });
-  PoolOverview overview{now.is_healthy() && lost == 0, now.text};
+  const std::string warnings = volume_warnings(volumes);
+  PoolOverview overview{now.is_healthy() && lost == 0 && warnings.empty(), now.text + warnings};
   if (lost > 0)
     overview.line += fmt::format("; LOST volumes: {} (see `shoal volume restore --all`)", lost);
   const int64_t reserved = view.derived<Space>()->reserved_bytes;
@@ -204,8 +226,9 @@ PoolOverview pool_overview(const objects::View& view, int64_t now_s) {
       fmt::format("Volumes have reserved {} of {}.\n", size_text(reserved),
                   size_text(pool->status.capacityBytes)) +
       rows_text({"NODE", "SOURCE", "DISK", "SIZE", "USED", "MONITOR", "PROBLEM"}, nodes) +
-      rows_text({"VOLUME", "CLAIM", "SIZE", "STATE", "WRITER", "NO-OUTAGE", "NO-LOSS", "PROBLEM"},
-                volumes);
+      rows_text(
+          {"VOLUME", "CLAIM", "SIZE", "USED", "STATE", "WRITER", "NO-OUTAGE", "NO-LOSS", "PROBLEM"},
+          volumes);
   overview.json = json::Members{{"healthy", overview.healthy},
                                 {"state", now.state},
                                 {"summary", overview.line},

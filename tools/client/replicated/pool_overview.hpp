@@ -38,7 +38,7 @@ std::set<std::string> storage_nodes(const StoragePool& pool);
 std::vector<const schema::Kind*> overview_kinds();
 
 struct PoolOverview {
-  bool healthy = false;  // the pool is, and no volume is lost
+  bool healthy = false;  // the pool is, and no volume is lost, stalled or nearly full
   std::string line;
   std::string tables;
   json::Value json;

@@ -2,6 +2,7 @@
 
 #include "actors/cluster/backup/rules/volume_names.hpp"
 #include "actors/controllers/replicated/writer.hpp"
+#include "schema/kinds/apps/apps.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/storage/storage.hpp"
 #include "tools/client/replicated/pool_overview.hpp"
@@ -20,6 +21,22 @@ objects::Typed<T> on_path(const objects::View& view, const std::string& namespac
   return {};
 }
 
+// The diagnosis of a workload whose pods are ready names no pod.
+std::set<std::string> claims_of_workload(const objects::View& view, const std::string& namespace_,
+                                         const Diagnosis& diagnosis) {
+  std::set<std::string> names;
+  const auto add_pods_of = [&](const meta::ObjectMeta& owner) {
+    for (const auto& pod : view.owned_by<core::Pod>(owner))
+      for (const auto& name : claims_of(*pod)) names.insert(name);
+  };
+  if (const auto set = on_path<apps::StatefulSet>(view, namespace_, diagnosis, "statefulset/"))
+    add_pods_of(set->metadata);
+  if (const auto deployment = on_path<apps::Deployment>(view, namespace_, diagnosis, "deployment/"))
+    for (const auto& set : view.owned_by<apps::ReplicaSet>(deployment->metadata))
+      add_pods_of(set->metadata);
+  return names;
+}
+
 std::vector<ClaimCopy> replicated_claims(const objects::View& view, const std::string& namespace_,
                                          const Diagnosis& diagnosis) {
   using Claim = core::PersistentVolumeClaim;
@@ -27,6 +44,9 @@ std::vector<ClaimCopy> replicated_claims(const objects::View& view, const std::s
   const auto pod = on_path<core::Pod>(view, namespace_, diagnosis, "pod/");
   if (pod && !claims[0] && !controllers::is_finished(*pod))
     for (const auto& name : claims_of(*pod)) claims.push_back(view.get<Claim>(namespace_, name));
+  if (diagnosis.cause == no_problem)
+    for (const auto& name : claims_of_workload(view, namespace_, diagnosis))
+      claims.push_back(view.get<Claim>(namespace_, name));
   std::erase_if(claims, [&](const ClaimCopy& claim) {
     const std::string name = claim ? claim->spec.storageClassName.value_or("") : "";
     const auto storage = view.get<storage::StorageClass>("", name);
@@ -119,7 +139,29 @@ struct ReplicatedCase {
                          subject + " does not get its space: " + refusal};
     if (bound && bound->metadata.annotations.contains(backup::restore_annotation))
       return Diagnosis{"Starting", "the data of " + subject + " is being restored"};
+    if (volume->status.stalled)
+      return Diagnosis{
+          "VolumeUnavailable",
+          "reads and writes of " + subject + " hang on node " + volume->status.writer.node,
+          {"If the storage is healthy, check the network of that node, or reboot it."}};
     return writer_problem();
+  }
+
+  // A full volume may be the reason for another problem, such as a crash, so it does not hide that.
+  void add_fullness(Diagnosis& diagnosis) const {
+    const int32_t percent = volume->status.usedPercent;
+    if (percent < replicated::nearly_full_percent) return;
+    const std::string text = fmt::format(
+        "{} is nearly full: at least {}% of its space or inodes are used", subject, percent);
+    if (diagnosis.cause == no_problem) {
+      diagnosis.cause = "VolumeNearlyFull";
+      diagnosis.summary = text;
+    } else {
+      diagnosis.details.push_back("The " + text + ".");
+    }
+    diagnosis.fixes.push_back(
+        fmt::format("Delete files, or raise the request: kubectl edit -n {} pvc/{}",
+                    claim.metadata.namespace_, claim.metadata.name));
   }
 };
 
@@ -144,6 +186,7 @@ Diagnosis with_pool(const objects::View& view, const std::string& namespace_, Di
       diagnosis = std::move(*problem);
     }
     if (!each.volume || space->is_lost(*each.volume)) continue;
+    each.add_fullness(diagnosis);
     if (const auto& text = each.volume->status.problem; !text.empty())
       diagnosis.details.push_back("The volume of " + each.subject + " reports: " + text);
     diagnosis.details.push_back("The storage of " + each.subject + " is " + pool.text + ".");

@@ -153,6 +153,13 @@ groups:
     annotations:
       summary: A disk or a monitor of the replicated storage needs attention.
       description: 'shoal storage status names it.'
+  - alert: ShoalVolumeAlmostFull
+    expr: max by (volume) (shoal_storage_volume_used_ratio) >= 0.9
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: The replicated volume {{ $labels.volume }} is nearly full.
+      description: 'Delete files, or raise the request of its claim. shoal storage status names the claim.'
   - alert: ShoalRecoveryKeyNotSaved
     expr: min(shoal_backup_key_unsaved) == 1
     for: 1h

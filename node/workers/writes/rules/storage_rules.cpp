@@ -43,7 +43,12 @@ Reason writer_rule(const Write& write) {
     return decision.step == NodeStep::report && decision.status == next;
   };
   const std::string& client = next.writer.client;
-  const Attachment claimed{old.metadata.uid, old.status.writer.epoch, client, next.fileSystemBytes};
+  const Attachment claimed{old.metadata.uid,
+                           old.status.writer.epoch,
+                           client,
+                           next.fileSystemBytes,
+                           std::clamp(next.usedPercent, 0, 100),
+                           next.stalled};
   if (!follows_from(claimed) && !follows_from(std::nullopt))
     return "can only report the next step of its attachment";
   if (next.fileSystemBytes < 0 || next.fileSystemBytes > next.reservedBytes)

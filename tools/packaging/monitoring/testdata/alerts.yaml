@@ -62,6 +62,7 @@ tests:
   - {series: 'shoal_backup_s3_age_seconds{instance="n1"}', values: 0+60x400}
   - {series: 'shoal_volume_backup_age_seconds{instance="n1",namespace="a",persistentvolumeclaim="b"}', values: 0+60x400}
   - {series: 'shoal_storage_copies{instance="n1"}', values: 2x400}
+  - {series: 'shoal_storage_volume_used_ratio{instance="n1", volume="v"}', values: 0.9x400}
   - {series: 'shoal_storage_problem{instance="n1"}', values: 1x400}
   - {series: 'shoal_backup_key_unsaved{instance="n1"}', values: 1x400}
   - {series: 'process_max_fds{instance="n1"}', values: 100x400}
@@ -91,5 +92,6 @@ tests:
     - {labels: '{alertname="ShoalVolumeBackupTooOld"}', value: 1}
     - {labels: '{alertname="ShoalStorageDegraded"}', value: 1}
     - {labels: '{alertname="ShoalStorageProblem"}', value: 1}
+    - {labels: '{alertname="ShoalVolumeAlmostFull"}', value: 1}
     - {labels: '{alertname="ShoalRecoveryKeyNotSaved"}', value: 1}
     - {labels: '{alertname="ShoalVersionsDiffer"}', value: 1}
