@@ -6,19 +6,22 @@ import base64
 import json
 import os
 import pathlib
+import signal
+import socket
 import subprocess
 import sys
 import tempfile
 import unittest
 
 from harness.local_cluster import inside
-from harness.pod_cluster import CORE
+from harness.pod_cluster import CORE, SLICES
 from harness.s3_server import BUCKET, CREDENTIALS, TlsBucket
 from harness.storage_cluster import CLAIMS, POOL, REPLICATED, StorageCluster
 from harness.waiting import until
 
 SNAPSHOT_GROUP = "snapshot.storage.k8s.io"
 SNAPSHOTS = f"/apis/{SNAPSHOT_GROUP}/v1/namespaces/default/volumesnapshots"
+DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"
 WORKER = "n4"
 SLOW = {"timeout_s": 180, "every_s": 0.3}
 
@@ -38,7 +41,7 @@ class ReplicatedVolumes(unittest.TestCase):
         self.cluster.patch(f"/api/v1/nodes/{WORKER}", {"metadata": {"labels": {"node-restriction.kubernetes.io/replicated-volumes": value}}})
 
     def tearDown(self):
-        for collection in (f"{CORE}/pods", SNAPSHOTS, CLAIMS):
+        for collection in (DEPLOYMENTS, f"{CORE}/pods", SNAPSHOTS, CLAIMS):
             self.api.call("DELETE", collection)
         until("all images are deleted", lambda: self.api.get(REPLICATED)["items"], lambda items: not items, **SLOW)
 
@@ -82,6 +85,68 @@ class ReplicatedVolumes(unittest.TestCase):
         self.start_writer("private", "text")
         self.cluster.wait_for_event("private", "needs a node with the package shoal-storage and the label")
         self.assertEqual({"epoch": 0}, self.cluster.writer_of(volume))
+
+    def reaches(self, place, address, port):
+        with inside(self.cluster.networks[place]), socket.socket() as client:
+            client.settimeout(1)
+            return client.connect_ex((address, port)) == 0
+
+    def test_only_nodes_that_may_mount_reach_ceph(self):
+        cluster, server = self.cluster, self.cluster.ips["n1"]
+        pods = [f"on-{node}" for node in ("n1", "n2", WORKER)]
+        for pod in pods:
+            cluster.start_pod(pod, pod.removeprefix("on-"), {}, terminationGracePeriodSeconds=1)
+        ports = [{"name": f"port-{port}", "port": port} for port in (3300, 6800, 6443)]
+        service = cluster.create(f"{CORE}/services", "ceph", {"type": "NodePort", "ports": ports})["spec"]
+        self.api.call("POST", SLICES, {"metadata": {"name": "ceph", "labels": {"kubernetes.io/service-name": "ceph"}},
+                                       "addressType": "IPv4", "endpoints": [{"addresses": [server]}], "ports": ports})
+        until("the Service leads to another port of the node", lambda: self.reaches("on-n2", service["clusterIP"], 6443))
+        for each in service["ports"][:2]:
+            until("a worker with the label reaches Ceph", lambda: self.reaches(WORKER, server, each["port"]))
+            for place in [*pods, "switch"]:
+                self.assertFalse(self.reaches(place, server, each["port"]), place)
+                self.assertFalse(self.reaches(place, cluster.ips["n3"], each["nodePort"]), place)
+            for place in [*pods, "n2"]:
+                self.assertFalse(self.reaches(place, service["clusterIP"], each["port"]), place)
+        for user, output in (("0", "open\n"), ("65534", "")):
+            self.assertEqual(output, cluster.run("n2", "setpriv", "--reuid", user, "timeout", "3", "bash", "-c",
+                                                 f": </dev/tcp/{server}/3300 && echo open", check=False))
+        listeners = [line.split()[3] for line in cluster.run("n1", "ss", "-Hltnp").splitlines() if "ceph-" in line]
+        self.assertEqual({server}, {each.rpartition(":")[0] for each in listeners})
+        self.label_worker(None)
+        until("a worker without the label does not", lambda: not self.reaches(WORKER, server, 3300), every_s=0.5)
+
+    def test_the_daemons_have_a_memory_limit(self):
+        pids = {name: pid for pid, name in self.cluster.programs("n1").items()}
+        for name in ("ceph-mon", "ceph-osd"):
+            self.assertRegex(pathlib.Path(f"/proc/{pids[name]}/limits").read_text(), r"Max data size +\d+")
+
+    def test_a_rollout_has_one_writer_and_a_full_or_stalled_volume_is_reported(self):
+        self.cluster.claim("app", "64Mi")
+        script = """exec 9>/data/lock; flock -n 9 || touch /data/overlap
+                    cat /dev/zero >/data/large; truncate --size -2M /data/large; while sleep 1; do touch /data/file; sync /data/file; done"""
+        container = {"name": "main", "image": "none", "command": ["sh", "-c", script], "volumeMounts": [{"name": "data", "mountPath": "/data"}]}
+        self.cluster.create(DEPLOYMENTS, "app", {"selector": {"matchLabels": {"app": "app"}}, "template": {
+            "metadata": {"labels": {"app": "app"}},
+            "spec": {"nodeName": WORKER, "containers": [container], "terminationGracePeriodSeconds": 3,
+                     "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "app"}}]}}})
+        until("the volume is nearly full", lambda: self.shoal("why", "deployment/app"), lambda text: "claim app is nearly full" in text, **SLOW)
+        self.assertIn("default/app is nearly full", self.cluster.storage("status").stdout)
+        self.assertRegex(self.api.get("/metrics"), r"shoal_storage_volume_used_ratio\S+ (0\.9|1)")
+
+        self.cluster.patch(f"{DEPLOYMENTS}/app", {"spec": {"template": {"metadata": {"labels": {"version": "2"}}}}})
+        until("only the new pod runs", lambda: [(each["metadata"]["labels"].get("version"), each["status"]["phase"])
+                                                for each in self.api.get(f"{CORE}/pods")["items"]] == [("2", "Running")], **SLOW)
+        self.cluster.wait_for_event("app", "ExclusiveVolume")
+
+        client, = (pid for pid, name in self.cluster.programs(WORKER).items() if name == "qemu-nbd")
+        os.kill(client, signal.SIGSTOP)
+        try:
+            until("the volume is stalled", lambda: "default/app does not answer" in self.cluster.storage("status").stdout, timeout_s=180, every_s=2)
+        finally:
+            os.kill(client, signal.SIGCONT)
+        self.api.call("DELETE", f"{DEPLOYMENTS}/app")
+        self.assertNotIn("overlap", self.cluster.run_on("app", "ls /data"))
 
     def test_a_size_is_enforced_and_grows_while_the_pool_has_room(self):
         self.cluster.claim("small", "64Mi")

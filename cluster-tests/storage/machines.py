@@ -1,15 +1,18 @@
 """The faults of the machines of a StorageCluster."""
 import contextlib
 import fcntl
+import mmap
 import os
 import signal
 import struct
 import subprocess
+import threading
 
-from harness.storage_cluster import StorageCluster
+from harness.storage_cluster import POOL, StorageCluster
 from harness.waiting import until
 
 EXT4_IOC_SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2
+FIFREEZE, FITHAW = 0xC0045877, 0xC0045878
 LOOP_SET_STATUS64, LOOP_GET_STATUS64, LOOP_INFO_BYTES, SIZE_LIMIT_OFFSET = 0x4C04, 0x4C05, 232, 32
 
 
@@ -28,6 +31,39 @@ def cut_power(mount):
         info = bytearray(fcntl.ioctl(device, LOOP_GET_STATUS64, bytes(LOOP_INFO_BYTES)))
         struct.pack_into("Q", info, SIZE_LIMIT_OFFSET, 1)
         fcntl.ioctl(device, LOOP_SET_STATUS64, info)
+
+
+@contextlib.contextmanager
+def hung(mount):
+    """Writes to this file system wait, and their processes cannot be killed."""
+    assert os.path.ismount(mount), "this would freeze the file system of the host"
+    call("fsfreeze", "--freeze", mount)
+    try:
+        yield
+    finally:
+        call("fsfreeze", "--unfreeze", mount)
+
+
+@contextlib.contextmanager
+def crawling(mount, delay_s=1.5):
+    """Writes to this file system wait for up to `delay_s`."""
+    assert os.path.ismount(mount), "this would freeze the file system of the host"
+    ended, folder = threading.Event(), os.open(mount, os.O_RDONLY)
+
+    def stutter():
+        while not ended.wait(0.002):
+            fcntl.ioctl(folder, FIFREEZE, 0)
+            ended.wait(delay_s)
+            fcntl.ioctl(folder, FITHAW, 0)
+
+    thread = threading.Thread(target=stutter)
+    thread.start()
+    try:
+        yield
+    finally:
+        ended.set()
+        thread.join()
+        os.close(folder)
 
 
 class Machines(StorageCluster):
@@ -106,6 +142,23 @@ class Machines(StorageCluster):
             yield device
         finally:
             call("fsfreeze", "--unfreeze", f"/proc/{guard}/root{path}")
+
+    def taken_out(self):
+        """Returns the nodes whose disks are taken out."""
+        return [each["node"] for each in self.api.get(POOL)["status"]["disks"] if "takenOutAt" in each]
+
+    def damage(self, node, line):
+        """Changes each chunk of the node's disk that only repeats a line. Returns their number."""
+        path, = (self.folder / "nodes" / node).glob("data-volumes/.ceph/*/osd/block")
+        count, chunk = 0, mmap.mmap(-1, 128 << 10)  # a smaller one could be a part of Ceph's own log
+        wanted = line * (len(chunk) // len(line))
+        with open(os.open(path, os.O_RDWR | os.O_DIRECT), "r+b", buffering=0) as disk:
+            while disk.readinto(chunk):
+                if chunk[:] == wanted:
+                    chunk[0] ^= 1
+                    os.pwrite(disk.fileno(), chunk, disk.tell() - len(chunk))
+                    count += 1
+        return count
 
     def check_file_system(self, volume):
         """Returns the complaints of e2fsck."""
