@@ -281,14 +281,14 @@ class DiskSync final : public node::Sync {
 
 node::SyncSpec monitor_sync(const StorageSetup& setup) {
   return {.name = "ceph-mon",
-          .sources = {pools_prefix},
+          .sources = {cluster::members_prefix, pools_prefix},
           .make = [setup] { return std::make_unique<MonitorSync>(setup); },
           .poll_gap = daemon_poll_gap};
 }
 
 node::SyncSpec disk_sync(const StorageSetup& setup) {
   return {.name = "ceph-osd",
-          .sources = {pools_prefix},
+          .sources = {cluster::members_prefix, pools_prefix},
           .make = [setup] { return std::make_unique<DiskSync>(setup); },
           .poll_gap = daemon_poll_gap};
 }

@@ -185,9 +185,9 @@ class ImageSync final : public node::Sync {
 }  // namespace
 
 node::SyncSpec image_sync(const StorageSetup& setup) {
-  return {.name = "ceph-images", .sources = {pools_prefix, volumes_prefix}, .make = [setup] {
-            return std::make_unique<ImageSync>(setup);
-          }};
+  return {.name = "ceph-images",
+          .sources = {cluster::members_prefix, pools_prefix, volumes_prefix},
+          .make = [setup] { return std::make_unique<ImageSync>(setup); }};
 }
 
 }  // namespace shoal::replicated

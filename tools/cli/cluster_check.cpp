@@ -22,7 +22,7 @@ using cluster::Area;
 using cluster::CheckState;
 
 constexpr Duration check_request_timeout = 3s;
-constexpr Duration check_connect_timeout = 1500ms;  // TCP repeats a lost SYN after a second
+constexpr Duration check_connect_timeout = 2500ms;  // TCP repeats a lost SYN after a second
 
 std::set<std::string> open_endpoints(const std::vector<std::string>& endpoints) {
   std::vector<std::string> tried;
@@ -36,7 +36,7 @@ std::set<std::string> open_endpoints(const std::vector<std::string>& endpoints) 
     targets.push_back({*parse_ipv4(host), port});
   }
   std::set<std::string> open;
-  const auto errors = network::try_connections(targets, check_connect_timeout);
+  const auto errors = network::try_servers(targets, check_connect_timeout);
   for (size_t i = 0; i < errors.size(); ++i)
     if (errors[i] == 0) open.insert(tried[i]);
   return open;

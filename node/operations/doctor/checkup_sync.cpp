@@ -67,6 +67,11 @@ Findings check_pod_addresses(const objects::View& view, const network::LocalNode
   return {};
 }
 
+cluster::Check check_of(cluster::Area area, const char* part, const Findings& findings) {
+  if (!has_error(findings)) return {area, cluster::CheckState::ok, part};
+  return {area, cluster::CheckState::failed, part, condition_of(findings).message};
+}
+
 class CheckupSync final : public node::Sync {
  public:
   CheckupSync(DoctorSetup setup, std::shared_ptr<SharedFindings> closed)
@@ -79,10 +84,7 @@ class CheckupSync final : public node::Sync {
     warn_of_unused_flag(view);
     SHOAL_TRY(test_network(neighbours->peers, card_with(setup_.node.ip, cards).mtu));
     SHOAL_ASSIGN(const auto networks, read_used_networks(cards, setup_.resolv_conf));
-    // The first error gives the reason, and ServingNodes looks for that of the Ingress.
-    Findings findings = *setup_.of_ingress->get();
-    append(findings, *setup_.of_ports->get());
-    append(findings, check_ranges(neighbours->ranges, networks));
+    Findings findings = check_ranges(neighbours->ranges, networks);
     if (!setup_.cni_config_dir.empty()) {
       append(findings, check_cni(setup_.cni_config_dir, setup_.node.pod_range.to_string(), true));
       append(findings, check_pod_addresses(view, setup_.node));
@@ -92,8 +94,12 @@ class CheckupSync final : public node::Sync {
     if (!failures.empty() || !tester_.has_probe()) append(findings, *closed_->get());
     append(findings, failures);
     report_health(findings);
+    // The first error gives the reason, and ServingNodes looks for that of the Ingress.
+    Findings all = *setup_.of_ingress->get();
+    append(all, *setup_.of_ports->get());
+    append(all, findings);
     // The tests take time, and a write needs the current Node.
-    return publish(setup_.replica->view(), cards, condition_of(findings));
+    return publish(setup_.replica->view(), cards, condition_of(all));
   }
 
   bool in_progress() const override { return run_again_ || is_testing(); }
@@ -103,15 +109,11 @@ class CheckupSync final : public node::Sync {
 
   void report_health(const Findings& findings) const {
     using enum cluster::CheckState;
-    const auto check_of = [&](const char* part, bool of_peers) {
-      Findings own = findings;
-      std::erase_if(own, [&](const Finding& each) {
-        return each.check == "ingress" || (each.check == "peers") != of_peers;
-      });
-      if (!has_error(own)) return cluster::Check{cluster::Area::network, ok, part};
-      return cluster::Check{cluster::Area::network, failed, part, condition_of(own).message};
-    };
-    cluster::Check connections = check_of(cluster::pod_connections_part, true);
+    Findings of_peers, of_machine;
+    for (const Finding& each : findings)
+      (each.check == "peers" ? of_peers : of_machine).push_back(each);
+    cluster::Check connections =
+        check_of(cluster::Area::network, cluster::pod_connections_part, of_peers);
     if (!tester_.has_probe()) {
       connections.state = unknown;
       connections.message = "The node cannot test the connections of pods (" +
@@ -122,8 +124,12 @@ class CheckupSync final : public node::Sync {
       connections.message =
           "Some connections of pods have not worked yet. Repeat the command in a few seconds.";
     }
-    setup_.health->report(std::move(connections), setup_.writer.clock->mono());
-    setup_.health->report(check_of("machine-network", false), setup_.writer.clock->mono());
+    const MonoTime now = setup_.writer.clock->mono();
+    setup_.health->report(std::move(connections), now);
+    setup_.health->report(check_of(cluster::Area::network, "machine-network", of_machine), now);
+    cluster::Check ports =
+        check_of(cluster::Area::address, "client-ports", *setup_.of_ports->get());
+    setup_.health->report(std::move(ports), now);
   }
 
   void warn_of_unused_flag(const objects::View& view) {

@@ -37,7 +37,9 @@ void judge_peer(const client::Peer& peer, Verdict& verdict) {
     return add(failed, "The node is dead. Start it, or remove it with `shoal raft remove`.");
   if (!peer.connected)
     return add(failed, fmt::format("The node does not answer. {}", look_at_machine));
-  if (peer.health != "Healthy")
+  if (peer.health == "WrongClock")
+    add(failed, "The node has a wrong clock, and gets no work. Run `timedatectl` there.");
+  else if (peer.health != "Healthy")
     add(failed, "The node is stalled, and gets no work. Check its disk, and `shoal raft status`.");
   if (peer.checks.empty())
     add(pending, "The node reports no checks. If its version is older, upgrade it.");
