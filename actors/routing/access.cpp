@@ -6,6 +6,7 @@
 
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
+#include "storage/objects/readable.hpp"
 #include "storage/objects/view.hpp"
 
 namespace shoal::routing {
@@ -68,6 +69,8 @@ Status read_secret(const core::Secret& secret, bool key_for_each_user, std::vect
 }  // namespace
 
 Result<std::vector<User>> read_users(const objects::View& view, const BasicAuth& auth) {
+  if (objects::is_unreadable(view, "/secrets/" + auth.secret_namespace + "/" + auth.secret))
+    return Status(Code::internal, "the Secret " + auth.secret + " cannot be read");
   const auto secret = view.get<core::Secret>(auth.secret_namespace, auth.secret);
   std::vector<User> users;
   const Status status = secret ? read_secret(*secret, auth.key_for_each_user, users)

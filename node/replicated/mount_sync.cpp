@@ -10,6 +10,7 @@
 #include "schema/base/log/logging.hpp"
 #include "storage/objects/operation.hpp"
 #include "storage/objects/read_check.hpp"
+#include "storage/objects/readable.hpp"
 
 namespace shoal::replicated {
 namespace {
@@ -84,7 +85,8 @@ class MountSync final : public node::Sync {
       for (const auto& entry : std::filesystem::directory_iterator(folder(""), missing))
         jobs_.try_emplace(entry.path().filename());
     // A worker has no index of writers.
-    const auto space = view.derived<Space>();
+    std::shared_ptr<const Space> space;  // advance() leaves an unreadable volume as it is
+    (void)objects::read_leniently([&] { space = view.derived<Space>(); });
     for (const auto& volume : space->volumes)
       if (volume->status.writer.node == setup_.node) jobs_.try_emplace(volume->metadata.name);
     const MonoTime now = setup_.clock->mono();

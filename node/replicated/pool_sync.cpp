@@ -78,8 +78,6 @@ class PoolSync final : public node::Sync {
     const std::string id = pool && pool_host(*pool, members) == setup_.node ? pool->spec.id : "";
     if (id != history_.pool_id) history_ = {id};
     if (id.empty()) return {};
-    if (!cluster::unreadable_members(view.snapshot()).empty())
-      return {Code::unavailable, "the record of a member cannot be read"};
     const MonoTime now = setup_.clock->mono();
     if (const auto result = history_.step.finish(now)) {
       remember(observation_in(*result), now);

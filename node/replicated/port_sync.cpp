@@ -12,6 +12,7 @@
 #include "node/replicated/step.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "storage/objects/outline.hpp"
+#include "storage/objects/readable.hpp"
 
 namespace shoal::replicated {
 namespace {
@@ -52,10 +53,9 @@ PortAccess port_access(const objects::View& view, const Space& space) {
 class PortSync final : public node::Sync {
  public:
   Status run(const objects::View& view, bool verify) override {
-    const auto space = view.derived<Space>();
-    if (!space->pool) return remove_table();
-    if (!cluster::unreadable_members(view.snapshot()).empty())
-      return {Code::unavailable, "the record of a member cannot be read"};
+    if (!view.get<StoragePool>("", pool_name)) return remove_table();
+    std::shared_ptr<const Space> space;  // an unreadable volume must not leave the ports open
+    (void)objects::read_leniently([&] { space = view.derived<Space>(); });
     table_.put("ports", port_rules(port_access(view, *space)));
     return network::apply_table(table_, verify);
   }

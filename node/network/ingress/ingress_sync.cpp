@@ -17,6 +17,7 @@
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/outline.hpp"
+#include "storage/objects/readable.hpp"
 
 namespace shoal::network {
 namespace {
@@ -93,7 +94,7 @@ class IngressSync final : public node::Sync {
     const auto suspects = read_dead_nodes(view);
     for (const auto& id : index_.update(view, *setup_.window)) read_service(id);
     if (index_.lacks_cluster_state()) return {};  // every request would get status 404
-    read_routes(view);
+    SHOAL_TRY(read_routes(view));
     read_shared_addresses(view);
     if (verify) proxy_->check_health();
     const Status updated = proxy_->update(view, wanted_);
@@ -142,9 +143,17 @@ class IngressSync final : public node::Sync {
         writer_.report(view, about_closed(object), why_closed(object));
   }
 
-  void read_routes(const objects::View& view) {
-    const auto table = routing::Table::of(view);
-    const auto addresses = view.derived<controllers::LoadBalancerAddresses>();
+  // Without an unreadable route, its requests could take one that has no password. So the last
+  // routes stay, and their endpoints and certificates are still updated.
+  Status read_routes(const objects::View& view) {
+    auto table = wanted_.table;
+    auto addresses = addresses_;
+    const Status read = objects::read_leniently([&] {
+      table = routing::Table::of(view);
+      addresses = view.derived<controllers::LoadBalancerAddresses>();
+    });
+    if (!read.ok() && !wanted_.table) return read;
+    if (!read.ok()) std::tie(table, addresses) = std::tie(wanted_.table, addresses_);
     if (const auto before = std::exchange(addresses_, addresses);
         before && before != addresses && before->by_service != addresses->by_service)
       proxy_->routes_changed();
@@ -152,7 +161,7 @@ class IngressSync final : public node::Sync {
                                       last_change_of(view, objects::quarantines_prefix));
     if (table == wanted_.table && secrets == secrets_read_ &&
         std::chrono::abs(now() - refreshed_) < refresh_every)
-      return;
+      return {};
     secrets_read_ = secrets;
     refreshed_ = now();
     wanted_.table = table;
@@ -160,6 +169,7 @@ class IngressSync final : public node::Sync {
         certificates_.list(view, table->hosts(), read_ingress_authority(view), now());
     wanted_.challenges = haproxy::render_challenges(table->hosts(), acme_thumbprint(view));
     proxy_->routes_changed();
+    return {};
   }
 
   void read_shared_addresses(const objects::View& view) {
