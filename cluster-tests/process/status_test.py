@@ -67,6 +67,13 @@ class Status(unittest.TestCase):
         status = self.expect("nodes", "container-runtime", "n2")
         self.assertNotEqual(status["nodes"][1]["health"], "Healthy")
 
+    def test_a_disk_hangs_while_nothing_writes(self):
+        disk = self.cluster.folder / "nodes/n2"
+        self.assertTrue(disk.is_mount(), "the node needs a disk of its own")
+        subprocess.run(["fsfreeze", "--freeze", disk], check=True)
+        self.addCleanup(subprocess.run, ["fsfreeze", "--unfreeze", disk], check=True)
+        self.expect("nodes", "a write to the disk hangs", "n2")
+
     def test_haproxy_hangs(self):
         self.pause("haproxy")
         self.expect("ingress", "does not answer", "n2")
