@@ -24,15 +24,15 @@ using cluster::CheckState;
 constexpr Duration check_request_timeout = 3s;
 constexpr Duration check_connect_timeout = 2500ms;  // TCP repeats a lost SYN after a second
 
-std::set<std::string> open_endpoints(const std::vector<std::string>& endpoints) {
+std::set<std::string> open_endpoints(const std::vector<health::Endpoint>& endpoints) {
   std::vector<std::string> tried;
   std::vector<network::Address> targets;
-  for (const std::string& endpoint : endpoints) {
+  for (const health::Endpoint& endpoint : endpoints) {
     std::string host;
     uint16_t port = 0;
-    if (!split_address(endpoint, host, port).ok() || !parse_ipv4(host)) continue;
+    if (!split_address(endpoint.address, host, port).ok() || !parse_ipv4(host)) continue;
     if (!local::check_route(host).ok()) continue;
-    tried.push_back(endpoint);
+    tried.push_back(endpoint.address);
     targets.push_back({*parse_ipv4(host), port});
   }
   std::set<std::string> open;
@@ -102,11 +102,6 @@ class ClusterCheck {
     return api::api_settings_of(copies.view());
   }
 
-  bool has_objects(const std::string& collection) {
-    const auto list = session_.send("GET", collection + "?limit=1");
-    return list.ok() && !json::list_at(json::parse_or_null(*list), "items").empty();
-  }
-
   // `access` has the address of a node, whose port the API address has too.
   Status ask_api_address(client::Access access, const std::string& host) const {
     if (session_.access().host == host) access = session_.access();
@@ -123,8 +118,6 @@ class ClusterCheck {
     health::Reachability seen;
     if (!settings.hosts().empty()) seen.api_host = settings.hosts().front();
     seen.api_host_moves = settings.address.has_value();
-    seen.has_sites = has_objects("/apis/networking.k8s.io/v1/ingresses") ||
-                     has_objects("/apis/gateway.networking.k8s.io/v1/gateways");
     client::Access leader = session_.access();
     SHOAL_TRY(split_address(std::ranges::find_if(report_.peers, &client::Peer::leader)->address,
                             leader.host, leader.port));
@@ -135,7 +128,7 @@ class ClusterCheck {
         (void)local::enter_network(record->plan.network_namespace);
       else
         (void)local::reach(leader.host);
-      seen.open = open_endpoints(health::endpoints_of(report_.peers));
+      seen.open = open_endpoints(health::endpoints_of(report_.peers, seen));
       if (!seen.api_host.empty()) seen.api_answer = ask_api_address(leader, seen.api_host);
     }).join();
     health::judge_reachability(seen, report_.peers, verdict_);

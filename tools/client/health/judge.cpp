@@ -25,6 +25,10 @@ size_t count_with_part(const std::vector<client::Peer>& peers, std::string_view 
   return std::ranges::count_if(peers, [&](const auto& peer) { return has_part(peer, part); });
 }
 
+std::string port_of(const std::string& address) {
+  return address.substr(address.rfind(':') + 1);
+}
+
 std::string nodes_text(size_t count) {
   return fmt::format("{} node{}", count, count == 1 ? "" : "s");
 }
@@ -47,7 +51,9 @@ void judge_peer(const client::Peer& peer, Verdict& verdict) {
     if (check.state > ok) verdict.findings.push_back({peer.name, check});
 }
 
-void judge_conditions(const core::Node& node, Verdict& verdict) {
+void judge_conditions(const core::Node& node, bool is_member, Verdict& verdict) {
+  const char* advice =
+      is_member ? look_at_machine : "If it has left the cluster, run `kubectl delete node`.";
   const std::string& name = node.metadata.name;
   bool has_status = false;
   for (const auto& condition : node.status.conditions) {
@@ -55,8 +61,7 @@ void judge_conditions(const core::Node& node, Verdict& verdict) {
     has_status |= condition.type == "Ready";
     if (condition.type == "Ready" && !holds)
       verdict.add(Area::nodes, failed,
-                  fmt::format("The node is not ready: {}. {}", condition.message, look_at_machine),
-                  name);
+                  fmt::format("The node is not ready: {}. {}", condition.message, advice), name);
     // The checks of the member have the same findings as MachineProblem, and are newer.
     if (condition.type != "Ready" && condition.type != "MachineProblem" && holds)
       verdict.add(
@@ -65,8 +70,7 @@ void judge_conditions(const core::Node& node, Verdict& verdict) {
           name);
   }
   if (!has_status)
-    verdict.add(Area::nodes, pending,
-                fmt::format("The Node has no status yet. {}", look_at_machine), name);
+    verdict.add(Area::nodes, pending, fmt::format("The Node has no status yet. {}", advice), name);
 }
 
 void judge_api_address(const Reachability& seen, const std::vector<client::Peer>& peers,
@@ -115,14 +119,16 @@ void judge_peers(const std::vector<client::Peer>& peers, Verdict& verdict) {
 
 void judge_nodes(const std::vector<core::Node>& nodes, const std::vector<client::Peer>& peers,
                  Verdict& verdict) {
-  std::set<std::string> unregistered, dead;
+  std::set<std::string> members, unregistered, dead;
   for (const client::Peer& peer : peers) {
+    members.insert(peer.name);
     if (has_part(peer, cluster::runtime_part)) unregistered.insert(peer.name);
     if (peer.health == "Dead") dead.insert(peer.name);
   }
   for (const core::Node& node : nodes) {
     unregistered.erase(node.metadata.name);
-    if (!dead.contains(node.metadata.name)) judge_conditions(node, verdict);
+    if (!dead.contains(node.metadata.name))
+      judge_conditions(node, members.contains(node.metadata.name), verdict);
   }
   for (const std::string& name : unregistered)
     verdict.add(Area::nodes, pending,
@@ -131,13 +137,20 @@ void judge_nodes(const std::vector<core::Node>& nodes, const std::vector<client:
               "The leader has a quorum, and all parts of " + nodes_text(peers.size()) + " work.");
 }
 
-std::vector<std::string> endpoints_of(const std::vector<client::Peer>& peers) {
-  std::vector<std::string> endpoints;
+std::vector<Endpoint> endpoints_of(const std::vector<client::Peer>& peers,
+                                   const Reachability& seen) {
+  std::vector<Endpoint> endpoints;
   for (const client::Peer& peer : peers) {
     if (!serves_clients(peer)) continue;
-    endpoints.push_back(peer.address);
-    for (const cluster::Check& check : peer.checks)
-      endpoints.insert(endpoints.end(), check.endpoints.begin(), check.endpoints.end());
+    endpoints.push_back({peer.address, Area::nodes, peer.name});
+    const bool owns_address = seen.api_host_moves && has_part(peer, cluster::address_owner_part);
+    for (const cluster::Check& check : peer.checks) {
+      for (const std::string& address : check.endpoints) {
+        endpoints.push_back({address, check.area, peer.name});
+        if (owns_address)
+          endpoints.push_back({seen.api_host + ":" + port_of(address), check.area, ""});
+      }
+    }
   }
   return endpoints;
 }
@@ -151,20 +164,16 @@ void judge_reachability(const Reachability& seen, const std::vector<client::Peer
                   "This machine reaches no node directly, so it has not tested their firewalls.");
     return;
   }
-  for (const client::Peer& peer : peers) {
-    const auto require_open = [&](const std::string& endpoint, Area area, CheckState otherwise) {
-      if (seen.open.contains(endpoint)) return;
-      verdict.add(area, otherwise,
-                  "This machine cannot connect to port " +
-                      endpoint.substr(endpoint.rfind(':') + 1) +
-                      ". Open it in the firewalls on the way.",
-                  peer.name);
-    };
-    if (!serves_clients(peer)) continue;
-    require_open(peer.address, Area::nodes, warning);
-    for (const cluster::Check& check : peer.checks)
-      for (const std::string& endpoint : check.endpoints)
-        require_open(endpoint, check.area, seen.has_sites ? failed : warning);
+  // A port that is closed everywhere may admit only a load balancer, or be closed on purpose.
+  std::set<std::string> open_ports;
+  for (const std::string& address : seen.open) open_ports.insert(port_of(address));
+  for (const auto& [address, area, node] : endpoints_of(peers, seen)) {
+    if (seen.open.contains(address)) continue;
+    const std::string port = port_of(address);
+    verdict.add(area, open_ports.contains(port) ? failed : warning,
+                fmt::format("This machine gets no answer at {}. Check the firewalls on the way.",
+                            node.empty() ? address : "port " + port),
+                node);
   }
 }
 

@@ -16,15 +16,22 @@ void judge_nodes(const std::vector<core::Node>& nodes, const std::vector<client:
 
 // The results of a client's own connections.
 struct Reachability {
-  std::set<std::string> open;  // those of endpoints_of() that accept connections
+  std::set<std::string> open;  // those of endpoints_of() that have answered
   // The first host of the ConfigMap shoal-api, and the result of a request there. Empty: none.
   std::string api_host;
   Status api_answer;
   bool api_host_moves = false;  // a node must own it
-  bool has_sites = false;       // the cluster has an Ingress or a Gateway
 };
-// Returns IP:PORT of the API and of the Ingress on each replica that is connected.
-std::vector<std::string> endpoints_of(const std::vector<client::Peer>& peers);
+
+struct Endpoint {
+  std::string address;  // IP:PORT
+  Area area;
+  std::string node;  // empty for the API address
+};
+// Returns the API and the Ingress of each connected replica, and the Ingress at the API address.
+std::vector<Endpoint> endpoints_of(const std::vector<client::Peer>& peers,
+                                   const Reachability& seen);
+
 void judge_reachability(const Reachability& seen, const std::vector<client::Peer>& peers,
                         Verdict& verdict);
 

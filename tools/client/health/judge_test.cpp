@@ -24,7 +24,7 @@ struct Judging : testing::Test {
       nodes.emplace_back().metadata.name = name;
       add_condition("Ready");
     }
-    for (const auto& endpoint : endpoints_of(peers)) seen.open.insert(endpoint);
+    for (const auto& endpoint : endpoints_of(peers, seen)) seen.open.insert(endpoint.address);
   }
 
   void add_condition(const std::string& type) {
@@ -67,11 +67,13 @@ TEST_F(Judging, silence_is_not_health) {
   EXPECT_FALSE(empty.is_healthy());
 }
 
-TEST_F(Judging, a_closed_port_fails_only_if_a_site_needs_it) {
-  seen.open.erase("b:443");
-  EXPECT_EQ(summary(), "The cluster works, but needs attention: ingress.");
-  seen.has_sites = true;
+TEST_F(Judging, a_port_fails_if_it_is_closed_only_at_some_addresses) {
+  seen.open.erase("api:443");
   EXPECT_EQ(summary(), "The cluster has problems: ingress.");
+  seen.open = {"a:6443", "b:6443"};
+  EXPECT_EQ(summary(), "The cluster works, but needs attention: ingress.");
+  seen.open.erase("b:6443");
+  EXPECT_EQ(summary(), "The cluster has problems: nodes.");
 }
 
 TEST_F(Judging, the_address_needs_an_owner_and_an_answer) {
