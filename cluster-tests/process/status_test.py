@@ -91,7 +91,7 @@ class Status(unittest.TestCase):
         self.drop("forward", "ip daddr 10.244.0.0/14")
         self.expect("network", "vxlan = true", "n1")
         done = self.cluster.attempt("deploy", "local.test/busybox:1", "--port", 8080, "--", "httpd", "-f", "-p", 8080)
-        self.assertIn("the network of pods fails", done.stderr)
+        self.assertIn("cannot reach other nodes", done.stderr)
         self.assertEqual(done.returncode, 1)
 
     def test_clients_do_not_reach_the_api_address(self):

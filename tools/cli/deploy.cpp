@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "schema/codec/yaml/yaml.hpp"
@@ -145,13 +146,13 @@ void print_deployed(const Arguments& arguments, const Application& application,
 
 // The application can answer through one node while its pods reach no other node. Other problems of
 // the cluster are only shown, because a deployment must work while a node is down.
-Status check_pod_network(const Arguments& arguments) {
+Status check_pod_network(const Arguments& arguments, const deploy::ClusterApi& api,
+                         const Application& application) {
   constexpr Duration patience = 30s;
   Result<ClusterReport> report = ClusterReport();
-  const auto network = [&] { return report->verdict.state_of(cluster::Area::network); };
   client::poll_until(patience, 500ms, [&] {
     report = check_cluster(arguments);
-    return !report.ok() || network() != cluster::CheckState::pending;
+    return !report.ok() || !report->verdict.is_pending(cluster::Area::network);
   });
   if (!report.ok()) {
     say("note: the state of the cluster is unknown: " + report.status().message());
@@ -160,10 +161,18 @@ Status check_pod_network(const Arguments& arguments) {
   const health::Verdict& verdict = report->verdict;
   say(verdict.is_healthy() ? verdict.summary() + " `shoal status` has the details."
                            : verdict.to_text());
-  if (network() != cluster::CheckState::failed) return {};
-  return {Code::unavailable,
-          "the network of pods fails, so the application may not work. Its objects stay; follow "
-          "the advice above"};
+  const auto isolated = verdict.isolated_nodes();
+  if (isolated.empty()) return {};
+  SHOAL_ASSIGN(const auto pods,
+               deploy::get_object(
+                   api, fmt::format("/api/v1/namespaces/{}/pods?labelSelector={}%3D{}",
+                                    application.namespace_, deploy::name_label, application.name)));
+  for (const auto& pod : json::list_at(pods, "items"))
+    if (const auto node = json::text_at(pod, {"spec", "nodeName"}); isolated.contains(node))
+      return {Code::unavailable,
+              "the pods on " + node +
+                  " cannot reach other nodes. The objects stay; follow the advice above"};
+  return {};
 }
 
 Status run_deploy(const Arguments& arguments) {
@@ -187,7 +196,7 @@ Status run_deploy(const Arguments& arguments) {
   if (const Status rollout = deploy::await_rollout(api, application, deadline); !rollout.ok())
     return with_diagnosis(rollout, session, application);
   // Before the URL, which would only time out if the Ingress could not reach the pods.
-  SHOAL_TRY(check_pod_network(arguments));
+  SHOAL_TRY(check_pod_network(arguments, api, application));
   std::optional<deploy::Reached> reached;
   if (!application.host.empty()) {
     say("Waiting for " + application.url());
@@ -207,7 +216,7 @@ Command deploy_command() {
       "The command pushes the archive to the namespace (see `shoal push`), applies a Deployment,\n"
       "a Service and an Ingress, waits until the URL answers, and prints it. The certificate\n"
       "comes from ACME if the cluster is set up for it, and else from the cluster's authority.\n"
-      "It also runs the checks of `shoal status`, and fails if the network of pods does.\n"
+      "It also runs the checks of `shoal status`, and fails if its pods reach no other node.\n"
       "Words after -- are the arguments of the image's program.\n\n"
       "Repeat the command to roll out a new version; the old pods serve until the new ones are\n"
       "ready. The objects are ordinary ones, so kubectl can change or delete them.\n"

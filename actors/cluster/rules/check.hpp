@@ -33,8 +33,10 @@ inline constexpr size_t check_message_bytes_max = 2048;
 // Commands know the names of these parts.
 inline constexpr const char* runtime_part = "container-runtime";
 inline constexpr const char* proxy_part = "haproxy";
-// The part that connects to the pods of other nodes. `shoal create` looks for its failure.
+// The part that connects to the pods of other nodes.
 inline constexpr const char* pod_connections_part = "pod-connections";
+// This part fails only if all of those connections do, so one sick node does not fail it elsewhere.
+inline constexpr const char* pod_isolation_part = "pod-isolation";
 // This part is `ok` on the node that has the API address, and `unused` on the others.
 inline constexpr const char* address_owner_part = "api-address-owner";
 

@@ -126,6 +126,9 @@ class CheckupSync final : public node::Sync {
     }
     const MonoTime now = setup_.writer.clock->mono();
     setup_.health->report(std::move(connections), now);
+    setup_.health->report(
+        {cluster::Area::network, tester_.is_isolated() ? failed : ok, cluster::pod_isolation_part},
+        now);
     setup_.health->report(check_of(cluster::Area::network, "machine-network", of_machine), now);
     cluster::Check ports =
         check_of(cluster::Area::address, "client-ports", *setup_.of_ports->get());

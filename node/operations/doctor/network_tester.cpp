@@ -107,6 +107,15 @@ bool NetworkTester::is_undecided() const {
          std::ranges::any_of(peers_, [&](const auto& each) { return is_open(each.second.streak); });
 }
 
+bool NetworkTester::is_isolated() const {
+  bool fails = false;
+  for (const auto& [ip, state] : peers_) {
+    if (state.tested && state.peer.probe_ip != 0 && state.streak.rounds == 0) return false;
+    fails |= state.streak.is_failure();
+  }
+  return fails;
+}
+
 bool NetworkTester::has_untested_peer() const {
   return pod_ && std::ranges::any_of(peers_, [this](const auto& each) {
            const PeerState& state = each.second;

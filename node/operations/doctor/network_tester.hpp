@@ -32,6 +32,8 @@ class NetworkTester {
   bool is_undecided() const;
   // Whether a peer that has a probe, or that has just joined, has not been tested yet.
   bool has_untested_peer() const;
+  // Whether connections to peers fail, and none works.
+  bool is_isolated() const;
 
  private:
   struct Streak {

@@ -82,9 +82,18 @@ CheckState Verdict::state_of_node(const std::string& node) const {
   });
 }
 
-bool Verdict::may_change_soon() const {
-  return std::ranges::any_of(
-      findings, [](const Finding& each) { return each.check.state == CheckState::pending; });
+bool Verdict::is_pending(Area area) const {
+  return std::ranges::any_of(findings, [&](const Finding& each) {
+    return each.check.area == area && each.check.state == CheckState::pending;
+  });
+}
+
+std::set<std::string> Verdict::isolated_nodes() const {
+  std::set<std::string> nodes;
+  for (const auto& [node, check] : findings)
+    if (check.part == cluster::pod_isolation_part && check.state == CheckState::failed)
+      nodes.insert(node);
+  return nodes;
 }
 
 std::string Verdict::summary() const {

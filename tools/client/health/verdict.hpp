@@ -1,6 +1,8 @@
 #pragma once
 // A Verdict has the checks of all areas of a cluster (docs/reference/status.md). Pure.
 
+#include <set>
+
 #include "tools/client/members.hpp"
 
 namespace shoal::health {
@@ -26,8 +28,9 @@ struct Verdict {
   CheckState state_of(Area area) const;
   CheckState state_of_node(const std::string& node) const;
   bool is_healthy() const { return state() <= CheckState::warning; }
-  // Whether a finding is pending.
-  bool may_change_soon() const;
+  bool is_pending(Area area) const;  // true if any of its findings is
+  // Returns the nodes whose pods reach no other node.
+  std::set<std::string> isolated_nodes() const;
 
   // One sentence, which names the areas that are not ok.
   std::string summary() const;

@@ -124,7 +124,7 @@ struct CreationTest : ::testing::Test {
 TEST_F(CreationTest, only_a_cluster_whose_network_has_never_worked_switches_to_the_tunnel) {
   const std::string status =
       R"({"nodes":[{"name":"a","role":"Leader"},{"name":"b","role":"Worker"}],
-    "verdict":{"findings":[{"area":"network","state":"failed","part":"pod-connections"}]}})";
+    "verdict":{"findings":[{"area":"network","state":"failed","part":"pod-isolation"}]}})";
   write("status", status);
   EXPECT_EQ(create("ab", 1), "b=worker revoke revoke vxlan-a vxlan-b done") << error;
   set_cluster("aLeader bWorker");

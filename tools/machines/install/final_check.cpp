@@ -41,13 +41,6 @@ Result<ReportedStatus> await_status(remote::Machine& first,
   return status;
 }
 
-bool has_failing_connections(const health::Verdict& verdict) {
-  return std::ranges::any_of(verdict.findings, [](const health::Finding& each) {
-    return each.check.part == cluster::pod_connections_part &&
-           each.check.state == CheckState::failed;
-  });
-}
-
 bool own_parts_work(const health::Verdict& verdict, const std::vector<CreatedNode>& nodes) {
   return std::ranges::none_of(verdict.findings, [&](const health::Finding& each) {
     const auto& [node, check] = each;
@@ -75,10 +68,10 @@ Status choose_tunnel(const Machines& machines, const CreatedCluster& cluster,
     return {};
   say("testing the network between pods");
   SHOAL_ASSIGN(const auto status, await_status(first, [](const health::Verdict& verdict) {
-                 return has_failing_connections(verdict) || !verdict.may_change_soon();
+                 return !verdict.is_pending(Area::network);
                }));
   // All nodes must agree, so this needs the machines of all members.
-  if (has_failing_connections(status.verdict) && status.members == machines.size()) {
+  if (!status.verdict.isolated_nodes().empty() && status.members == machines.size()) {
     say("the network drops the packets of pods, so they will use VXLAN");
     for (size_t i = 0; i < machines.size(); ++i) {
       if (cluster.nodes[i].witness) continue;
@@ -100,7 +93,7 @@ Status check_created(remote::Machine& first, CreatedCluster& cluster) {
   const bool address_fails = cluster.verdict.state() == CheckState::failed;
   SHOAL_ASSIGN(const auto status, await_status(first, [&](const health::Verdict& verdict) {
                  return own_parts_work(verdict, cluster.nodes) &&
-                        verdict.state_of(Area::address) != CheckState::pending;
+                        !verdict.is_pending(Area::address);
                }));
   std::ranges::copy(status.verdict.findings, std::back_inserter(cluster.verdict.findings));
   cluster.verdict.add_missing_areas("The nodes are too old to check it. See `shoal upgrade`.");
