@@ -165,7 +165,7 @@ Result<std::unique_ptr<node::Syncs>> open_syncs(
   // By this clock, a good certificate does not look expired when the machine's clock is wrong.
   const Clock* agreed_clock = api_address->comparison.get();
   if (!state.self().worker)
-    specs.push_back(acme::issuer_sync({options.name, own.writer, agreed_clock}));
+    specs.push_back(acme::issuer_sync({options.name, own.writer, agreed_clock}, setup.health));
   if (options.serves_ingress()) {
     const auto on_result = [=](const auto& port_errors, const Status& start) {
       if (api_address) api_address->ingress_fails = !port_errors.empty() || !start.ok();

@@ -49,7 +49,8 @@ std::string key_of_requester(const Wanted& wanted) {
 
 class Issuer final : public node::Sync {
  public:
-  explicit Issuer(node::WriterSetup setup) : setup_(std::move(setup)) {}
+  Issuer(node::WriterSetup setup, std::shared_ptr<node::HealthBoard> health)
+      : setup_(std::move(setup)), health_(std::move(health)) {}
 
   bool in_progress() const override { return orders_ > 0 || has_written_; }
 
@@ -79,10 +80,22 @@ class Issuer final : public node::Sync {
       const Status status = advance(view, wanted, read.ok() ? wanted.problem : read.status(), job);
       if (!status.ok()) fail(view, wanted, status, job);
     }
+    report_health();
     return is_host ? store_pauses(view) : Status();
   }
 
  private:
+  void report_health() const {
+    cluster::Check check{cluster::Area::credentials, cluster::CheckState::ok, "acme-orders"};
+    for (const auto& [id, job] : jobs_) {
+      if (job.backoff == Duration::zero()) continue;
+      check.state = cluster::CheckState::warning;
+      check.message = "ACME has failed to deliver a certificate for " + job.hosts[0] +
+                      ". See `kubectl get events -A --field-selector reason=CertificateFailed`.";
+    }
+    health_->report(std::move(check), now_);
+  }
+
   Status store_pauses(const objects::View& view) {
     if (now_ - pauses_written_ < write_again_after) return {};
     std::map<std::string, Pause> pauses;
@@ -214,6 +227,7 @@ class Issuer final : public node::Sync {
   }
 
   const node::WriterSetup setup_;
+  const std::shared_ptr<node::HealthBoard> health_;
   node::Writer writer_{"acme", setup_};
   http::Proxy client_;
   std::map<std::string, Job> jobs_;
@@ -228,10 +242,10 @@ class Issuer final : public node::Sync {
 }  // namespace
 
 // Secrets and ConfigMaps change too often to be sources. The regular runs notice their changes.
-node::SyncSpec issuer_sync(node::WriterSetup setup) {
-  return {"acme",
-          {std::begin(routing::Hosts::sources), std::end(routing::Hosts::sources)},
-          [setup] { return std::make_unique<Issuer>(setup); }};
+node::SyncSpec issuer_sync(node::WriterSetup setup, std::shared_ptr<node::HealthBoard> health) {
+  return {"acme", {std::begin(routing::Hosts::sources), std::end(routing::Hosts::sources)}, [=] {
+            return std::make_unique<Issuer>(setup, health);
+          }};
 }
 
 }  // namespace shoal::acme

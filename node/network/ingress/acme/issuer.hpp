@@ -7,6 +7,7 @@
 
 namespace shoal::acme {
 
-node::SyncSpec issuer_sync(node::WriterSetup setup);
+// `health` gets a warning while an order keeps failing.
+node::SyncSpec issuer_sync(node::WriterSetup setup, std::shared_ptr<node::HealthBoard> health);
 
 }  // namespace shoal::acme
