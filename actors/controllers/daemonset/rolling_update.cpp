@@ -56,7 +56,7 @@ bool is_away(const NodePods& at) {
   return at.node && !at.eligible.should_run &&
          std::ranges::any_of(at.node->spec.taints, [](const core::Taint& taint) {
            return taint.key == unreachable_taint || taint.key == not_ready_taint ||
-                  taint.key == cluster::stalled_taint;
+                  taint.key == cluster::stalled_taint || taint.key == cluster::wrong_clock_taint;
          });
 }
 

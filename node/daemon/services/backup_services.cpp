@@ -1,5 +1,6 @@
 // The service of scheduled backups.
 
+#include "actors/cluster/context/peer_comparison.hpp"
 #include "node/daemon/services/services.hpp"
 #include "node/operations/backup/backups.hpp"
 #include "node/operations/backup/job/job.hpp"
@@ -20,7 +21,7 @@ node::SyncSpec state_backups(Parts& node) {
   const auto data_keys = [keys = node.keys->node_keys()] { return keys->current()->data_keys; };
   node.api->extensions = backup::with_recovery_key(node.api->extensions, state, data_keys);
   backup::BackupSetup setup;
-  setup.writer = {node.options.name, node.propose(), &node.clock};
+  setup.writer = {node.options.name, node.propose(), node.comparison.get()};
   setup.program = runtime::beside_own_executable(backup::job_program);
   setup.data_dir = node.options.data_dir;
   setup.cluster = secrets.cluster;
@@ -63,7 +64,7 @@ void ask_upstream_broker(const Parts& node, const std::string& question,
 
 auto open_broker(Parts& node) {
   const auto broker = std::make_shared<backup::Broker>(
-      backup::BrokerSetup{.writer = {node.options.name, node.propose(), &node.clock},
+      backup::BrokerSetup{.writer = {node.options.name, node.propose(), node.comparison.get()},
                           .view = node.view(),
                           .has_leader = [&node] { return bool(node.state->leadership().leader()); },
                           .key = node.state->identity().secrets.data_key,
