@@ -159,6 +159,8 @@ class ClusterCheck {
     report_.volumes = backup::summarize_volumes(volumes, *report_.backups);
     for (const auto& problem : report_.volumes.problems)
       verdict_.add(Area::backups, CheckState::failed, problem);
+    for (const auto& hint : report_.volumes.hints)
+      verdict_.add(Area::backups, CheckState::warning, hint);
 
     const auto get_stale = [&](const std::string& method, const std::string& url, const auto&) {
       return session_.send(method, url + "?resourceVersion=0");

@@ -114,6 +114,8 @@ VolumeSummary summarize_volumes(const Result<objects::View>& view, const Overvie
     if (is_fault)
       summary.problems.push_back(fmt::format(
           "backup of claim {0}: {1}; `shoal volume backup {0}` tries again", each.claim, problem));
+    else if (!problem.empty())
+      summary.hints.push_back(fmt::format("backup of claim {}: {}", each.claim, problem));
     const int64_t age = each.best ? std::abs(overview.now_s - each.best->good_s) : 0;
     const std::string ago = each.best ? human_duration(std::chrono::seconds(age)) + " ago" : "none";
     rows.push_back({each.claim, each.node, each.excluded ? "excluded" : ago});

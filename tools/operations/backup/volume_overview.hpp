@@ -15,6 +15,8 @@ struct VolumeSummary {
   json::Value json;  // null: unknown
   // One sentence for each claim, or node with images, whose backup has failed or is overdue.
   std::vector<std::string> problems = {};
+  // One for each other claim whose backup is missing or may not restore to working data.
+  std::vector<std::string> hints = {};
 };
 // The text has the claims with problems first. Only the `full` one has all, with sizes and jobs.
 VolumeSummary summarize_volumes(const Result<objects::View>& view, const Overview& overview,
