@@ -228,9 +228,9 @@ class SmallServer(VolumeBackups, unittest.TestCase):
             self.shoal("backup", "configure", "--interval", "30s")
             until("the job uploads", is_uploading, timeout_s=4 * PATIENCE_S)
             self.api.call("DELETE", f"{CLAIMS}/db")
+            self.api.call("DELETE", f"{CORE}/pods/db?gracePeriodSeconds=0")
             find_job = ["pgrep", "-xP", str(self.cluster.processes("n2")[1]), "shoal-backup"]
             until("the job has ended", lambda: subprocess.call(find_job, stdout=subprocess.DEVNULL) == 1, every_s=0.5)
-        self.assertIn("being deleted", self.claims()["default/db"]["problem"])
 
     def test_sparse_files_and_metadata_return_and_changes_are_shown(self):
         folder = self.create_data("db", "n1")

@@ -321,7 +321,8 @@ Dispatch next_restore(const Situation& situation) {
   const auto sources = sources_of_node(situation.view, situation.node, true);
   if (sources.empty()) return {};
   const Source& source = sources.front();
-  if (is_being_deleted(situation.view, *source.claim))
+  if (!source.claim->metadata.deletionTimestamp.is_zero() ||
+      is_being_deleted(situation.view, *source.claim))
     return {.write = end_restore(*source.volume, {"the claim is being deleted"})};
   const std::string& request = *restore_request(*source.volume);
   const auto repository = repository_to_restore(situation.view, source);

@@ -137,8 +137,7 @@ bool is_excluded(const core::PersistentVolumeClaim& claim) {
 
 bool is_being_deleted(const objects::View& view, const core::PersistentVolumeClaim& claim) {
   const auto home = view.get<core::Namespace>("", claim.metadata.namespace_);
-  return !claim.metadata.deletionTimestamp.is_zero() ||
-         (home && !home->metadata.deletionTimestamp.is_zero());
+  return home && !home->metadata.deletionTimestamp.is_zero();
 }
 
 std::string full_name(const core::PersistentVolumeClaim& claim) {

@@ -80,7 +80,8 @@ struct Source {
 // Returns nothing unless the volume is of such a type and belongs to a claim.
 std::optional<Source> source_of(const objects::View& view, const std::string& volume);
 bool is_excluded(const core::PersistentVolumeClaim& claim);
-// Whether the deletion of the claim or of its namespace has begun.
+// Whether the deletion of the claim's namespace has begun. A claim that was deleted alone stays as
+// long as a pod writes to it, and then needs its backups the most.
 bool is_being_deleted(const objects::View& view, const core::PersistentVolumeClaim& claim);
 std::string full_name(const core::PersistentVolumeClaim& claim);
 

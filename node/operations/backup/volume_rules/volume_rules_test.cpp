@@ -155,17 +155,20 @@ TEST_F(VolumeDispatch, a_busy_node_gets_the_orders_of_other_claims) {
               "b");
 }
 
-TEST_F(VolumeDispatch, an_order_ends_with_its_claim_or_namespace) {
-  const std::pair<const char*, std::string> cases[] = {
-      {"w1", "kind: PersistentVolumeClaim\nmetadata: {name: a, uid: claim-a"},
-      {"w2", "kind: Namespace\nmetadata: {name: kube-system"}};
-  for (const auto& [node, object] : cases) {
-    const Ticket ticket = order_of(node).value().ticket;
-    EXPECT_TRUE(record_activity(at(node), ticket, activity::saving).ok());
-    given(object + ", deletionTimestamp: '2026-01-01T00:00:00Z'}");
-    EXPECT_EQ(record_activity(at(node), ticket, activity::saving).status().code(), Code::forbidden);
-    EXPECT_FALSE(order_of(node));
-  }
+TEST_F(VolumeDispatch, an_order_ends_with_its_namespace) {
+  const Ticket ticket = order_of("w2").value().ticket;
+  EXPECT_TRUE(record_activity(at("w2"), ticket, activity::saving).ok());
+  given(
+      "kind: Namespace\nmetadata: {name: kube-system, deletionTimestamp: '2026-01-01T00:00:00Z'}");
+  EXPECT_EQ(record_activity(at("w2"), ticket, activity::saving).status().code(), Code::forbidden);
+  EXPECT_FALSE(order_of("w2"));
+}
+
+TEST_F(VolumeDispatch, a_deleted_claim_is_saved_until_it_is_gone) {
+  given(
+      "kind: PersistentVolumeClaim\nmetadata: {name: a, uid: claim-a, deletionTimestamp: "
+      "'2026-01-01T00:00:00Z'}");
+  EXPECT_TRUE(record_activity(at("w1"), order_of("w1").value().ticket, activity::saving).ok());
 }
 
 TEST_F(VolumeDispatch, no_clock_decides_which_backup_is_the_newest) {
