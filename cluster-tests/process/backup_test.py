@@ -41,7 +41,7 @@ class Backups(group.Group):
         return done.stdout
 
     def status(self, at="n1"):
-        return json.loads(self.run_shoal("status", "-o", "json", at=at))["backup"]
+        return json.loads(self.attempt("status", "--wait", "0s", "-o", "json", at=at).stdout)["backup"]
 
     def files(self, name):
         return sorted((self.nodes[name].data / "backups").glob("shoal-*"))
@@ -131,7 +131,7 @@ class Nodes(Backups):
         self.assertIn("app:1@sha256:", self.restored.stderr)
         self.until("status names the lost image", lambda: "app:1@sha256:" in self.attempt("status", at="new").stdout)
         self.until("the image is pushed again", lambda: self.attempt("push", archive, at="new").returncode == 0)
-        self.assertEqual([], json.loads(self.run_shoal("status", "-o", "json", at="new"))["lost_images"])
+        self.assertEqual([], json.loads(self.attempt("status", "-o", "json", at="new").stdout)["lost_images"])
 
     def test_only_administrators_choose_or_get_the_key_and_settings_are_checked(self):
         self.key.write_text(self.run_shoal("backup", "key"))

@@ -103,6 +103,7 @@ class VolumeBackups:
         (self.create_data("b", "n2", annotations={COMMAND: "cp /data/file /data/dump"}) / "large").write_bytes(large)
         self.shoal("push", write_archive(self.folder / "app.tar", Image({"a": "1"}).docker_files("app:1")))
         self.assertRegex(self.shoal("status"), r"default/b +n2 +none +no backup yet\nNot in backups: the layers")
+        self.assertRegex(self.shoal("status"), r"(?s)backups +warning.*backup of claim default/b: no backup yet")
         self.assertIn('persistentvolumeclaim="b"} +Inf', self.api.get("/metrics"))
         self.shoal("volume", "backup")
         self.assertEqual(["", ""], [each["problem"] for each in self.claims().values()])
