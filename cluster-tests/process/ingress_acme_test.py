@@ -85,6 +85,7 @@ class Acme(ingress_test.WithBackend):
         cluster.wait_for_event("taken", "somebody else has created the Secret")
         cluster.wait_for_event("taken", "without a wildcard")
         cluster.wait_for_event("elsewhere", "connection refused. Next attempt in 3m0s")
+        until("the status warns", lambda: "ACME has failed to deliver" in cluster.attempt("status").stdout)
         self.assertRaises(api.Refused, cluster.api.get, f"{CORE}/secrets/elsewhere")
         pauses = until("the pause is stored", self.long_pauses)
         for node in cluster.nodes:
