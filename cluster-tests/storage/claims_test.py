@@ -139,14 +139,33 @@ class ReplicatedVolumes(unittest.TestCase):
                                                 for each in self.api.get(f"{CORE}/pods")["items"]] == [("2", "Running")], **SLOW)
         self.cluster.wait_for_event("app", "ExclusiveVolume")
 
-        client, = (pid for pid, name in self.cluster.programs(WORKER).items() if name == "qemu-nbd")
-        os.kill(client, signal.SIGSTOP)
+        volume = self.cluster.volume_of("app")
+        epoch = self.cluster.writer_of(volume)["epoch"]
+        disks = [pid for node in ("n1", "n2", "n3") for pid, name in self.cluster.programs(node).items() if name == "ceph-osd"]
+        for pid in disks:
+            os.kill(pid, signal.SIGSTOP)
         try:
             until("the volume is stalled", lambda: "default/app does not answer" in self.cluster.storage("status").stdout, timeout_s=180, every_s=2)
         finally:
-            os.kill(client, signal.SIGCONT)
+            for pid in disks:
+                os.kill(pid, signal.SIGCONT)
+        until("the volume answers", lambda: not self.api.get(f"{REPLICATED}/{volume}")["status"].get("stalled"), **SLOW)
+        self.assertEqual(epoch, self.cluster.writer_of(volume)["epoch"], "a client that waits for Ceph must stay")
         self.api.call("DELETE", f"{DEPLOYMENTS}/app")
         self.assertNotIn("overlap", self.cluster.run_on("app", "ls /data"))
+
+    def test_a_hung_client_is_replaced(self):
+        self.cluster.claim("hung", "64Mi")
+        self.hold("hung", "kept")
+        volume = self.cluster.volume_of("hung")
+        # A kernel with NBD needs no nbdfuse.
+        for program in ["qemu-nbd", *{"nbdfuse"} & set(self.cluster.programs(WORKER).values())]:
+            epoch = self.cluster.writer_of(volume)["epoch"]
+            client, = (pid for pid, name in self.cluster.programs(WORKER).items() if name == program)
+            os.kill(client, signal.SIGSTOP)
+            until(f"{program} is replaced", lambda: self.cluster.writer_of(volume),
+                  lambda writer: writer["epoch"] > epoch and writer.get("phase") == "Mounted", **SLOW)
+        self.cluster.run_on("hung", "test -e /data/file && touch /data/new && sync /data/new", nodeName=WORKER)
 
     def test_a_size_is_enforced_and_grows_while_the_pool_has_room(self):
         self.cluster.claim("small", "64Mi")

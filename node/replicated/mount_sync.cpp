@@ -4,6 +4,7 @@
 
 #include "actors/controllers/replicated/attachment.hpp"
 #include "actors/controllers/replicated/space.hpp"
+#include "node/replicated/client_watch.hpp"
 #include "node/replicated/step.hpp"
 #include "node/replicated/volume_meter.hpp"
 #include "schema/base/files.hpp"
@@ -71,6 +72,7 @@ struct MountJob {
   MonoTime attach_at, check_at;
   Revision checked;  // the version of the volume that needs nothing until check_at
   VolumeMeter meter;
+  ClientWatch client;
   StatusWrites writes;
 };
 
@@ -134,6 +136,15 @@ class MountSync final : public node::Sync {
       job.failure.clear();
       job.containers = std::make_shared<std::atomic<Containers>>();
       if (job.step.running()) start(job, NodeStep::discard, json::Members{{"volume", name}});
+    }
+    // The steps that start and end a client have short timeouts of their own.
+    if (job.running == NodeStep::connect || job.running == NodeStep::discard) {
+      job.client = {};
+    } else if (job.client.hangs(folder(name), now)) {
+      job.client = {};
+      fail(name, job, Status(Code::unavailable, "the client of the volume hung, and is replaced"),
+           now);
+      start(job, NodeStep::discard, json::Members{{"volume", name}});
     }
     if (job.step.running()) return {};
     SHOAL_ASSIGN(auto attachment, read_attachment(folder(name)));
