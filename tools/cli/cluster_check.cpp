@@ -142,6 +142,8 @@ class ClusterCheck {
       verdict_.add(Area::storage, CheckState::unused, "Replicated volumes are not enabled.");
     else if (pool.healthy)
       verdict_.add(Area::storage, CheckState::ok, pool.line);
+    else if (json::text_at(pool.json, "state") == "Healthy")  // but a volume is nearly full
+      verdict_.add(Area::storage, CheckState::warning, pool.line + ".");
     else
       verdict_.add(
           Area::storage,

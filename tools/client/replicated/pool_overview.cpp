@@ -115,19 +115,34 @@ json::Array volume_rows(const objects::View& view, const Redundancy& redundancy)
   return rows;
 }
 
-// Names the first few mounted volumes that need attention. Empty if there are none.
-std::string volume_warnings(const json::Array& volumes) {
+// Returns why pods cannot use this volume, or "". A claim that does not fit has no `problem`, and
+// that of an unused volume is left from an earlier attachment.
+std::string volume_fault(const json::Value& row) {
+  const std::string state = json::text_at(row, "state");
+  if (state == "Stalled") return "does not answer (see `shoal why`)";
+  if (json::text_at(row, "problem").empty() || state == phase::mounted || state == "Unused" ||
+      state == "Lost")
+    return "";
+  return state == "Pending" ? "cannot be created (see `shoal why`)"
+                            : "cannot be attached (see `shoal why`)";
+}
+
+std::string volume_warning(const json::Value& row) {
+  const bool is_full = json::text_at(row, "state") == phase::mounted &&
+                       json::integer_at(row, "used_percent") >= nearly_full_percent;
+  return is_full ? "is nearly full (delete files, or raise its request)" : "";
+}
+
+// Names the first few volumes for which `describe` returns a text. Empty if there are none.
+std::string name_volumes(const json::Array& volumes, std::string (*describe)(const json::Value&)) {
   constexpr int named_max = 3;
   std::string text;
   int count = 0;
   for (const auto& row : volumes) {
-    const std::string state = json::text_at(row, "state"), claim = json::text_at(row, "claim");
-    const bool is_full =
-        state == phase::mounted && json::integer_at(row, "used_percent") >= nearly_full_percent;
-    if ((!is_full && state != "Stalled") || ++count > named_max) continue;
-    text += "; claim " + claim +
-            (is_full ? " is nearly full (delete files, or raise its request)"
-                     : " does not answer (see `shoal why`)");
+    const std::string finding = describe(row), claim = json::text_at(row, "claim");
+    if (finding.empty() || ++count > named_max) continue;
+    text += claim.empty() ? "; volume " + json::text_at(row, "volume") : "; claim " + claim;
+    text += " " + finding;
   }
   return count > named_max ? fmt::format("{}; and {} more", text, count - named_max) : text;
 }
@@ -210,15 +225,20 @@ std::vector<const schema::Kind*> overview_kinds() {
 }
 
 PoolOverview pool_overview(const objects::View& view, int64_t now_s) {
-  const Redundancy now = redundancy_of(view, now_s);
+  Redundancy now = redundancy_of(view, now_s);
   const auto pool = view.get<StoragePool>("", pool_name);
   if (!pool) return {.line = now.text};
   const auto nodes = node_rows(view, *pool, now.monitors > 0);
   const auto volumes = volume_rows(view, now);
   const auto lost = std::ranges::count_if(
       volumes, [](const json::Value& row) { return json::text_at(row, "state") == "Lost"; });
-  const std::string warnings = volume_warnings(volumes);
-  PoolOverview overview{now.is_healthy() && lost == 0 && warnings.empty(), now.text + warnings};
+  const std::string warnings = name_volumes(volumes, volume_warning);
+  const std::string faults = name_volumes(volumes, volume_fault);
+  if (now.is_healthy() && (lost > 0 || !faults.empty())) {
+    now.text.replace(0, now.state.size(), "Degraded");
+    now.state = "Degraded";
+  }
+  PoolOverview overview{now.is_healthy() && warnings.empty(), now.text + faults + warnings};
   if (lost > 0)
     overview.line += fmt::format("; LOST volumes: {} (see `shoal volume restore --all`)", lost);
   const int64_t reserved = view.derived<Space>()->reserved_bytes;
