@@ -228,12 +228,13 @@ TEST_F(SickDisks, ADiskWhoseDataIsNeededStaysOrReturns) {
   EXPECT_EQ(check({5, 0, 0}), "");
 }
 
-TEST_F(SickDisks, FewReadErrorsAreOnlyReported) {
+TEST_F(SickDisks, FewReadErrorsAreTolerated) {
   seen.disks[2].readErrors = 4;
   EXPECT_EQ(check({5, 5, 5}), "");
-  EXPECT_EQ(status.disks[2].fault, "Damaged");
+  EXPECT_EQ(status.health.problem, "");
   seen.disks[2].readErrors = 5;
   EXPECT_EQ(check({5, 5, 5}), "c");
+  EXPECT_EQ(status.disks[2].fault, "Damaged");
 }
 
 TEST(PoolCapacity, ALargeDiskHoldsOnlyOneCopy) {

@@ -43,7 +43,7 @@ void judge_disk_in_use(PoolDisk& disk, const OtherDisks& others, int64_t now_s) 
     disk.fault = hung_disk;
   else if (crawls || write_ms >= very_slow_write_ms)
     disk.fault = slow_disk;
-  else if (disk.readErrors > 0)
+  else if (disk.readErrors > read_errors_max)
     disk.fault = damaged_disk;
   if (!others.all_work || others.write_ms >= slow_write_ms) return;
   // A disk that hangs serves nothing, so its copies do not help even if others lack them.

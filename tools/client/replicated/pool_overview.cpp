@@ -47,6 +47,17 @@ std::string down_text(const StoragePoolStatus& status) {
   return text;
 }
 
+// Names the disks with too few read errors for a fault.
+std::string read_errors_text(const StoragePoolStatus& status) {
+  std::string text;
+  for (const auto& disk : status.disks)
+    if (disk.readErrors > 0 && disk.fault.empty())
+      text += fmt::format(
+          "; the disk of {} has returned damaged data in {} read{} (check the kernel log)",
+          disk.node, disk.readErrors, disk.readErrors == 1 ? "" : "s");
+  return text;
+}
+
 json::Value node_row(const StoragePool& pool, const PoolDisk& disk, bool dead, bool checked) {
   const auto state = [&](bool up) { return !checked ? "unknown" : up && !dead ? "up" : "down"; };
   std::string source = "file", monitor, problem;
@@ -200,7 +211,8 @@ Redundancy redundancy_of(const StoragePool& pool, const std::set<std::string>& d
   if (now.serves())
     now.text += fmt::format("; survives {} failure{} without an outage, {} without loss", spare,
                             spare == 1 ? "" : "s", now.without_loss);
-  now.text += repair_text(health) + down_text(pool.status) + problem;
+  now.text +=
+      repair_text(health) + down_text(pool.status) + problem + read_errors_text(pool.status);
   return now;
 }
 
