@@ -33,12 +33,25 @@ bool is_private_or_read_only(const core::Volume& volume) {
          (volume.csi && volume.csi->readOnly.value_or(false));
 }
 
+bool is_mounted_read_only(const core::PodSpec& spec, const core::Volume& volume) {
+  bool is_mounted = false;
+  for (const auto* containers : {&spec.initContainers, &spec.containers})
+    for (const auto& container : *containers)
+      for (const auto& mount : container.volumeMounts) {
+        if (mount.name != volume.name) continue;
+        if (!mount.readOnly) return false;
+        is_mounted = true;
+      }
+  return is_mounted;
+}
+
 bool writes_exclusively(const core::PodSpec& spec, const core::PersistentVolumeClaim& claim) {
   const auto* shared = claim.metadata.annotations.get(shared_annotation);
   if (shared && *shared == "true") return false;
   return std::ranges::any_of(spec.volumes, [&](const core::Volume& volume) {
     const auto& source = volume.persistentVolumeClaim;
-    return source && source->claimName == claim.metadata.name && !source->readOnly;
+    return source && source->claimName == claim.metadata.name && !source->readOnly &&
+           !is_mounted_read_only(spec, volume);
   });
 }
 
