@@ -13,7 +13,9 @@ namespace {
 
 enum class ImageWork : uint8_t { none, fence, create, copy, remove, forget };
 
-// The steps of each kind that run at a time. So no copy delays a fence.
+// The steps that run at a time. Each ImageWork has its own places, so copies delay no fence,
+// creation or removal. Apart from fences, one node works for the whole cluster: whoever may clone,
+// snapshot or delete large volumes can make the copies or removals of all namespaces wait.
 constexpr int fences_max = 8, other_steps_max = 2;
 // Other nodes fence too if the host has not done it by then, because it may not reach Ceph.
 constexpr Duration fence_help_after = 2s;

@@ -16,7 +16,9 @@
 namespace shoal::replicated {
 namespace {
 
-constexpr int connects_max = 8;  // at a time
+// At a time on this node. Many new pods, or a pool that does not answer, can fill the places. Other
+// volumes then wait; each step ends within 90 s.
+constexpr int connects_max = 8;
 // After a failed attachment or expansion. Each attachment costs an entry in Ceph's blocklist.
 constexpr Duration attach_pause_min = 500ms, attach_pause_max = 1min;
 constexpr Duration client_check_every = 500ms;
