@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "actors/cluster/rules/member.hpp"
+#include "node/replicated/rules/sick_disks.hpp"
 #include "node/replicated/step.hpp"
 #include "schema/base/base64.hpp"
 #include "schema/base/files.hpp"
@@ -164,7 +165,8 @@ std::vector<objects::Operation> begin_pool(const objects::View& view, StoragePoo
 class Probation {
  public:
   // Returns PoolNode::recoveredFrom.
-  int64_t advance(const StorageSetup& setup, const std::string& folder, int64_t taken_out_at) {
+  int64_t advance(const StorageSetup& setup, const std::string& folder, int64_t taken_out_at,
+                  int64_t limit_ms) {
     const MonoTime now = setup.clock->mono();
     if (std::exchange(taken_out_at_, taken_out_at) != taken_out_at) {
       step_ = {};
@@ -176,8 +178,10 @@ class Probation {
     relapse_until_ = now + relapse_within;
     if (const auto result = step_.finish(now)) passed_ = result->ok();
     if (!passed_ && step_.may_start(now))
-      step_.start(setup, "test_disk",
-                  json::Members{{"folder", folder}, {"seconds", int64_t(length_ / 1s)}});
+      step_.start(
+          setup, "test_disk",
+          json::Members{
+              {"folder", folder}, {"seconds", int64_t(length_ / 1s)}, {"crawl_ms", limit_ms}});
     return passed_ ? taken_out_at : 0;
   }
 
@@ -222,8 +226,8 @@ class DiskSync final : public node::Sync {
           json::parse_or_null(read_file(steps_.folder(setup_, *pool) + "/record.json")), "uuid");
     for (const PoolDisk& disk : pool->status.disks)
       if (disk.uuid == own.disk)
-        own.recoveredFrom =
-            probation_.advance(setup_, steps_.folder(setup_, *pool), disk.takenOutAt);
+        own.recoveredFrom = probation_.advance(setup_, steps_.folder(setup_, *pool),
+                                               disk.takenOutAt, crawl_ms(disk, pool->status));
     if (next.status == pool->status) return {};
     return writes_.write(setup_, view, pool.revision,
                          only(objects::update_status_of(std::move(next))));

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "node/replicated/rules/sick_disks.hpp"
+
 namespace shoal::replicated {
 namespace {
 
@@ -207,13 +209,15 @@ TEST_F(SickDisks, AHungDiskStaysOutUntilItsNodeHasSeenItWork) {
 }
 
 TEST_F(SickDisks, ADiskMustBeSlowAndMuchSlowerThanTheOthers) {
-  EXPECT_EQ(check({1, 499, 1}), "");
+  EXPECT_EQ(check({1, 99, 1}), "");
+  EXPECT_EQ(check({150, 200, 150}), "");
   EXPECT_EQ(check({1, 900, 100}), "");
   EXPECT_EQ(status.health.problem, "");
   EXPECT_EQ(check({3000, 3000, 5}), "");
   EXPECT_EQ(check({500, 3000, 500}), "");
   EXPECT_NE(status.health.problem, "");
-  EXPECT_EQ(check({1, 500, 50}), "b");
+  EXPECT_EQ(check({3, 200, 20}), "b");
+  EXPECT_EQ(crawl_ms(status.disks[1], status), 200);
 }
 
 TEST_F(SickDisks, ADiskWhoseDataIsNeededStaysOrReturns) {

@@ -6,7 +6,7 @@ namespace shoal::replicated {
 namespace {
 
 // These limits are also in shoal_ceph/probes.py.
-constexpr int32_t slow_write_ms = 500, write_deadline_ms = 3000, slower_factor = 10;
+constexpr int32_t slow_write_ms = 100, write_deadline_ms = 3000, slower_factor = 10;
 constexpr int64_t read_errors_max = 4;  // Ceph repairs single errors from another copy
 // A disk with this time is reported even if the others are no faster.
 constexpr int32_t very_slow_write_ms = 1000;
@@ -17,6 +17,8 @@ constexpr const char *hung_disk = "Hung", *slow_disk = "Slow", *damaged_disk = "
 struct OtherDisks {
   bool all_work = true;                  // there are at least two, and none is down or taken out
   int32_t write_ms = write_deadline_ms;  // their median; of two, the slower one
+
+  int32_t crawl_ms() const { return std::max(slow_write_ms, slower_factor * write_ms); }
 };
 
 OtherDisks disks_beside(const PoolDisk& disk, const StoragePoolStatus& status) {
@@ -38,7 +40,7 @@ OtherDisks disks_beside(const PoolDisk& disk, const StoragePoolStatus& status) {
 void judge_disk_in_use(PoolDisk& disk, const OtherDisks& others, int64_t now_s) {
   const int32_t write_ms = disk.writeMilliseconds;
   const bool hangs = write_ms >= write_deadline_ms;
-  const bool crawls = write_ms >= std::max(slow_write_ms, slower_factor * others.write_ms);
+  const bool crawls = write_ms >= others.crawl_ms();
   if (hangs)
     disk.fault = hung_disk;
   else if (crawls || write_ms >= very_slow_write_ms)
@@ -89,6 +91,10 @@ void judge_disks(const std::vector<PoolDisk>& before, StoragePoolStatus& status)
       status.health.copies = std::min(status.health.copies, 2);
     }
   }
+}
+
+int32_t crawl_ms(const PoolDisk& disk, const StoragePoolStatus& status) {
+  return disks_beside(disk, status).crawl_ms();
 }
 
 std::vector<std::string> sick_parts(const StoragePoolStatus& status) {

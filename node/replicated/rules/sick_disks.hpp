@@ -10,6 +10,9 @@ namespace shoal::replicated {
 // Sets `fault` and `takenOutAt` of the disks in `status`, which are those of a new check.
 void judge_disks(const std::vector<PoolDisk>& before, StoragePoolStatus& status);
 
+// Returns the time of a write from which this disk is too slow beside the others.
+int32_t crawl_ms(const PoolDisk& disk, const StoragePoolStatus& status);
+
 // Returns one sentence for each disk or monitor that has a fault, with the next step.
 std::vector<std::string> sick_parts(const StoragePoolStatus& status);
 

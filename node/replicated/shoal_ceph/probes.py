@@ -6,6 +6,7 @@ import concurrent.futures
 import contextlib
 import fcntl
 import json
+import math
 import os
 import signal
 import socket
@@ -18,8 +19,10 @@ import rados
 from shoal_ceph.cluster import Cluster, monitor_address, output_of
 from shoal_ceph.system import Failure, opened, pid_of, wait_for
 
+SLOW_S = 0.5  # a monitor's write, or a large write, is slow from this time on
+SMALL_WRITE, LARGE_WRITE = 64 << 10, 1 << 20
 # These limits are also in node/replicated/rules/sick_disks.cpp.
-SLOW_S, DEADLINE_S, SLOWER_FACTOR, READ_ERRORS_MAX = 0.5, 3, 10, 4
+SLOW_WRITE_MS, VERY_SLOW_WRITE_MS, DEADLINE_S, SLOWER_FACTOR, READ_ERRORS_MAX = 100, 1000, 3, 10, 4
 CONFIRM_S = 2 * DEADLINE_S  # a disk that is slow for a shorter time is not reported
 WATCH_S = 60  # after this time, shoald starts watch_monitor again
 MONITOR_SETTLE_S = 10  # a monitor's disk must be slow for this time to be reported, and fast to count as recovered
@@ -36,11 +39,17 @@ def read_errors(counters):
     return store.get("read_eio", store.get("bluestore_read_eio"))  # the second name is that of Ceph 16
 
 
+def seems_slow(seconds):
+    """Returns whether judge_disks() could find a fault in disks with these times."""
+    times = [math.ceil(1000 * each) for each in seconds]
+    return any(each >= min(max(SLOW_WRITE_MS, SLOWER_FACTOR * min(times)), VERY_SLOW_WRITE_MS) for each in times)
+
+
 def time_disks(cluster, numbers):
     """Returns the median seconds of a write to each disk, at most DEADLINE_S. Repeats the writes while a disk seems slow."""
     def time_write(number):
         began = time.monotonic()
-        code, _, _ = cluster.rados.osd_command(number, json.dumps(write_command(64 << 10)), b"")
+        code, _, _ = cluster.rados.osd_command(number, json.dumps(write_command(SMALL_WRITE)), b"")
         return min(time.monotonic() - began, DEADLINE_S) if code == 0 else DEADLINE_S
 
     rounds, confirmed = [], time.monotonic() + CONFIRM_S
@@ -48,7 +57,7 @@ def time_disks(cluster, numbers):
         while True:
             rounds.append(list(threads.map(time_write, numbers)))
             medians = [statistics.median_high(times) for times in zip(*rounds)]
-            if max(medians, default=0) < SLOW_S or time.monotonic() > confirmed:
+            if not seems_slow(medians) or time.monotonic() > confirmed:
                 return dict(zip(numbers, medians))
             time.sleep(0.1)
 
@@ -64,15 +73,20 @@ def ask_own_daemon(command, timeout_s):
 
 
 def test_disk(request):
-    """Fails unless the disk in `folder` works for `seconds`."""
+    """Fails unless the disk in `folder` works for `seconds`.
+
+    It was taken out when half of its small writes took `crawl_ms`. Now nine in ten must be faster, so it does not come and go."""
+    def time_write(size):
+        began = time.monotonic()
+        ask_own_daemon(write_command(size), DEADLINE_S)
+        return time.monotonic() - began
+
     os.chdir(request.folder)
     if read_errors(ask_own_daemon(READ_COUNTERS, DEADLINE_S)) > READ_ERRORS_MAX:
         raise Failure("the disk has returned damaged data")
     slow_writes = 0
     for _ in range(request.seconds):
-        began = time.monotonic()
-        ask_own_daemon(write_command(1 << 20), DEADLINE_S)
-        slow_writes += time.monotonic() - began >= SLOW_S
+        slow_writes += 1000 * time_write(SMALL_WRITE) >= request.crawl_ms or time_write(LARGE_WRITE) >= SLOW_S
         if slow_writes > request.seconds // 10:  # a healthy disk has a few
             raise Failure("the disk is slow")
         time.sleep(1)
