@@ -116,6 +116,14 @@ class ReplicatedVolumes(unittest.TestCase):
         self.label_worker(None)
         until("a worker without the label does not", lambda: not self.reaches(WORKER, server, 3300), every_s=0.5)
 
+    def test_a_node_reaches_ceph_from_another_of_its_addresses(self):
+        other = "192.0.2.1"
+        self.cluster.run("n2", "ip", "address", "add", f"{other}/32", "dev", "lo")
+        self.addCleanup(self.cluster.run, "n2", "ip", "address", "del", f"{other}/32", "dev", "lo")
+        for server in ("n1", "n2"):
+            with inside(self.cluster.networks["n2"]):
+                socket.create_connection((self.cluster.ips[server], 3300), timeout=10, source_address=(other, 0)).close()
+
     def test_the_daemons_have_a_memory_limit(self):
         pids = {name: pid for pid, name in self.cluster.programs("n1").items()}
         for name in ("ceph-mon", "ceph-osd"):

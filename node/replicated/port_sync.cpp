@@ -1,7 +1,9 @@
 // The Sync that keeps the rules of rules/ports.hpp in the packet filter. A StoragePool exists
 // before it has an id, so the rules are there before Ceph listens.
 
+#include <netinet/in.h>
 #include <pwd.h>
+#include <sys/socket.h>
 
 #include "actors/cluster/rules/member.hpp"
 #include "actors/controllers/replicated/space.hpp"
@@ -32,7 +34,14 @@ bool is_labeled(const objects::View& view, const NodeName& name) {
   return value && *value == "true";
 }
 
-PortAccess port_access(const objects::View& view, const Space& space) {
+// False for an address that a router translates.
+bool can_bind(uint32_t address) {
+  const Fd probe(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  const sockaddr_in local{.sin_family = AF_INET, .sin_addr = {htonl(address)}};
+  return ::bind(probe.get(), reinterpret_cast<const sockaddr*>(&local), sizeof local) == 0;
+}
+
+PortAccess port_access(const objects::View& view, const Space& space, const NodeName& self) {
   // A worker that has lost its label must still flush its volumes, and a former replica runs its
   // daemons until others have replaced them.
   std::set<NodeName> writers, with_daemons;
@@ -43,6 +52,7 @@ PortAccess port_access(const objects::View& view, const Space& space) {
   for (const auto& [name, member] : cluster::members_of(view.snapshot())) {
     const auto address = parse_ipv4(member.host);
     if (!address) continue;
+    if (name == self && can_bind(*address)) access.own = *address;
     const bool serves = member.has_replica() || with_daemons.contains(name);
     if (serves) access.servers.insert(*address);
     if (serves || writers.contains(name) || is_labeled(view, name)) access.clients.insert(*address);
@@ -52,11 +62,13 @@ PortAccess port_access(const objects::View& view, const Space& space) {
 
 class PortSync final : public node::Sync {
  public:
+  explicit PortSync(NodeName self) : self_(std::move(self)) {}
+
   Status run(const objects::View& view, bool verify) override {
     if (!view.get<StoragePool>("", pool_name)) return remove_table();
     std::shared_ptr<const Space> space;  // an unreadable volume must not leave the ports open
     (void)objects::read_leniently([&] { space = view.derived<Space>(); });
-    table_.put("ports", port_rules(port_access(view, *space)));
+    table_.put("ports", port_rules(port_access(view, *space, self_)));
     return network::apply_table(table_, verify);
   }
 
@@ -67,16 +79,17 @@ class PortSync final : public node::Sync {
     return network::run_nft("delete table ip " + table_.name());
   }
 
+  const NodeName self_;
   network::Table table_{"shoal-ceph"};
 };
 
 }  // namespace
 
 // Nodes change often, so a new label takes effect only with the next regular run.
-node::SyncSpec port_sync() {
+node::SyncSpec port_sync(const StorageSetup& setup) {
   return {.name = "ceph-ports",
           .sources = {pools_prefix, volumes_prefix, cluster::members_prefix},
-          .make = [] { return std::make_unique<PortSync>(); }};
+          .make = [self = setup.node] { return std::make_unique<PortSync>(self); }};
 }
 
 }  // namespace shoal::replicated

@@ -30,7 +30,7 @@ node::SyncSpec image_sync(const StorageSetup& setup);
 // For all nodes.
 node::SyncSpec mount_sync(const StorageSetup& setup);
 // For all nodes that manage their network.
-node::SyncSpec port_sync();
+node::SyncSpec port_sync(const StorageSetup& setup);
 
 void measure_pool(metrics::Registry& metrics, std::function<objects::View()> view,
                   const Clock& clock);

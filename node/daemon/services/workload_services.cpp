@@ -67,7 +67,7 @@ void add_storage_syncs(Parts& node, std::vector<node::SyncSpec>& syncs) {
     for (const auto make : {monitor_sync, disk_sync, pool_sync, image_sync})
       syncs.push_back(make(setup));
   syncs.push_back(mount_sync(setup));
-  if (node.options.manage_network) syncs.push_back(port_sync());
+  if (node.options.manage_network) syncs.push_back(port_sync(setup));
 }
 
 }  // namespace

@@ -32,6 +32,10 @@ network::Items port_rules(const PortAccess& access) {
       "output", "type filter hook output priority 0",
       {to_ceph + " ct status dnat drop",
        fmt::format("{} meta skuid != {{ {} }} drop", to_ceph, fmt::join(access.users, ", "))});
+  // Ceph does not bind its connections, so the kernel may choose another address of this machine.
+  if (access.own)
+    items.hook("own-source", "type nat hook postrouting priority 98",
+               {fmt::format("{0} ip saddr != {1} snat to {1}", to_ceph, print_ipv4(*access.own))});
   return items;
 }
 
