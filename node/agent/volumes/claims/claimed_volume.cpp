@@ -29,7 +29,7 @@ Status check_mounted_for(const objects::View& view, const core::PersistentVolume
 }  // namespace
 
 bool is_mount_pending(const Status& error) {
-  return std::ranges::count(error.details().causes, mount_pending, &Cause::reason) > 0;
+  return std::ranges::count(error.details().causes, mount_pending, &shoal::Cause::reason) > 0;
 }
 
 Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
