@@ -10,6 +10,8 @@ constexpr int32_t slow_write_ms = 100, write_deadline_ms = 3000, slower_factor =
 constexpr int64_t read_errors_max = 4;  // Ceph repairs single errors from another copy
 // A disk with this time is reported even if the others are no faster.
 constexpr int32_t very_slow_write_ms = 1000;
+// If the other disks take this long, all are slow, and none is taken out.
+constexpr int32_t all_slow_write_ms = 500;
 
 constexpr const char *hung_disk = "Hung", *slow_disk = "Slow", *damaged_disk = "Damaged";
 
@@ -47,7 +49,7 @@ void judge_disk_in_use(PoolDisk& disk, const OtherDisks& others, int64_t now_s) 
     disk.fault = slow_disk;
   else if (disk.readErrors > read_errors_max)
     disk.fault = damaged_disk;
-  if (!others.all_work || others.write_ms >= slow_write_ms) return;
+  if (!others.all_work || others.write_ms >= all_slow_write_ms) return;
   // A disk that hangs serves nothing, so its copies do not help even if others lack them.
   if (hangs || (disk.dispensable && (crawls || disk.readErrors > read_errors_max)))
     disk.takenOutAt = now_s;
