@@ -84,7 +84,7 @@ class Status(unittest.TestCase):
 
     def test_an_actor_hangs(self):
         self.create("/apis/shoal.dev/v1alpha1/faults", "stop",
-                    spec={"type": "SuspendActor", "node": "n2", "actor": "agent", "duration": "120s"})
+                    spec={"type": "SuspendActor", "actor": "n2/agent", "duration": "120s"})
         self.expect("nodes", "n2/agent", "n2")
 
     def test_the_network_drops_the_packets_of_pods(self):

@@ -4,6 +4,7 @@
 
 #include "actors/net/http/uri.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/machines/local/network.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -27,6 +28,20 @@ Status ApiSession::switch_to(const std::string& address) {
   SHOAL_TRY(split_address(address, access_.host, access_.port));
   client_ = client::ApiClient(client::client_options(access_));
   return {};
+}
+
+Status ApiSession::switch_to_leader(const Arguments& arguments) {
+  SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
+  SHOAL_ASSIGN(const auto kubeconfig, cluster.api());
+  SHOAL_ASSIGN(const auto peers, client::list_peers(kubeconfig));
+  const auto leader = std::ranges::find(peers, true, &client::Peer::leader);
+  if (leader == peers.end()) return {Code::unavailable, "the cluster has no leader"};
+  if (const auto& record = cluster.local_record())
+    for (const auto& node : record->plan.nodes)
+      if (node.name == leader->name)
+        return switch_to(fmt::format("127.0.0.1:{}", node.forward_port));
+  SHOAL_TRY(local::check_route(leader->address.substr(0, leader->address.rfind(':'))));
+  return switch_to(leader->address);
 }
 
 Result<std::string> ApiSession::send(std::string method, std::string target,

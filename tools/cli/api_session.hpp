@@ -31,6 +31,8 @@ class ApiSession {
                             std::string_view manager, bool dry_run = false);
   // Sends all further requests to another node, at HOST:PORT.
   Status switch_to(const std::string& address);
+  // The node that answers may be one whose disk hangs. It still knows the leader.
+  Status switch_to_leader(const Arguments& arguments);
   void set_timeout(Duration timeout) { timeout_ = timeout; }
   const client::Access& access() const { return access_; }
   // Calls copy_objects().

@@ -58,13 +58,16 @@ class ClusterCheck {
   ClusterCheck(ClusterAccess& cluster, ApiSession& session, ClusterReport& report)
       : cluster_(cluster), session_(session), report_(report), verdict_(report.verdict) {}
 
-  void run() {
+  void run(const Arguments& arguments) {
     health::judge_peers(report_.peers, verdict_);
     check_credentials();
     note_failure(Area::backups, check_backups());
     // Without a leader, nobody records failures, so the stored objects prove nothing.
     if (std::ranges::any_of(report_.peers, &client::Peer::leader)) {
-      note_failure(Area::nodes, check_nodes());
+      const Status nodes = check_nodes();
+      note_failure(Area::nodes, nodes);
+      if (nodes.code() == Code::unavailable && session_.switch_to_leader(arguments).ok())
+        note_failure(Area::nodes, check_nodes());
       note_failure(Area::address, check_reachability());
       note_failure(Area::storage, check_storage());
     }
@@ -203,7 +206,7 @@ Result<ClusterReport> check_cluster(const Arguments& arguments) {
   SHOAL_ASSIGN(report.peers, client::list_peers(kubeconfig));
   SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
   session.set_timeout(check_request_timeout);
-  ClusterCheck(cluster, session, report).run();
+  ClusterCheck(cluster, session, report).run(arguments);
   return report;
 }
 

@@ -14,7 +14,6 @@
 #include "tools/cli/command.hpp"
 #include "tools/client/members.hpp"
 #include "tools/client/replicated/pool_setup.hpp"
-#include "tools/machines/local/network.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -221,27 +220,12 @@ Status run_storage_enable(const Arguments& arguments) {
   return print_storage(session, arguments).status();
 }
 
-// The node that answers may be the one whose disk hangs. It still knows the leader.
-Status switch_to_leader(ApiSession& session, const Arguments& arguments) {
-  SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
-  SHOAL_ASSIGN(const auto kubeconfig, cluster.api());
-  SHOAL_ASSIGN(const auto peers, client::list_peers(kubeconfig));
-  const auto leader = std::ranges::find(peers, true, &client::Peer::leader);
-  if (leader == peers.end()) return {Code::unavailable, "the cluster has no leader"};
-  if (const auto& record = cluster.local_record())
-    for (const auto& node : record->plan.nodes)
-      if (node.name == leader->name)
-        return session.switch_to(fmt::format("127.0.0.1:{}", node.forward_port));
-  SHOAL_TRY(local::check_route(leader->address.substr(0, leader->address.rfind(':'))));
-  return session.switch_to(leader->address);
-}
-
 Status run_storage_status(const Arguments& arguments) {
   if (!arguments.words().empty()) return {Code::bad_request, "the command takes no name"};
   SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
   session.set_timeout(storage_read_timeout);
   auto healthy = print_storage(session, arguments);
-  if (healthy.status().code() == Code::unavailable && switch_to_leader(session, arguments).ok())
+  if (healthy.status().code() == Code::unavailable && session.switch_to_leader(arguments).ok())
     healthy = print_storage(session, arguments);
   SHOAL_TRY(healthy);
   return *healthy ? Status() : Status(Code::unavailable, "the storage is not healthy");

@@ -105,7 +105,8 @@ void judge_peers(const std::vector<client::Peer>& peers, Verdict& verdict) {
 
   if (const size_t count = count_with_part(peers, cluster::pod_connections_part))
     verdict.add(Area::network, ok,
-                "Test pods on " + nodes_text(count) + " reach each other and DNS.");
+                count == 1 ? "A test pod reaches DNS."
+                           : "Test pods on " + nodes_text(count) + " reach each other and DNS.");
   else
     verdict.add(Area::network, unused, "The nodes do not manage the network of pods.");
   if (const size_t count = count_with_part(peers, cluster::proxy_part))
