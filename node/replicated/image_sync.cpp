@@ -7,6 +7,7 @@
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/operation.hpp"
+#include "storage/objects/readable.hpp"
 
 namespace shoal::replicated {
 namespace {
@@ -111,7 +112,8 @@ class ImageSync final : public node::Sync {
 
   Status run(const objects::View& view, bool) override {
     const auto pool = current_pool(view);
-    const auto pending = view.derived<PendingImages>();
+    std::shared_ptr<const PendingImages> pending;
+    const Status read = objects::read_leniently([&] { pending = view.derived<PendingImages>(); });
     std::erase_if(jobs_, [&](auto& job) { return !pool || !pending->volumes.contains(job.first); });
     if (!pool || pending->volumes.empty()) return {};
     const bool is_host = pool_host(*pool, cluster::members_of(view.snapshot())) == setup_.node;
@@ -119,6 +121,8 @@ class ImageSync final : public node::Sync {
     const MonoTime now = setup_.clock->mono();
     Status first;
     for (const auto& [uid, volume] : pending->volumes) {
+      // An unreadable volume may be a copy of this one, or its source. Fences must continue.
+      if (!read.ok() && volume->status.writer.phase != phase::fencing) continue;
       const ImageWork work = work_for(view, *pool, *volume);
       if (work == ImageWork::none || !(is_host || (helps && work == ImageWork::fence))) {
         jobs_.erase(uid);
@@ -187,9 +191,9 @@ class ImageSync final : public node::Sync {
 }  // namespace
 
 node::SyncSpec image_sync(const StorageSetup& setup) {
-  return {.name = "ceph-images",
-          .sources = {cluster::members_prefix, pools_prefix, volumes_prefix},
-          .make = [setup] { return std::make_unique<ImageSync>(setup); }};
+  return {.name = "ceph-images", .sources = {pools_prefix, volumes_prefix}, .make = [setup] {
+            return std::make_unique<ImageSync>(setup);
+          }};
 }
 
 }  // namespace shoal::replicated

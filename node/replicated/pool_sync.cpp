@@ -6,6 +6,7 @@
 #include "schema/base/metrics/metrics.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "storage/objects/operation.hpp"
+#include "storage/objects/readable.hpp"
 
 namespace shoal::replicated {
 namespace {
@@ -101,6 +102,10 @@ class PoolSync final : public node::Sync {
     PoolChanges changes = std::exchange(history_.changes, {});
     if (std::exchange(generation_, pool.metadata.generation) != pool.metadata.generation)
       changes = {};
+    // While a volume is unreadable, the check still takes out sick disks, but changes nothing else.
+    std::shared_ptr<const Space> space;
+    const bool knows_volumes = objects::read_leniently([&] { space = view.derived<Space>(); }).ok();
+    if (!knows_volumes) changes = {};
     json::Members weights;
     for (const auto& [uuid, bytes] : changes.weights) weights.push_back({uuid, bytes});
     json::Array keep_down;
@@ -108,15 +113,17 @@ class PoolSync final : public node::Sync {
       if (disk.takenOutAt != 0 || (!disk.node.empty() && disk.node == pool.status.isolated))
         keep_down.push_back(disk.uuid);
     json::Members volumes;  // the uid of each that must have an image
-    for (const auto& each : view.list<ReplicatedVolume>(""))
+    for (const auto& each : space->volumes)
       volumes.push_back(
           {each->metadata.name, each->status.pool == pool.spec.id ? each->metadata.uid : ""});
-    SHOAL_ASSIGN(const auto request, request_of(view, pool, pool_secret(pool.spec.id),
-                                                {{"remove_monitor", changes.remove_monitor},
-                                                 {"weights", std::move(weights)},
-                                                 {"volumes", std::move(volumes)},
-                                                 {"keep_down", std::move(keep_down)},
-                                                 {"purge_disk", changes.purge_disk}}));
+    SHOAL_ASSIGN(
+        const auto request,
+        request_of(view, pool, pool_secret(pool.spec.id),
+                   {{"remove_monitor", changes.remove_monitor},
+                    {"weights", std::move(weights)},
+                    {"volumes", knows_volumes ? json::Value(std::move(volumes)) : json::Value()},
+                    {"keep_down", std::move(keep_down)},
+                    {"purge_disk", changes.purge_disk}}));
     history_.began_s = unix_seconds(setup_.clock->wall());
     history_.overdue_at = setup_.clock->mono() + check_time_max;
     history_.step.start(setup_, "check_pool", request);
@@ -141,8 +148,9 @@ class PoolSync final : public node::Sync {
                 const cluster::Members& members) {
     const MonoTime now = setup_.clock->mono();
     PoolInput input{.pool = *pool, .members = members, .host = setup_.node};
-    const auto space = view.derived<Space>();
-    input.reserved_bytes = space->reserved_bytes;
+    std::shared_ptr<const Space> space;
+    const Status read = objects::read_leniently([&] { space = view.derived<Space>(); });
+    input.reserved_bytes = read.ok() ? space->reserved_bytes : pool->status.capacityBytes;
     for (const auto& volume : space->volumes) input.writers.insert(volume->status.writer.node);
     for (const PoolMonitor& each : pool->status.monitors) {
       if (members.contains(each.node) && members.at(each.node).dead)

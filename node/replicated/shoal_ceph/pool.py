@@ -163,7 +163,7 @@ def check_pool(request):
     monitors = [{"name": each["name"], "node": each["name"].rpartition(".")[0], "address": each["public_addr"].split(":")[0],
                  "inQuorum": each["name"] in status["quorum_names"]} for each in status["monmap"]["mons"]]
     images = {}
-    if health.get("copies", 0) >= 2:
+    if health.get("copies", 0) >= 2 and request.volumes is not None:  # None: the list is incomplete
         with contextlib.suppress(rados.TimedOut, rbd.Timeout):  # a slow disk must not hide the report that names it
             images = compare_images(cluster, request.volumes)
     return {"monitors": monitors, "disks": list(disks.values()), "health": health, **images,

@@ -10,6 +10,7 @@
 #include "node/network/ingress/acme/order.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/objects/quarantine.hpp"
+#include "storage/objects/readable.hpp"
 
 namespace shoal::acme {
 namespace {
@@ -75,6 +76,8 @@ class Issuer final : public node::Sync {
       const std::string key = key_of_requester(wanted);
       if (quarantine.skips(key)) continue;
       const WorkMark mark = quarantine.mark(key);
+      if (objects::is_unreadable(view, "/secrets/" + wanted.namespace_ + "/" + wanted.secret))
+        continue;
       auto& job = jobs_[id];
       if (job.hosts != wanted.hosts || job.config != config) job = {wanted.hosts, config};
       const Status status = advance(view, wanted, read.ok() ? wanted.problem : read.status(), job);
