@@ -20,7 +20,7 @@ class Backups(ClusterTest):
         until("each machine has a good backup",
               lambda: {backup["node"] for backup in json.loads(self.fleet.shoal("backup", "list", "-o", "json"))["backups"]
                        if backup["restored_on_trial"]}, {machine.name for machine in self.fleet.machines}.issubset, every_s=1)
-        self.assertRegex(self.fleet.shoal("status"), r"Last good backup: \w+ ago")
+        self.assertRegex(self.fleet.shoal("status", "--wait", "1m"), r"Last good backup: \w+ ago")
 
     def test_the_support_bundle_has_the_log_of_each_machine(self):
         self.fleet.shoal("support-bundle", "--file", self.folder / "bundle.tar.gz")

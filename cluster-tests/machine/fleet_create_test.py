@@ -250,7 +250,7 @@ class InitJoinReset(BareMachines):
         self.assertEqual(self.b.attempt("systemctl is-enabled shoal").stdout, "disabled\n")
         for _ in range(2):
             self.b.run(line)
-        self.assertEqual(len(json.loads(self.a.run("shoal status -o json"))["nodes"]), 2)
+        self.assertEqual(len(json.loads(self.a.run("shoal status --wait 1m -o json"))["nodes"]), 2)
 
     def test_a_witness_needs_only_its_token(self):
         self.fleet.shoal("create", "root@a", "root@b")

@@ -118,7 +118,7 @@ class ClusterCheck {
 
   Status check_reachability() {
     SHOAL_ASSIGN(const auto settings, read_api_settings());
-    health::Reachability seen;
+    health::Reachability seen{.own_node = cluster_.own_node()};
     if (!settings.hosts().empty()) seen.api_host = settings.hosts().front();
     seen.api_host_moves = settings.address.has_value();
     client::Access leader = session_.access();

@@ -167,7 +167,11 @@ void judge_reachability(const Reachability& seen, const std::vector<client::Peer
   }
   // A port that is closed everywhere may admit only a load balancer, or be closed on purpose.
   std::set<std::string> open_ports;
-  for (const std::string& address : seen.open) open_ports.insert(port_of(address));
+  for (const auto& [address, area, node] : endpoints_of(peers, seen)) {
+    // A node reaches its own ports and the API address without passing a firewall.
+    const bool is_own = !seen.own_node.empty() && (node == seen.own_node || node.empty());
+    if (seen.open.contains(address) && !is_own) open_ports.insert(port_of(address));
+  }
   for (const auto& [address, area, node] : endpoints_of(peers, seen)) {
     if (seen.open.contains(address)) continue;
     const std::string port = port_of(address);

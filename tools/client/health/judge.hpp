@@ -17,6 +17,7 @@ void judge_nodes(const std::vector<core::Node>& nodes, const std::vector<client:
 // The results of a client's own connections.
 struct Reachability {
   std::set<std::string> open;  // those of endpoints_of() that have answered
+  std::string own_node;        // the node on whose machine the client runs, if any
   // The first host of the ConfigMap shoal-api, and the result of a request there. Empty: none.
   std::string api_host;
   Status api_answer;

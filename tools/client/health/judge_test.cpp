@@ -76,6 +76,12 @@ TEST_F(Judging, a_port_fails_if_it_is_closed_only_at_some_addresses) {
   EXPECT_EQ(summary(), "The cluster has problems: nodes.");
 }
 
+TEST_F(Judging, nodes_need_not_reach_the_ingress_of_each_other) {
+  seen.own_node = "a";
+  seen.open.erase("b:443");
+  EXPECT_EQ(summary(), "The cluster works, but needs attention: ingress.");
+}
+
 TEST_F(Judging, the_address_needs_an_owner_and_an_answer) {
   peers[0].checks.pop_back();
   EXPECT_EQ(summary(), "The state of the cluster is unknown: address.");

@@ -98,8 +98,9 @@ Status check_created(remote::Machine& first, CreatedCluster& cluster) {
   std::ranges::copy(status.verdict.findings, std::back_inserter(cluster.verdict.findings));
   cluster.verdict.add_missing_areas("The nodes are too old to check it. See `shoal upgrade`.");
   if (own_parts_work(status.verdict, cluster.nodes) && !address_fails) return {};
-  return {Code::unavailable,
-          "the nodes run, but not all checks have passed:\n" + cluster.verdict.to_text()};
+  return {Code::unavailable, "the nodes run, but not all checks have passed:\n" +
+                                 cluster.verdict.to_text() +
+                                 "--skip-checks would ignore these problems"};
 }
 
 }  // namespace shoal::install
