@@ -292,7 +292,7 @@ TEST(Workers, keep_their_leases_if_one_upstream_after_another_hangs) {
 TEST(Workers, return_to_their_best_replica_and_less_often_if_it_keeps_failing) {
   WorkerStory story;
   SimCluster& sim = story.sim;
-  sim.run_for(10s);
+  sim.run_for(45s);  // until the backoff from the start of the cluster has ended
   SimNode& best = story.upstream();
   std::vector<Duration> waits;
   for (int round = 0; round < 3; ++round) {
