@@ -106,8 +106,8 @@ TEST_F(HeldNode, replicas_held_at_the_same_entry_serve_reads_and_resume_after_a_
       << "nobody else can, so one that is held leads";
   for (const char* name : {"n1", "n2", "n3"}) {
     EXPECT_TRUE(eventually([&] { return three[name].cluster->held().readable; })) << name;
-    EXPECT_TRUE(
-        eventually([&] { return three[name].disk->store().applied() == index.previous(); }));
+    EXPECT_TRUE(eventually(
+        [&] { return three[name].disk->store().snapshot().applied() == index.previous(); }));
     EXPECT_EQ(three[name].value("demo/k/kept"), "v");
   }
   EXPECT_EQ(skip("n1", index.next()).status().message(),
