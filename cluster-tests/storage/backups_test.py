@@ -20,13 +20,19 @@ from harness.waiting import CommandFailed, until
 SLOW = {"timeout_s": 400, "every_s": 1}
 SUMS = """SELECT (SELECT sum(abalance) FROM pgbench_accounts), (SELECT sum(tbalance) FROM pgbench_tellers),
                  (SELECT sum(bbalance) FROM pgbench_branches), sum(delta) FROM pgbench_history"""
-# Runs in the folder of an attachment.
-COUNT_SNAPSHOTS = """import json, os, rados, rbd
+# These scripts run in the folder of an attachment. Each of the others continues CONNECT.
+CONNECT = """import json, os, rados, rbd
 volume, epoch = os.path.basename(os.getcwd()), json.load(open("record.json"))["epoch"]
 with rados.Rados(f"{volume}.{epoch}", conffile="ceph.conf") as cluster, cluster.open_ioctx("shoal") as objects:
-    objects.set_namespace(volume)
+    objects.set_namespace(volume)"""
+COUNT_SNAPSHOTS = """
     with rbd.Image(objects, "image", read_only=True) as image:
         print(len(list(image.list_snaps())))"""
+REMOVE_100_SNAPSHOTS = """
+    for _ in range(100):
+        objects.remove_self_managed_snap(objects.create_self_managed_snap())"""
+DUMP_MAP = """
+    print(cluster.mon_command(json.dumps({"prefix": "osd dump", "format": "json"}), b"")[1].decode())"""
 
 
 class Backups(unittest.TestCase):
@@ -88,11 +94,24 @@ class Backups(unittest.TestCase):
         self.assertNotEqual(os.stat(f"{path}/data").st_dev, os.stat(f"{path}/..").st_dev, "this would freeze the file system of the host")
         return subprocess.call(["fsfreeze", option, f"{path}/data"], stderr=subprocess.DEVNULL) == 0
 
-    def snapshots_of(self, volume):
+    def ask_ceph(self, volume, script):
         folder = self.attachment(volume)
         with inside(self.cluster.network("n1")):
-            process = self.start("/usr/bin/python3", "-c", COUNT_SNAPSHOTS, cwd=folder)
-        return int(self.output_of(process))
+            process = self.start("/usr/bin/python3", "-c", CONNECT + script, cwd=folder)
+        return self.output_of(process)
+
+    def snapshots_of(self, volume):
+        return int(self.ask_ceph(volume, COUNT_SNAPSHOTS))
+
+    def mount_on_n2(self, claim):
+        """Creates a claim and an idle pod. Returns the name of the volume."""
+        self.cluster.claim(claim, "64Mi")
+        volume = self.cluster.volume_of(claim)
+        container = {"name": "main", "image": "none", "command": ["sleep", "3600"], "volumeMounts": [{"name": "data", "mountPath": "/data"}]}
+        self.cluster.create(f"{CORE}/pods", claim, {"nodeName": "n2", "containers": [container], "terminationGracePeriodSeconds": 1,
+                                                    "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": claim}}]})
+        until("the volume is mounted", lambda: self.cluster.writer_of(volume)["phase"] == "Mounted", **SLOW)
+        return volume
 
     def test_a_busy_database_is_restored_with_correct_sums(self):
         self.cluster.claim("db", str(self.api.get(POOL)["status"]["capacityBytes"] * 2 // 3))  # a second one would not fit
@@ -140,12 +159,7 @@ class Backups(unittest.TestCase):
         self.assertEqual(2 * [64 << 20], [each["spec"]["bytes"] for each in self.api.get(REPLICATED)["items"]])
 
     def test_a_crash_leaves_no_snapshot_and_nothing_frozen(self):
-        self.cluster.claim("files", "64Mi")
-        volume = self.cluster.volume_of("files")
-        container = {"name": "main", "image": "none", "command": ["sleep", "3600"], "volumeMounts": [{"name": "data", "mountPath": "/data"}]}
-        self.cluster.create(f"{CORE}/pods", "files", {"nodeName": "n2", "containers": [container], "terminationGracePeriodSeconds": 1,
-                                                      "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "files"}}]})
-        until("the volume is mounted", lambda: self.cluster.writer_of(volume)["phase"] == "Mounted", **SLOW)
+        volume = self.mount_on_n2("files")
         for victims in (["shoal-backup"], ["shoal-ceph", "shoal-backup"], ["qemu-nbd", "shoal-ceph", "shoal-backup"]):
             with self.subTest(victims), self.server.stalled() as is_uploading:
                 backup = self.start_shoal("volume", "backup", "default/files")
@@ -160,6 +174,18 @@ class Backups(unittest.TestCase):
             until("the snapshot is gone", lambda: self.snapshots_of(volume) == 0, **SLOW)
             until("only the pod's client is left", lambda: list(self.cluster.programs("n2").values()).count("nbdfuse") <= 1, **SLOW)
             self.assertFalse(self.fsfreeze("--unfreeze", volume), "it was still frozen")
+
+    def test_ceph_forgets_removed_snapshots(self):
+        volume = self.mount_on_n2("often")
+        for _ in range(2):  # the second manager replaces one that has ended
+            self.ask_ceph(volume, REMOVE_100_SNAPSHOTS)
+            osd_map = until("the list is pruned", lambda: json.loads(self.ask_ceph(volume, DUMP_MAP)),
+                            lambda found: sum(len(each["snaps"]) for each in found["removed_snaps_queue"]) < 50, **SLOW)
+            self.assertEqual(["shoal"], [each["pool_name"] for each in osd_map["pools"]])
+            until("the manager has ended",
+                  lambda: all("ceph-mgr" not in self.cluster.programs(node).values() for node in ("n1", "n2", "n3")), **SLOW)
+        self.assertFalse(self.cluster.await_health()["health"].get("problem"))
+        self.shoal("volume", "backup", "default/often")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Creates, starts and removes the monitor and the disk of this node, in .ceph/ID/mon and .ceph/ID/osd.
+"""Creates, starts and removes the monitor and the disk of this node, in .ceph/ID/mon and .ceph/ID/osd. A manager runs at times in .ceph/ID/mgr.
 
 The daemons run as the user ceph, which owns only the folder `data`. It cannot pass the parents of that folder, so it uses
 paths below its working directory.
@@ -30,6 +30,7 @@ AVAILABLE_MEMORY_MIN = GIB
 MEMORY_MAX = {"ceph-mon": 3 * GIB // 2, "ceph-osd": 4 * GIB}  # a daemon that needs more ends, and is started again
 LABEL = b"bluestore block device\n"  # followed by the disk's UUID
 STARTUP_S = 2  # a daemon that ends sooner is reported as a problem
+MANAGER_LIFETIME_S, MANAGER_MEMORY_MAX = 60, GIB
 
 
 def enter_daemon(request, kind):
@@ -99,6 +100,22 @@ def run_monitor(request):
             create_monitor(request)
         start("ceph-mon", request.name, *address)
     return {"started": bool(request.name)}
+
+
+def start_manager(request, cluster):
+    """Starts a manager that ends by itself, unless the pool has one. It gets no modules, because they would create pools and move data."""
+    if cluster.read("mgr stat")["available"]:
+        return
+    enter_daemon(request, "mgr")
+    if pid_of("ceph-mgr"):
+        return
+    empty_data_folder()
+    write_file("data/keyring", cluster.command("auth get-or-create", entity="mgr.shoal", caps=["mon", "profile mgr"]))
+    give_to_ceph("data/keyring", "data")
+    write_file("ceph-mgr.log", "")
+    address = cluster.rados.get_addrs().split(":")[-2]  # the advertised one; the firewall protects no other
+    start_daemon("ceph-mgr", "ceph-mgr", "--foreground", "--id", "shoal", *OPTIONS, "--no-mon-config", "--mgr-module-path", f"{HERE}/data",
+                 "--public-addr", address, memory_max=MANAGER_MEMORY_MAX, lifetime_s=MANAGER_LIFETIME_S)
 
 
 def owner_of(device):

@@ -1,6 +1,6 @@
 """Changes the members of Ceph, and reports its state.
 
-The state comes from the disks themselves, so Ceph needs no manager daemon.
+The state comes from the disks themselves, so it does not depend on a manager daemon.
 """
 import contextlib
 import json
@@ -13,6 +13,7 @@ import rados
 import rbd
 
 from shoal_ceph.cluster import IMAGE_BYTES, OBJECT_BYTES, PLACEMENT_GROUPS, POOL, Cluster, image_id, output_of
+from shoal_ceph.daemons import start_manager
 from shoal_ceph.probes import DEADLINE_S, READ_COUNTERS, read_errors, time_disks
 from shoal_ceph.system import BLOCK_BYTES, Failure, ext4_bytes, run
 
@@ -21,6 +22,8 @@ QUERIES_S = 8
 WARNINGS = ["MON_CLOCK_SKEW", "MON_DISK_CRIT", "OSD_FULL", "OSD_BACKFILLFULL", "OSD_NEARFULL"]
 UNCOUNTED = {"problem": "a disk does not answer, so the number of copies is unknown"}
 VOLUME_BYTES_MIN = 64 << 20
+# With so many entries, the list of removed snapshots is pruned, and reported as a problem.
+REMOVED_SNAPSHOTS_PRUNED, REMOVED_SNAPSHOTS_REPORTED = 100, 2000
 
 
 def remove_monitor(cluster, name):
@@ -139,6 +142,18 @@ def read_health(cluster, pool, disks):
             "repairBytes": sum(each["repair_bytes"] for each in groups), "problem": "; ".join(problems)}
 
 
+def prune_removed_snapshots(request, cluster, osd_map):
+    """Each removed snapshot stays in the map until a manager tells the monitors that its data is gone. Returns a problem, or ""."""
+    entries = sum(len(each["snaps"]) for each in osd_map["removed_snaps_queue"])
+    if entries >= REMOVED_SNAPSHOTS_PRUNED:
+        with contextlib.suppress(Failure, OSError, rados.Error):  # the next check repeats it
+            start_manager(request, cluster)
+    if entries < REMOVED_SNAPSHOTS_REPORTED:
+        return ""
+    return (f"Ceph still lists {entries} removed snapshots, which costs memory; if the number does not fall, check that the replicas "
+            f"have the package ceph-mgr, and read {request.volumes_dir}/.ceph/{request.id}/mgr/ceph-mgr.log there")
+
+
 def check_pool(request):
     """Carries out the PoolChanges of node/replicated/rules/pool.hpp, and returns an Observation."""
     cluster = Cluster(request, timeout_s=DEADLINE_S)
@@ -166,5 +181,8 @@ def check_pool(request):
     if health.get("copies", 0) >= 2 and request.volumes is not None:  # None: the list is incomplete
         with contextlib.suppress(rados.TimedOut, rbd.Timeout):  # a slow disk must not hide the report that names it
             images = compare_images(cluster, request.volumes)
+    if health.get("settled"):
+        problem = prune_removed_snapshots(request, cluster, osd_map)
+        health["problem"] = health["problem"] or problem
     return {"monitors": monitors, "disks": list(disks.values()), "health": health, **images,
             "shares": {each["uuid"]: each["groups"] / PLACEMENT_GROUPS for each in disks.values()}}

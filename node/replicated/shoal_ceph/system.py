@@ -132,8 +132,8 @@ def limit_memory(bytes_max):
         pathlib.Path("/proc/self/oom_score_adj").write_text(str(OOM_SCORE))
 
 
-def start_daemon(name, *command, memory_max=None, **options):
-    """The daemon writes to NAME.log."""
+def start_daemon(name, *command, memory_max=None, lifetime_s=0, **options):
+    """The daemon writes to NAME.log. If it has a `lifetime_s`, the kernel ends it after that time."""
     with opened(f"{name}.lock", os.O_RDWR | os.O_CREAT) as lock, open(f"{name}.log", "ab") as log:
         def prepare():
             fcntl.lockf(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -141,6 +141,7 @@ def start_daemon(name, *command, memory_max=None, **options):
             LIBC.prctl(PR_SET_IO_FLUSHER, *map(ctypes.c_ulong, (1, 0, 0, 0)))
             if memory_max:
                 limit_memory(memory_max)
+            signal.alarm(lifetime_s)
 
         subprocess.Popen([str(word) for word in command], stdin=subprocess.DEVNULL, stdout=log, stderr=log, pass_fds=[lock],
                          env={each: os.environ[each] for each in INHERITED_VARIABLES if each in os.environ},
