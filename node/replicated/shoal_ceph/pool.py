@@ -14,7 +14,7 @@ import rbd
 
 from shoal_ceph.cluster import IMAGE_BYTES, OBJECT_BYTES, PLACEMENT_GROUPS, POOL, Cluster, image_id, output_of
 from shoal_ceph.daemons import start_manager
-from shoal_ceph.probes import DEADLINE_S, READ_COUNTERS, read_errors, time_disks
+from shoal_ceph.probes import DEADLINE_S, READ_COUNTERS, VERY_SLOW_WRITE_MS, read_errors, time_disks
 from shoal_ceph.system import BLOCK_BYTES, Failure, ext4_bytes, run
 
 COPIES = 3
@@ -181,7 +181,8 @@ def check_pool(request):
     if health.get("copies", 0) >= 2 and request.volumes is not None:  # None: the list is incomplete
         with contextlib.suppress(rados.TimedOut, rbd.Timeout):  # a slow disk must not hide the report that names it
             images = compare_images(cluster, request.volumes)
-    if health.get("settled"):
+    # The start of a manager writes to this node's disk, which must not hold up the report that it hangs.
+    if health.get("settled") and all(each.get("writeMilliseconds", 0) < VERY_SLOW_WRITE_MS for each in disks.values()):
         problem = prune_removed_snapshots(request, cluster, osd_map)
         health["problem"] = health["problem"] or problem
     return {"monitors": monitors, "disks": list(disks.values()), "health": health, **images,
