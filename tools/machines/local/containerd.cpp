@@ -75,7 +75,8 @@ Status check_container_programs() {
   if (geteuid() != 0)
     return {Code::bad_request, "--runtime cri needs root; --runtime process works without it"};
   auto missing = [](const std::string& what) {
-    return Status(Code::not_found, "--runtime cri needs " + what + "; run tools/setup");
+    return Status(Code::not_found,
+                  "--runtime cri needs " + what + "; install it, or run tools/setup in a clone");
   };
   for (const char* program : {"containerd", "runc", "busybox", "python3"})
     if (!run({"sh", "-c", "command -v $0", program}).ok()) return missing(program);
