@@ -1,0 +1,166 @@
+#include "tools/chaos/install/applier.hpp"
+
+#include <fmt/format.h>
+
+#include <thread>
+
+#include "actors/net/http/uri.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "schema/base/json/writer.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+constexpr Duration install_poll_gap = 250ms;
+constexpr Duration install_request_timeout = 30s;  // webhooks may be slow
+constexpr Duration setup_delay_max = 30s;
+// A program that crashes at its start is ready for a moment, and an operator needs time to react.
+constexpr Duration ready_for = 1s, ready_with_operators_for = 5s;
+// A missing image or kind gets this long. It covers two retries of a pull.
+constexpr Duration missing_part_patience = 40s;
+constexpr Duration install_progress_gap = 10s;
+
+struct AwaitedKind {
+  const char *kind, *path;
+};
+// Pods come first, because they know the reasons.
+constexpr AwaitedKind awaited_kinds[] = {{"Pod", "/api/v1/pods"},
+                                         {"Deployment", "/apis/apps/v1/deployments"},
+                                         {"StatefulSet", "/apis/apps/v1/statefulsets"},
+                                         {"DaemonSet", "/apis/apps/v1/daemonsets"},
+                                         {"Job", "/apis/batch/v1/jobs"}};
+
+bool has_custom_group(const std::string& api_version) {
+  const std::string group = api_version.substr(0, api_version.find('/'));
+  return group.find('.') != std::string::npos && !group.ends_with(".k8s.io");
+}
+
+}  // namespace
+
+Applier::Applier(Connections& connections, const json::Array& objects, std::string namespace_,
+                 const InstallControl& control)
+    : connections_(connections),
+      namespace_(std::move(namespace_)),
+      control_(control),
+      remaining_(objects) {
+  // A manifest of the same namespace comes later, and replaces this one.
+  remaining_.insert(remaining_.begin(),
+                    json::Members{{"apiVersion", "v1"},
+                                  {"kind", "Namespace"},
+                                  {"metadata", json::Members{{"name", this->namespace_}}}});
+  // A pod that begins before its Service or its ConfigMap would have to start again.
+  std::ranges::stable_sort(remaining_, {}, [](const json::Value& object) {
+    const std::string kind = json::text_at(object, "kind");
+    if (kind == "Namespace" || kind == "CustomResourceDefinition") return 0;
+    return std::ranges::count(awaited_kinds, kind, &AwaitedKind::kind) ? 2 : 1;
+  });
+}
+
+Status Applier::apply(const json::Value& object) {
+  const std::string api_version = json::text_at(object, "apiVersion");
+  const std::string kind = json::text_at(object, "kind");
+  const std::string base = (api_version == "v1" ? "/api/" : "/apis/") + api_version;
+  const json::Value served = json::parse_or_null(connections_.send_any({.target = base}).body);
+  const json::Array& resources = json::list_at(served, "resources");
+  const auto resource = std::ranges::find_if(resources, [&](const json::Value& each) {
+    return json::text_at(each, "kind") == kind &&
+           json::text_at(each, "name").find('/') == std::string::npos;
+  });
+  if (resource == resources.end())
+    return {Code::not_found, "the cluster has no such kind in " + api_version +
+                                 "; install its definition with -f or --setup"};
+  const json::Value& metadata = json::at(object, "metadata");
+  std::string home = json::text_at(metadata, "namespace");
+  home = "/namespaces/" + http::percent_encode(home.empty() ? namespace_ : home, false);
+  const std::string path =
+      fmt::format("{}{}/{}/{}", base, json::is_true_at(*resource, {"namespaced"}) ? home : "",
+                  json::text_at(*resource, "name"),
+                  http::percent_encode(json::text_at(metadata, "name"), false));
+  const Reply reply = connections_.send_any(
+      {"PATCH", path + "?fieldManager=shoal-chaos&force=true&fieldValidation=Strict",
+       json::print(object), "application/apply-patch+yaml", install_request_timeout},
+      "", true);
+  if (!reply.ok()) return reply.error();
+  for (const std::string& warning : reply.warnings) control_.say("warning: " + warning);
+  if (has_custom_group(api_version)) custom_.push_back({kind, path});
+  return {};
+}
+
+Status Applier::apply_remaining() {
+  refusal_.clear();
+  for (const json::Value& object : std::exchange(remaining_, {})) {
+    if (control_.interrupted()) break;
+    const Status status = apply(object);
+    if (status.ok()) continue;
+    const std::string refusal =
+        fmt::format("cannot apply the {} {}: {}", json::text_at(object, "kind"),
+                    json::text_at(object, {"metadata", "name"}), status.message());
+    if (status.code() == Code::invalid || status.code() == Code::bad_request)
+      return {Code::conflict, refusal};
+    if (remaining_.empty()) refusal_ = refusal;
+    remaining_.push_back(object);
+  }
+  return control_.interrupted() ? interrupted_installation() : Status();
+}
+
+// Returns the most telling reason to wait.
+Unreadiness Applier::observe() {
+  Unreadiness worst;
+  const auto consider = [&](const Unreadiness& state) {
+    if (worst.sentence.empty() ||
+        std::tie(state.lacks_image, state.troubled) > std::tie(worst.lacks_image, worst.troubled))
+      worst = state;
+  };
+  const auto get = [&](const std::string& path) {
+    const Reply reply = connections_.send_any({.target = path, .timeout = install_request_timeout});
+    if (!reply.ok()) consider({fmt::format("cannot read {}: {}", path, reply.failure())});
+    return reply.ok() ? json::parse_or_null(reply.body) : json::Value();
+  };
+  namespaces_.clear();
+  for (const auto& [kind, path] : awaited_kinds) {
+    const json::Value list = get(path);
+    for (const json::Value& item : json::list_at(list, "items")) {
+      consider(unreadiness_of(kind, item));
+      if (json::text_at(item, {"status", "phase"}) == "Running")
+        namespaces_.insert(json::text_at(item, {"metadata", "namespace"}));
+    }
+  }
+  for (const auto& [kind, path] : custom_) consider(unreadiness_of(kind, get(path)));
+  return worst;
+}
+
+Status Applier::prepare_for_setup() {
+  SHOAL_TRY(apply_remaining());
+  const MonoTime limit = system_clock().mono() + setup_delay_max;
+  for (; system_clock().mono() < limit; std::this_thread::sleep_for(install_poll_gap)) {
+    const Unreadiness state = observe();
+    if (state.sentence.empty() || state.troubled) break;
+    SHOAL_TRY(apply_remaining());
+  }
+  return {};
+}
+
+Result<std::vector<std::string>> Applier::finish(MonoTime deadline) {
+  control_.say("waiting until the application is ready");
+  MonoTime unready = system_clock().mono(), hopeful = unready, told = unready;
+  for (;; std::this_thread::sleep_for(install_poll_gap)) {
+    SHOAL_TRY(apply_remaining());
+    const Unreadiness state = observe();
+    const MonoTime now = system_clock().mono();
+    std::string reason = state.sentence.empty() ? refusal_ : state.sentence;
+    if (reason.empty() && namespaces_.empty()) reason = "no pod runs";
+    if (!reason.empty()) unready = now;
+    if (!state.sentence.empty() && !state.lacks_image) hopeful = now;
+    if (now - unready >= (custom_.empty() ? ready_for : ready_with_operators_for))
+      return std::vector(namespaces_.begin(), namespaces_.end());
+    if (reason.empty()) continue;
+    if (now - hopeful > missing_part_patience) return Status(Code::conflict, reason);
+    if (now > deadline)
+      return Status(Code::conflict, "the application is not ready within --timeout: " + reason);
+    if (now - told < install_progress_gap) continue;
+    control_.say("still waiting: " + reason);
+    told = now;
+  }
+}
+
+}  // namespace shoal::chaos

@@ -1,0 +1,53 @@
+#pragma once
+// Applier creates the objects of an application in an empty cluster, and waits until all pods of
+// the cluster are ready. It repeats an object whose kind, namespace or webhook is not there yet, so
+// the order of the objects does not matter. Not thread safe.
+
+#include <functional>
+#include <set>
+
+#include "tools/chaos/install/readiness.hpp"
+#include "tools/chaos/workload/connections.hpp"
+
+namespace shoal::chaos {
+
+struct InstallControl {
+  std::function<void(const std::string&)> say;  // a line of progress
+  std::function<bool()> interrupted;            // polled during all waits
+};
+inline Status interrupted_installation() {
+  return {Code::unavailable, "the installation was interrupted"};
+}
+
+// Errors: unavailable after an interrupt, and conflict if the API refuses an object for good, or
+// the application does not become ready. The arguments must outlive the object.
+class Applier {
+ public:
+  // `namespace_` is for objects that name none. It is created if necessary.
+  Applier(Connections& connections, const json::Array& objects, std::string namespace_,
+          const InstallControl& control);
+
+  // The setup command may need the application, or the application may need the command. So this
+  // applies what it can, and waits only until the pods are ready or seem to get no further.
+  Status prepare_for_setup();
+  // Applies the rest, and waits until everything stays ready. Returns the namespaces with pods.
+  Result<std::vector<std::string>> finish(MonoTime deadline);
+
+ private:
+  struct Applied {
+    std::string kind, path;
+  };
+  Status apply(const json::Value& object);
+  Status apply_remaining();
+  Unreadiness observe();
+
+  Connections& connections_;
+  const std::string namespace_;
+  const InstallControl& control_;
+  json::Array remaining_;
+  std::string refusal_;               // why the first of `remaining_` could not be applied
+  std::vector<Applied> custom_;       // the custom resources, whose operators may create pods later
+  std::set<std::string> namespaces_;  // that had running pods at the last observe()
+};
+
+}  // namespace shoal::chaos

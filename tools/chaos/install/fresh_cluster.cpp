@@ -1,0 +1,125 @@
+#include "tools/chaos/install/fresh_cluster.hpp"
+
+#include <fmt/format.h>
+#include <signal.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+
+#include <filesystem>
+
+#include "node/base/spawn/spawn.hpp"
+#include "schema/base/files.hpp"
+#include "schema/base/random.hpp"
+#include "tools/client/poll.hpp"
+#include "tools/machines/local/containerd.hpp"
+#include "tools/machines/local/record.hpp"
+#include "tools/machines/remote/subprocess.hpp"
+
+namespace shoal::chaos {
+namespace {
+
+// Prints a line when the cluster is up, and removes it at the end of its input. The output of shoal
+// is collected, so that a closed terminal or pipe cannot end it halfway.
+constexpr const char* keeper_script = R"(trap : PIPE
+if out=$("$0" up --name "$1" --nodes "$2" --runtime cri 2>&1 </dev/null)
+then echo; read -r _
+else echo "$out" >&2
+fi
+out=$("$0" down --name "$1" 2>&1) || echo "$out" >&2)";
+
+std::string shoal_program() {
+  return local::executable_folder() + "/shoal";
+}
+
+std::string kubeconfig_path(const std::string& cluster) {
+  return local::cluster_folder(cluster) + "/kubeconfig";
+}
+
+}  // namespace
+
+Result<std::string> FreshCluster::reserve() {
+  if (geteuid() != 0)
+    return Status(Code::forbidden, "a local cluster with containers needs root; use sudo");
+  SHOAL_TRY(local::check_container_programs());
+  const std::string name = "chaos-" + Random(Seed::from_kernel()).suffix(5);
+  const char* path = std::getenv("PATH");
+  setenv("PATH", fmt::format("{}:{}", local::executable_folder(), path ? path : "/bin").c_str(), 1);
+  setenv("KUBECONFIG", kubeconfig_path(name).c_str(), 1);
+  return name;
+}
+
+Status FreshCluster::bring_up(const std::string& name, int64_t nodes) {
+  int ends[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
+    return local::errno_status("cannot start the cluster");
+  lifeline_.reset(ends[0]);
+  {
+    const Fd theirs(ends[1]);
+    SHOAL_ASSIGN(keeper_,
+                 node::spawn_program({.command = {"/bin/sh", "-c", keeper_script, shoal_program(),
+                                                  name, std::to_string(nodes)},
+                                      .files = {theirs.get(), theirs.get(), 2},
+                                      .leads = node::Spawn::Leads::session}));
+  }
+  // `shoal up` has time limits of its own.
+  if (char line = 0; TEMP_FAILURE_RETRY(read(lifeline_.get(), &line, 1)) != 1)
+    return {Code::unavailable, "the cluster did not start"};
+  SHOAL_ASSIGN(kubeconfig_, read_whole_file(kubeconfig_path(name)));
+  return {};
+}
+
+// Its output goes to stderr, because stdout is reserved for the summary.
+Status FreshCluster::run_setup(const std::string& command, MonoTime deadline,
+                               const InstallControl& control) {
+  SHOAL_ASSIGN(setup_, node::spawn_program({.command = {"/bin/sh", "-c", command},
+                                            .files = {node::null_device, 2, 2},
+                                            .leads = node::Spawn::Leads::session}));
+  siginfo_t end{};
+  client::poll_until(deadline - system_clock().mono(), 50ms, [&] {
+    waitid(P_PID, setup_, &end, WEXITED | WNOHANG | WNOWAIT);
+    return end.si_pid != 0 || control.interrupted();
+  });
+  if (control.interrupted()) return interrupted_installation();
+  if (end.si_pid == 0)
+    return {Code::conflict, "the command of --setup has not ended; raise --timeout"};
+  if (end.si_status == 0) return {};
+  return {Code::conflict,
+          fmt::format("the command of --setup has ended with {} {}",
+                      end.si_code == CLD_EXITED ? "exit code" : "signal", end.si_status)};
+}
+
+Result<std::unique_ptr<FreshCluster>> FreshCluster::start(const std::string& name,
+                                                          const Installation& installation,
+                                                          const json::Array& objects,
+                                                          const InstallControl& control) {
+  std::unique_ptr<FreshCluster> cluster(new FreshCluster);
+  control.say("starting the local cluster " + name);
+  SHOAL_TRY(cluster->bring_up(name, installation.nodes));
+  for (const std::string& archive : installation.images) {
+    control.say("pushing " + archive);
+    const auto pushed = remote::output_of(
+        {shoal_program(), "push", "--name", name, "-A", std::filesystem::absolute(archive)},
+        {.timeout = installation.timeout});
+    if (control.interrupted()) return interrupted_installation();
+    if (!pushed.ok()) return Status(Code::conflict, pushed.status().message());
+  }
+  const MonoTime deadline = system_clock().mono() + installation.timeout;
+  SHOAL_ASSIGN(const auto connections, Connections::open(cluster->kubeconfig_, name));
+  Applier applier(*connections, objects, installation.namespace_, control);
+  if (!installation.setup.empty()) {
+    SHOAL_TRY(applier.prepare_for_setup());
+    control.say("running the setup");
+    SHOAL_TRY(cluster->run_setup(installation.setup, deadline, control));
+  }
+  SHOAL_ASSIGN(cluster->namespaces_, applier.finish(deadline));
+  return cluster;
+}
+
+FreshCluster::~FreshCluster() {
+  if (setup_ != 0) kill(-setup_, SIGKILL);
+  lifeline_.reset();
+  for (const pid_t child : {setup_, keeper_})
+    if (child != 0) TEMP_FAILURE_RETRY(waitpid(child, nullptr, 0));
+}
+
+}  // namespace shoal::chaos
