@@ -7,7 +7,7 @@ add_test(NAME kill_every_actor
          COMMAND ${Python3_EXECUTABLE} -B kill_every_actor.py $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(kill_every_actor PROPERTIES TIMEOUT 1200 RUN_SERIAL TRUE)
-foreach(story api_address chaos_application chaos_run databases workers fencing host_faults push short_cut)
+foreach(story api_address chaos_application chaos_run databases workers fencing fresh_cluster host_faults push short_cut)
   add_test(NAME ${story} COMMAND ${Python3_EXECUTABLE} -B ${story}_test.py $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${story} PROPERTIES TIMEOUT 900)
@@ -116,9 +116,9 @@ add_test(NAME soak COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/
 set_tests_properties(soak PROPERTIES TIMEOUT 1200 COST 180)
 shoal_subfolders()
 
-set_tests_properties(databases PROPERTIES TIMEOUT 2400 RUN_SERIAL TRUE)
+set_tests_properties(databases fresh_cluster PROPERTIES TIMEOUT 2400 RUN_SERIAL TRUE)
 shoal_long_tests(access adapter_metrics api_address backup bad_input chaos_application chaos_run clocks costly_requests databases disk_space fencing
-                 first_year harsh_places host_faults hostile_clients ingress ingress_acme ingress_annotations
+                 first_year fresh_cluster harsh_places host_faults hostile_clients ingress ingress_acme ingress_annotations
                  kill_every_actor local_cluster metrics_api moved_nodes network node_flags push quarantine raft_status
                  recover removed_node rotation scrub short_cut snapshot soak status unclean_machines volume_backup volumes)
 set(python ${Python3_EXECUTABLE} -B)
@@ -129,6 +129,9 @@ shoal_sample_test(backup COMMAND ${python} backup_test.py $<TARGET_FILE:shoald> 
                   Nodes.test_a_backup_of_any_node_survives_the_loss_of_all_machines)
 shoal_sample_test(chaos_run COMMAND ${python} chaos_run_test.py $<TARGET_FILE:shoal>
                   ChaosRun.test_1_a_run_is_judged_and_can_be_checked_again)
+shoal_sample_test(fresh_cluster COMMAND ${python} fresh_cluster_test.py $<TARGET_FILE:shoal>
+                  FreshCluster.test_mistakes_are_found_before_a_cluster_starts
+                  FreshCluster.test_graceful_faults_hold_for_an_application_from_an_archive)
 shoal_sample_test(hostile_clients COMMAND ${python} hostile_clients_test.py $<TARGET_FILE:shoald>
                   HostileClientsTest.test_anonymous_clients_that_never_finish_their_bodies
                   HostileClientsTest.test_deep_nesting HostileClientsTest.test_small_bodies_that_expand)

@@ -43,6 +43,10 @@ constexpr Wording wordings[] = {
     {"SlowVolume", "slow {target} by {delay} a write"},
     {"FillVolume", "fill {target}"},
     {"FailVolume", "fail {target}"},
+    {"DeletePod", "delete {target}"},
+    {"EvictPod", "evict {target}"},
+    {"RollingRestart", "restart the workload of {target}"},
+    {"DrainNode", "drain {target}"},
 };
 
 std::string text_of(api::Duration duration) {
@@ -108,9 +112,12 @@ std::string nodes_phrase(const TargetSelector& select, size_t count) {
 }
 
 std::string target_phrase(const TargetSelector& select) {
-  if (select.actors.empty() && select.pods.empty()) return nodes_phrase(select, select.count);
+  if (select.actors.empty() && !select.has_pods()) return nodes_phrase(select, select.count);
+  const std::string named =
+      "pod " + select.pod + (select.pods.empty() ? "" : " with " + select.pods);
   if (select.node_of_pods)
-    return fmt::format("{} running {}{}{}", nodes_phrase(select, select.count), select.pods,
+    return fmt::format("{} running {}{}{}", nodes_phrase(select, select.count),
+                       select.pod.empty() ? select.pods : named,
                        select.pod_namespace.empty() ? "" : " in ", select.pod_namespace);
   std::string text;
   if (!select.actors.empty()) {
@@ -119,6 +126,7 @@ std::string target_phrase(const TargetSelector& select) {
     if (!select.actor_kind.empty()) text += " of the kind " + select.actor_kind;
   } else {
     text = counted(select.count, select.own_pods ? "workload pod" : "pod") + " with " + select.pods;
+    if (!select.pod.empty()) text = named;
     if (!select.pod_namespace.empty()) text += " in " + select.pod_namespace;
   }
   const bool anywhere = select.node.empty() && select.node_labels.empty() && select.hosts.empty();
@@ -133,7 +141,8 @@ std::string tenths_text(Duration duration) {
 }
 
 bool happens_once(std::string_view type) {
-  return type.starts_with("Kill") || type == "CrashProcess";
+  return type.starts_with("Kill") || type == "CrashProcess" ||
+         (is_graceful(type) && type != "DrainNode");
 }
 
 std::string describe_fault(const live::FaultSpec& spec) {

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "schema/base/json/lookup.hpp"
 #include "schema/model/walk/json_decode.hpp"
 #include "schema/model/walk/select.hpp"
@@ -24,13 +26,12 @@ constexpr SpecKey spec_keys[] = {
     {live::fault_container, "container"}, {live::fault_volume, "volume"},
     {live::fault_remote, "remote"}};
 
-// PowerOff has the same fields as PauseNode.
 Result<const live::FaultType*> type_of(const YamlFields& fields) {
   const std::string name = json::text_at(fields.value(), "fault");
-  if (const auto* type = live::find_fault_type(name == power_off_type ? "PauseNode" : name))
-    return type;
+  if (const auto* type = find_step_type(name)) return type;
   std::vector<std::string_view> names;
   for (const auto& type : live::fault_types()) names.push_back(type.name);
+  for (const auto& type : graceful_types) names.push_back(type.name);
   return fields.error("fault", fmt::format("there is no fault \"{}\"; the faults are {} and {}",
                                            name, fmt::join(names, ", "), power_off_type));
 }
@@ -40,7 +41,8 @@ std::vector<std::string_view> keys_of(unsigned takes) {
                                         "hosts", "nodeLabels", "count"};
   if (takes & live::fault_actor) keys.insert(keys.end(), {"actor", "kind"});
   if (takes & live::fault_peers) keys.push_back("peers");
-  if (!(takes & live::fault_actor)) keys.insert(keys.end(), {"pods", "namespace", "workload"});
+  if (!(takes & live::fault_actor))
+    keys.insert(keys.end(), {"pods", "pod", "namespace", "workload"});
   for (const auto& key : spec_keys)
     if (takes & key.field) keys.push_back(key.name);
   return keys;
@@ -54,17 +56,20 @@ Status read_labels(const YamlFields& fields, std::string_view key, std::string& 
 }
 
 Status read_pods(const YamlFields& fields, TargetSelector& select) {
-  if (fields.has("pods") == fields.has("workload"))
+  if ((fields.has("pods") || fields.has("pod")) == fields.has("workload"))
     return fields.error("pods",
-                        "choose the pods with either pods, a label selector, or workload, for "
-                        "the run's own pods");
-  if (fields.has("pods")) {
+                        "choose the pods with pods, a label selector, or with pod, a name, or "
+                        "else with workload, for the run's own pods");
+  if (!fields.has("workload")) {
+    SHOAL_TRY(fields.read("pod", select.pod));
     SHOAL_TRY(read_labels(fields, "pods", select.pods));
     return fields.read("namespace", select.pod_namespace);
   }
   const std::string app = json::text_at(fields.value(), "workload");
   if (app != "web" && app != "singleton")
     return fields.error("workload", "workload must be web or singleton");
+  if (is_graceful(json::text_at(fields.value(), "fault")))
+    return fields.error("workload", "this fault is for your own pods; choose them with pods");
   if (fields.has("namespace"))
     return fields.error("namespace", "the workload has a namespace of its own; remove this field");
   select.own_pods = true;
@@ -81,8 +86,9 @@ Result<TargetSelector> read_selector(const YamlFields& fields, unsigned takes) {
   SHOAL_TRY(fields.read("actor", select.actors));
   SHOAL_TRY(fields.read("kind", select.actor_kind));
   SHOAL_TRY(fields.read("peers", select.peers));
-  select.node_of_pods = !(takes & live::fault_pod) &&
-                        (fields.has("pods") || fields.has("workload") || fields.has("namespace"));
+  select.node_of_pods =
+      !(takes & live::fault_pod) && (fields.has("pods") || fields.has("pod") ||
+                                     fields.has("workload") || fields.has("namespace"));
   if (takes & live::fault_pod || select.node_of_pods) SHOAL_TRY(read_pods(fields, select));
   std::optional<uint64_t> count = 1;
   if (json::text_at(fields.value(), "count") == "all")
@@ -90,6 +96,8 @@ Result<TargetSelector> read_selector(const YamlFields& fields, unsigned takes) {
   else if (!fields.read("count", count, 1, step_targets_max).ok())
     return fields.error(
         "count", fmt::format("count must be all, or a number from 1 to {}", step_targets_max));
+  if (*count != 1 && json::text_at(fields.value(), "fault") == "RollingRestart")
+    return fields.error("count", "RollingRestart replaces all pods of a workload; remove count");
   select.count = *count;
   return select;
 }
@@ -115,7 +123,9 @@ Result<live::FaultSpec> read_spec(const YamlFields& fields, const live::FaultTyp
     return fields.error("", "every fault needs a duration, such as duration: 5s");
   SHOAL_TRY(fields.read("duration", duration, 100ms, 1h));
   for (const auto& key : spec_keys) SHOAL_TRY(decode_field(fields, key.name, spec));
-  spec.type = type.name;
+  // The API does not know the runner's own faults, so similar ones stand in for them.
+  const char* similar = type.required & live::fault_pod ? "KillPod" : "PauseNode";
+  spec.type = is_fault_object(type.name) ? type.name : similar;
   spec.duration = api::Duration::from_ns(duration.count());
   spec.node = "n1";
   if (fields.has("actor")) spec.actor = "n1/controllers/deployment/shard-0";
@@ -126,13 +136,28 @@ Result<live::FaultSpec> read_spec(const YamlFields& fields, const live::FaultTyp
     const std::string key = cause.field.substr(cause.field.find('.') + 1);
     return fields.error(key, key + ": " + cause.message);
   }
-  spec.type = json::text_at(fields.value(), "fault");
+  spec.type = type.name;
   spec.node = spec.actor = "";
   spec.pod.reset();
   return spec;
 }
 
 }  // namespace
+
+bool is_graceful(std::string_view type) {
+  return std::ranges::count(graceful_types, type, &live::FaultType::name) > 0;
+}
+
+bool is_fault_object(std::string_view type) {
+  return live::find_fault_type(type) != nullptr;
+}
+
+const live::FaultType* find_step_type(std::string_view name) {
+  static constexpr live::FaultType power_off{power_off_type, live::FaultFamily::process};
+  if (name == power_off_type) return &power_off;
+  return is_graceful(name) ? std::ranges::find(graceful_types, name, &live::FaultType::name)
+                           : live::find_fault_type(name);
+}
 
 std::vector<std::string_view> fault_keys(unsigned takes) {
   return keys_of(takes);

@@ -22,7 +22,7 @@ Status check_step(GameStep step, const ChaosPlan& plan, const ClusterInventory& 
   SHOAL_ASSIGN(const auto targets, choose_targets(step, cluster, plan.seed));
   SHOAL_TRY(check_damage(targets, cluster, plan.day.limits, force));
   for (const auto& target : targets)
-    if (target.spec.type != power_off_type) SHOAL_TRY(try_fault(target.spec));
+    if (is_fault_object(target.spec.type)) SHOAL_TRY(try_fault(target.spec));
   return {};
 }
 
@@ -69,7 +69,7 @@ bool disrupts(const live::FaultSpec& spec, const InventoryPod& pod) {
     return spec.pod->namespace_ == pod.namespace_ && spec.pod->name == pod.name &&
            !is_one_of(spec.type, {"StressCPU", "SlowVolume", "DelayPodNetwork"});
   return spec.node == pod.node &&
-         (is_one_of(spec.type, {"PauseNode", "CutLink", "FlapLink", power_off_type}) ||
+         (is_one_of(spec.type, {"PauseNode", "CutLink", "FlapLink", "DrainNode", power_off_type}) ||
           (spec.type == "StopProcess" && spec.process == "shoald"));
 }
 

@@ -118,7 +118,7 @@ Status read_settings(const YamlFields& fields, GameDay& day) {
 
 }  // namespace
 
-Result<GameDay> parse_game_day(std::string_view text) {
+Result<GameDay> parse_game_day(std::string_view text, bool needs_steps) {
   const auto tree = yaml::parse(text, game_day_limits);
   if (!tree.ok()) return Status(Code::bad_request, tree.status().message());
   const YamlFields fields(text, *tree);
@@ -126,10 +126,11 @@ Result<GameDay> parse_game_day(std::string_view text) {
                                              "probes", "database", "steps"}));
   GameDay day;
   SHOAL_TRY(read_settings(fields, day));
+  day.written = *tree;
+  if (!needs_steps && !fields.has("steps")) return day;
   SHOAL_TRY(read_steps(fields, day.steps));
   if (std::ranges::all_of(day.steps, [](const GameStep& step) { return step.faults.empty(); }))
     return fields.error("steps", "a game day needs at least one fault");
-  day.written = *tree;
   return day;
 }
 

@@ -16,8 +16,20 @@
 
 namespace shoal::chaos {
 
-// The only type of fault that is not a Fault object: the runner injects it itself.
 inline constexpr const char* power_off_type = "PowerOff";
+
+// These faults are the routine operations of an administrator. The runner carries them out through
+// the API, so pods get their grace periods.
+inline constexpr live::FaultType graceful_types[] = {
+    {"DeletePod", live::FaultFamily::pod, live::fault_pod},
+    {"EvictPod", live::FaultFamily::pod, live::fault_pod},
+    {"RollingRestart", live::FaultFamily::pod, live::fault_pod},
+    {"DrainNode", live::FaultFamily::pod}};
+bool is_graceful(std::string_view type);
+// False for PowerOff and the graceful faults, which the runner injects itself.
+bool is_fault_object(std::string_view type);
+// Finds any type that a game day may name. Returns null if there is none.
+const live::FaultType* find_step_type(std::string_view name);
 
 inline constexpr size_t game_day_bytes_max = 64 * 1024;
 inline constexpr size_t game_day_steps_max = 1000;  // after repeats are expanded
@@ -35,11 +47,14 @@ struct TargetSelector {
   std::vector<std::string> actors;  // patterns of paths; one of them must match
   std::string actor_kind;           // as `shoal tree` shows it
   std::string pods;                 // a label selector
+  std::string pod;                  // a name
   std::string pod_namespace;        // empty: the kubeconfig's namespace
   bool own_pods = false;            // the pods are those of the run's workload
   bool node_of_pods = false;        // the target is a node that runs such a pod
   std::vector<std::string> peers;   // names, leader or follower; empty: all other nodes
   size_t count = 1;                 // of targets
+
+  bool has_pods() const { return !pods.empty() || !pod.empty(); }
 };
 
 struct FaultTemplate {
@@ -92,7 +107,8 @@ struct GameDay {
 };
 
 // Accepts any bytes. bad_request: "line 7: ...", which also says how to correct the mistake.
-Result<GameDay> parse_game_day(std::string_view text);
+// Without `needs_steps`, the field steps may be missing, because a target provides them.
+Result<GameDay> parse_game_day(std::string_view text, bool needs_steps = true);
 
 // Returns a duration as users write it: 2m, 1m30s, 250ms.
 std::string duration_text(Duration duration);

@@ -16,6 +16,7 @@ struct ChaosPlan {
   uint64_t seed = 0;
   std::vector<std::string> left_out;  // steps of a preset, each with its reason
   bool explores = false;  // the steps are drawn while it runs (tools/chaos/search/explorer.hpp)
+  bool attacks_target = false;  // most of the drawn faults hit the user's pods
 };
 
 struct PlannedStep {

@@ -39,6 +39,7 @@ ClusterInventory cluster_of(const std::string& words) {
       cluster.actors.push_back({name + "/" + path, "Actor"});
     cluster.pods.push_back({"shop", "web-" + number, "uid", name});
     cluster.pods.back().labels["app"] = "web";
+    if (name != "n1") cluster.pods.back().controller = "StatefulSet";
   }
   cluster.nodes.front().shards = {"deployment-0", "replicaset-0", "endpointslice-0", "scheduler"};
   return cluster;

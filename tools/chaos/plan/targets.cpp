@@ -87,12 +87,25 @@ bool selects_actor(const TargetSelector& select, const std::string& node, std::s
   });
 }
 
+bool selects_pod(const TargetSelector& select, const InventoryPod& pod,
+                 const ClusterInventory& cluster) {
+  return select.has_pods() && pod.namespace_ == namespace_of(select, cluster) &&
+         (select.pod.empty() || select.pod == pod.name) && has_labels(pod.labels, select.pods);
+}
+
+// A pod without a controller would be gone for good.
+bool suits_pod(const std::string& type, const InventoryPod& pod) {
+  if (type != "RollingRestart") return !is_graceful(type) || !pod.controller.empty();
+  return pod.controller == "ReplicaSet" || pod.controller == "StatefulSet" ||
+         pod.controller == "DaemonSet";
+}
+
 void add_candidates(const FaultTemplate& fault, const InventoryNode& node,
                     const ClusterInventory& cluster, std::vector<FaultTarget>& candidates) {
   const TargetSelector& select = fault.select;
   FaultTarget target{fault.spec, "", fault.after};
   target.spec.node = node.name;
-  if (select.actors.empty() && select.pods.empty()) return candidates.push_back(target);
+  if (select.actors.empty() && !select.has_pods()) return candidates.push_back(target);
   for (const auto& actor : cluster.actors) {
     if (!selects_actor(select, node.name, actor.path)) continue;
     if (!select.actor_kind.empty() && select.actor_kind != actor.type) continue;
@@ -101,25 +114,32 @@ void add_candidates(const FaultTemplate& fault, const InventoryNode& node,
     candidates.push_back(target);
   }
   for (const auto& pod : cluster.pods) {
-    if (select.pods.empty() || pod.node != node.name ||
-        pod.namespace_ != namespace_of(select, cluster) || !has_labels(pod.labels, select.pods))
+    if (pod.node != node.name || !selects_pod(select, pod, cluster) ||
+        !suits_pod(fault.spec.type, pod))
       continue;
+    target.namespace_ = pod.namespace_;
+    target.pod = pod.name;
     if (select.node_of_pods) return candidates.push_back(target);
     target.spec.pod = live::FaultPod{pod.namespace_, pod.name, pod.uid};
     candidates.push_back(target);
   }
 }
 
-Status too_few(const TargetSelector& select, const ClusterInventory& cluster, size_t found) {
+Status too_few(const FaultTemplate& fault, const ClusterInventory& cluster, size_t found) {
+  const TargetSelector& select = fault.select;
   if (found > 0)
     return {Code::not_found,
             fmt::format("count is {}, but the selector matches only {}", select.count, found)};
   if (!select.actors.empty())
     return {Code::not_found, "the selector matches no actor; `shoal tree` lists them"};
-  if (select.pods.empty())
+  if (!select.has_pods())
     return {Code::not_found, "the selector matches only workers, which keep no log on their disk"};
-  return {Code::not_found,
-          "the selector matches no running pod in the namespace " + namespace_of(select, cluster)};
+  const char* owned = fault.spec.type == "RollingRestart"
+                          ? " of a Deployment, StatefulSet or DaemonSet"
+                      : is_graceful(fault.spec.type) ? " with a controller"
+                                                     : "";
+  return {Code::not_found, fmt::format("the selector matches no running pod{} in the namespace {}",
+                                       owned, namespace_of(select, cluster))};
 }
 
 Status choose_peers(const TargetSelector& select, const ClusterInventory& cluster, Random& random,
@@ -176,7 +196,7 @@ Status add_targets(const FaultTemplate& fault, const ClusterInventory& cluster, 
   const size_t count = fault.select.count == TargetSelector::all
                            ? std::max<size_t>(candidates.size(), 1)
                            : fault.select.count;
-  if (candidates.size() < count) return too_few(fault.select, cluster, candidates.size());
+  if (candidates.size() < count) return too_few(fault, cluster, candidates.size());
   if (chosen.size() + count > step_targets_max)
     return {Code::not_found, fmt::format("the step has {} targets, but at most {} are possible",
                                          chosen.size() + count, step_targets_max)};
@@ -195,6 +215,16 @@ Status add_targets(const FaultTemplate& fault, const ClusterInventory& cluster, 
 std::string namespace_of(const TargetSelector& select, const ClusterInventory& cluster) {
   if (select.own_pods) return cluster.workload_namespace;
   return select.pod_namespace.empty() ? cluster.current_namespace : select.pod_namespace;
+}
+
+std::vector<std::string> fixed_pod_names(const TargetSelector& select,
+                                         const ClusterInventory& cluster) {
+  std::vector<std::string> names;
+  for (const auto& pod : cluster.pods)
+    if (pod.has_fixed_name && !select.own_pods && selects_pod(select, pod, cluster))
+      names.push_back(pod.name);
+  std::ranges::sort(names);
+  return names;
 }
 
 // reached[i] says whether the pattern so far matches the first i characters of the path.
@@ -219,11 +249,15 @@ Result<std::vector<FaultTarget>> choose_targets(const GameStep& step,
                                                 const ClusterInventory& cluster, uint64_t choice) {
   Random random(choice);
   std::vector<FaultTarget> chosen;
-  for (const auto& fault : step.faults)
+  for (size_t index = 0; index < step.faults.size(); ++index) {
+    const FaultTemplate& fault = step.faults[index];
+    const size_t first = chosen.size();
     if (const Status status = add_targets(fault, cluster, random, chosen); !status.ok())
       return step.faults.size() == 1
                  ? status
                  : Status(status.code(), describe_template(fault) + ": " + status.message());
+    for (FaultTarget& target : std::span(chosen).subspan(first)) target.fault = index;
+  }
   return chosen;
 }
 

@@ -29,6 +29,9 @@ struct InventoryPod {
   std::string namespace_, name, uid, node;
   schema::Labels labels;
   bool ready = true;
+  std::string controller = {};  // the kind of its owner; empty if nothing would replace it
+  // A new installation has a pod of the same name, as with StatefulSets and most operators.
+  bool has_fixed_name = false;
 };
 
 // A PodDisruptionBudget.
@@ -55,9 +58,16 @@ struct FaultTarget {
   std::string actor_type;
   Duration after{0};
   bool may_be_voter = false;  // another seed or leader could select a voter
+  size_t fault = 0;           // the index in GameStep::faults
+  // Set if a pod was selected, also for a fault of its node.
+  std::string namespace_ = {}, pod = {};
 };
 
 std::string namespace_of(const TargetSelector& select, const ClusterInventory& cluster);
+
+// Returns the names that select these pods in another installation, too. They are sorted.
+std::vector<std::string> fixed_pod_names(const TargetSelector& select,
+                                         const ClusterInventory& cluster);
 
 // In a pattern, * stands for any part of one name, and ** for any part of the path.
 bool matches_path(std::string_view pattern, std::string_view path);

@@ -7,6 +7,7 @@
 
 #include "schema/base/json/lookup.hpp"
 #include "tools/chaos/database/database_clients.hpp"
+#include "tools/chaos/runner/graceful_faults.hpp"
 #include "tools/chaos/runner/preflight.hpp"
 #include "tools/chaos/runner/run_control.hpp"
 #include "tools/chaos/runner/run_lock.hpp"
@@ -84,6 +85,7 @@ Status Runner::prepare_and_run() {
                    *connections_, lock_holder(control_.id()),
                    [this](const auto& line) { control_.say(line); }, control_.halted(),
                    [this] { control_.halt(RunEnd::aborted, "somebody else has taken its lock"); }));
+  end_abandoned_drains(*connections_, [this](const auto& line) { control_.say(line); });
   SHOAL_ASSIGN(ClusterInventory cluster,
                check_before_run(*connections_, request_, plan_, control_.halted()));
   describe_run(cluster);
@@ -138,13 +140,15 @@ void Runner::run_steps(StepRunner steps) {
   else
     std::ranges::copy(steps.run(), std::back_inserter(plan_.left_out));
   final_plan_ = plan_json(plan_);
-  if (request_.target.has_steps) final_plan_.set("derived", true);
+  if (plan_.day.adapts && request_.preset.empty()) final_plan_.set("derived", true);
   GameDay day = plan_.day;
   day.probes.resize(day.probes.size() - request_.target.probes.size());  // a replay derives them
   json::Value replay = replay_json(day, std::move(steps.carried_out));
   replay.set("target", request_.target.name);
   replay.set("namespace", request_.target.namespace_);
   replay.set("image", request_.image);
+  replay.set("force", request_.force);
+  if (request_.installation.is_object()) replay.set("installation", request_.installation);
   final_plan_.set("replay", std::move(replay));
   if (plan_.explores) final_plan_.set("coverage", std::move(coverage));
 }
@@ -242,7 +246,7 @@ void Runner::judge_meanwhile(const Injector& injector, const Workload& workload,
       control_.say("VIOLATED: " + verdict.title + ": " + summary);
       if (!std::ranges::count(alerts_, verdict.id, &Alert::property))
         alerts_.push_back({run.elapsed, verdict.id, summary});
-      if (plan_.day.limits.stop_on_violation)
+      if (plan_.day.limits.stop_on_violation || verdict.id == request_.stop_on_property)
         control_.halt(RunEnd::aborted, "it stops at the first violation");
     }
     due = runner_now() + std::max(judge_gap_min, judge_gap_factor * (runner_now() - began));
@@ -261,6 +265,7 @@ void Runner::finish(const Injector& injector, Workload& workload) {
   const Report report = judge(run);
   publish(run, report);
   on_judged_(run, report);
+  if (request_.installation.is_object()) return;  // the whole cluster is removed
   const std::string name = workload.namespace_name();
   control_.say("removing the namespace " + name);
   Status removed = workload.remove(0s);

@@ -8,6 +8,7 @@
 #include "schema/base/json/lookup.hpp"
 #include "tools/chaos/runner/fault_api.hpp"
 #include "tools/chaos/runner/fault_record.hpp"
+#include "tools/chaos/runner/graceful_faults.hpp"
 #include "tools/chaos/runner/run_control.hpp"
 #include "tools/machines/local/power.hpp"
 
@@ -21,9 +22,8 @@ constexpr Duration halted_patience = 15s;   // after the run was halted
 constexpr Duration power_on_slack = 1s;
 
 bool may_silence(const live::FaultSpec& spec) {
-  const auto* type = live::find_fault_type(spec.type);
-  return !type || type->family == live::FaultFamily::actor ||
-         type->family == live::FaultFamily::process;
+  const live::FaultFamily family = find_step_type(spec.type)->family;
+  return family == live::FaultFamily::actor || family == live::FaultFamily::process;
 }
 
 }  // namespace
@@ -77,14 +77,21 @@ Status Injector::inject_one(const FaultTarget& target) {
   record = new_fault_record(fmt::format("chaos-{}-{}", control_.id(), injection.number), target,
                             control_.now());
   publish(injection);
-  const bool powers_off = target.spec.type == power_off_type;
-  const Status status = powers_off ? power_cycle(injection) : create(injection, target.spec);
+  const std::string& type = target.spec.type;
+  const auto announce = [&] {
+    publish(injection);
+    control_.say(fmt::format("#{:<3} {}", injection.number, record.description));
+  };
+  const Status status =
+      is_fault_object(type) ? create(injection, target.spec)
+      : is_graceful(type) ? inject_graceful_fault(target, connections_, control_, record, announce)
+                          : power_cycle(injection);
   if (!status.ok()) {
     const std::lock_guard lock(mutex_);
     records_.erase(injection.number);
     return status;
   }
-  if (!powers_off) follow(injection);
+  if (is_fault_object(type)) follow(injection);
   publish(injection);
   if (record.ended || !record.refusal.empty())
     control_.say(fmt::format("#{:<3} {}", injection.number, fault_result_text(record)));

@@ -79,6 +79,19 @@ bool runs_a_container(const json::Value& pod) {
   return false;
 }
 
+InventoryPod inventory_pod(const json::Value& item) {
+  const json::Value& metadata = json::at(item, "metadata");
+  const std::string controller = json::text_at(controller_reference(item), "kind");
+  return {.namespace_ = json::text_at(metadata, "namespace"),
+          .name = name_in(item),
+          .uid = json::text_at(metadata, "uid"),
+          .node = json::text_at(item, {"spec", "nodeName"}),
+          .labels = labels_in(item),
+          .ready = has_condition(item, "Ready"),
+          .controller = controller == "Node" ? "" : controller,  // the mirror of a static pod
+          .has_fixed_name = controller == "StatefulSet" || !metadata.find("generateName")};
+}
+
 Status fetch_pods(Connections& connections, const std::string& namespace_,
                   const std::string& selector, ClusterInventory& cluster) {
   SHOAL_ASSIGN(const auto items,
@@ -90,9 +103,7 @@ Status fetch_pods(Connections& connections, const std::string& namespace_,
     const std::string uid = json::text_at(metadata, "uid");
     if (runs_a_container(item) && !metadata.find("deletionTimestamp") &&
         !std::ranges::count(cluster.pods, uid, &InventoryPod::uid))
-      cluster.pods.push_back({namespace_, name_in(item), uid,
-                              json::text_at(json::at(item, "spec"), "nodeName"), labels_in(item),
-                              has_condition(item, "Ready")});
+      cluster.pods.push_back(inventory_pod(item));
   }
   std::ranges::sort(cluster.pods, {},
                     [](const InventoryPod& pod) { return pod.node + "/" + pod.name; });
@@ -121,6 +132,12 @@ Status fetch_budgets(Connections& connections, ClusterInventory& cluster) {
 
 Result<json::Array> list_items(Connections& connections, const std::string& target) {
   return items_of(connections.send_any({"GET", target, "", "", inventory_timeout}));
+}
+
+json::Value controller_reference(const json::Value& object) {
+  for (const auto& owner : json::list_at(object, {"metadata", "ownerReferences"}))
+    if (json::is_true_at(owner, {"controller"})) return owner;
+  return {};
 }
 
 std::string selector_query(const json::Value& selector) {
@@ -152,7 +169,7 @@ Status update_inventory(std::span<const GameStep> steps, Connections& connection
       labels |= !fault.select.node_labels.empty();
       actors |= !fault.select.actors.empty() || !fault.select.hosts.empty();
       const std::string namespace_ = namespace_of(fault.select, cluster);
-      if (!fault.select.pods.empty() && !namespace_.empty())
+      if (fault.select.has_pods() && !namespace_.empty())
         pods.emplace(namespace_, fault.select.pods);
     }
   cluster.actors.clear();

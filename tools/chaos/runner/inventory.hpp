@@ -18,6 +18,8 @@ Result<std::vector<InventoryNode>> fetch_members(Connections& connections,
 Status update_inventory(std::span<const GameStep> steps, Connections& connections,
                         ClusterInventory& cluster);
 
+// Returns the owner reference that is marked as the controller, or null.
+json::Value controller_reference(const json::Value& object);
 // Converts a LabelSelector to the syntax of a query.
 std::string selector_query(const json::Value& selector);
 Result<json::Array> list_items(Connections& connections, const std::string& target);

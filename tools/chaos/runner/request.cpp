@@ -13,8 +13,8 @@ namespace {
 constexpr uint64_t random_seed_bound = 1'000'000'000;  // short enough to type
 constexpr Duration exploration_length = 10min;
 
-Result<GameDay> own_game_day(const std::string& text) {
-  SHOAL_ASSIGN(GameDay day, parse_game_day(text));
+Result<GameDay> own_game_day(const std::string& text, bool needs_steps) {
+  SHOAL_ASSIGN(GameDay day, parse_game_day(text, needs_steps));
   for (size_t i = 0; i < day.probes.size(); ++i)
     if (const auto probe = parse_probe(day.probes[i]); !probe.ok())
       return Status(Code::bad_request,
@@ -23,10 +23,24 @@ Result<GameDay> own_game_day(const std::string& text) {
   return day;
 }
 
+// The steps of the target complete a file that has none, or that is explored.
+Result<GameDay> requested_game_day(const RunRequest& request) {
+  if (!request.preset.empty()) return preset_game_day(request.preset);
+  if (request.target.game_day.empty()) return own_game_day(request.game_day, true);
+  SHOAL_ASSIGN(GameDay derived, parse_game_day(request.target.game_day));
+  derived.adapts = true;
+  if (request.game_day_file.empty()) return derived;
+  SHOAL_ASSIGN(GameDay day, own_game_day(request.game_day, false));
+  if (!day.steps.empty() && !request.explores) return day;
+  day.steps.insert(day.steps.end(), derived.steps.begin(), derived.steps.end());
+  day.adapts = true;
+  return day;
+}
+
 // A game day of the user keeps its own limits.
-void adapt_to_exploring(GameDay& day) {
-  if (day.adapts || !day.length) day.length = exploration_length;
-  if (day.adapts) day.limits.keep_quorum = false;
+void adapt_to_exploring(GameDay& day, bool of_user) {
+  if (!of_user || !day.length) day.length = exploration_length;
+  if (!of_user) day.limits.keep_quorum = false;
   day.name = "explore " + day.name;
   day.limits.stop_on_violation = true;
 }
@@ -39,11 +53,9 @@ Status in_game_day(const RunRequest& request, const Status& status) {
 }
 
 Result<ChaosPlan> requested_plan(const RunRequest& request) {
-  auto day =
-      request.preset.empty() ? own_game_day(request.game_day) : preset_game_day(request.preset);
+  auto day = requested_game_day(request);
   if (!day.ok()) return in_game_day(request, day.status());
-  day->adapts |= request.target.has_steps;
-  if (request.explores) adapt_to_exploring(*day);
+  if (request.explores) adapt_to_exploring(*day, !request.game_day_file.empty());
   if (request.length) day->length = request.length;
   if (day->length && (*day->length < 1s || *day->length > run_length_max))
     return Status(Code::bad_request,
@@ -61,7 +73,7 @@ Result<ChaosPlan> requested_plan(const RunRequest& request) {
                                 text, duration_text(day->limits.recovery)));
   day->limits.stop_on_violation |= request.stop_on_violation;
   const uint64_t seed = request.seed.value_or(day->seed.value_or(entropy() % random_seed_bound));
-  return ChaosPlan{std::move(*day), seed, {}, request.explores};
+  return ChaosPlan{std::move(*day), seed, {}, request.explores, !request.target.game_day.empty()};
 }
 
 }  // namespace shoal::chaos

@@ -15,7 +15,7 @@ struct RunTarget {
   std::string name;  // KIND/NAME
   std::string namespace_;
   std::vector<std::string> probes;
-  bool has_steps = false;  // the game day is derived too
+  std::string game_day;  // the faults for its pods, their volumes and their nodes
 };
 
 struct RunRequest {
@@ -23,6 +23,7 @@ struct RunRequest {
   std::string context;        // empty: the current one
   std::string local_cluster;  // its name, if the cluster is one of `shoal up`
   // Either the name of a preset (tools/chaos/plan/game_day.hpp), or a game day as YAML.
+  // With a target, both may be empty.
   std::string preset;
   std::string game_day;
   std::string game_day_file;        // for messages
@@ -31,12 +32,15 @@ struct RunRequest {
   std::vector<std::string> probes;  // in addition to those of the game day
   std::string image;                // of the workload; empty: the default
   RunTarget target;
+  // Set if the cluster was made for this run (tools/chaos/install/). The run records it for shrink.
+  json::Value installation;
   // For a replay. The run injects nothing into another cluster, or if a workload has fewer pods.
   std::string expected_cluster;
   std::map<std::string, uint64_t> expected_pods;
   bool explores = false;  // draws its steps; the preset or game day only contributes to them
   bool force = false;
   bool stop_on_violation = false;
+  std::string stop_on_property;  // the run also ends when the property with this ID is violated
 };
 
 // Returns the plan before it is fitted to a cluster. bad_request or invalid: the request is wrong.

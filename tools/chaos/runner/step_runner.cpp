@@ -43,7 +43,7 @@ Result<std::vector<FaultTarget>> StepRunner::find_targets(const PlannedStep& pla
 Status StepRunner::inject_step(const PlannedStep& planned) {
   SHOAL_ASSIGN(const auto targets, find_targets(planned));
   SHOAL_TRY(check_damage(targets, cluster, plan.day.limits, force));
-  record_step(*planned.step, targets, control.now(), carried_out);
+  record_step(*planned.step, targets, cluster, control.now(), carried_out);
   return injector.inject(targets);
 }
 
@@ -82,7 +82,7 @@ std::vector<std::string> StepRunner::run() {
         control.now() >= ends)
       break;
     if (planned->step->faults.empty()) {
-      record_step(*planned->step, {}, control.now() - pause, carried_out);
+      record_step(*planned->step, {}, cluster, control.now() - pause, carried_out);
       continue;
     }
     if (workload.missing_pods() > 0) await_recovery();
@@ -118,7 +118,7 @@ Result<GameStep> StepRunner::draw_step(Explorer& explorer, uint64_t choice) {
   GameStep step = explorer.draw(cluster, choice, [&](const auto& targets) -> Status {
     SHOAL_TRY(check_damage(targets, cluster, plan.day.limits, force));
     const live::FaultSpec& added = targets.back().spec;
-    return added.type == power_off_type ? Status() : try_fault_on_node(connections, added);
+    return is_fault_object(added.type) ? try_fault_on_node(connections, added) : Status();
   });
   if (step.faults.empty()) return Status(Code::not_found, "none of its faults fits the cluster");
   return step;
@@ -127,7 +127,7 @@ Result<GameStep> StepRunner::draw_step(Explorer& explorer, uint64_t choice) {
 json::Value StepRunner::explore() {
   if (cluster.local && !plan.day.limits.keep_quorum)
     control.say("this is a local cluster, so a step may take all of its nodes out of service");
-  Explorer explorer(plan.day, plan.seed);
+  Explorer explorer(plan.day, plan.seed, plan.attacks_target);
   const Duration ends = control.now() + *plan.day.length;
   int failures = 0;
   for (size_t index = 0;; ++index) {

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "tools/chaos/runner/fault_api.hpp"
+#include "tools/chaos/runner/graceful_faults.hpp"
 #include "tools/chaos/workload/workload.hpp"
 #include "tools/machines/local/power.hpp"
 #include "tools/machines/local/record.hpp"
@@ -61,6 +62,7 @@ void remove_dead_run(Connections& connections, const ProgressCallback& say) {
   if (!RunLock::exists(connections)) return;
   const auto lock = RunLock::acquire(connections, lock_holder("stop"), say, {});
   if (lock.status().code() == Code::conflict) return say("the run is alive, and cleans up itself");
+  if (lock.ok()) end_abandoned_drains(connections, say);
   const auto removed = lock.ok() ? remove_workloads(connections) : lock.status();
   if (!removed.ok()) return say("cannot remove the run's workload: " + removed.status().message());
   for (const auto& name : *removed) say("removed the namespace " + name);

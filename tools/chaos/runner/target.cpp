@@ -228,8 +228,7 @@ Status resolve_target(const std::string& target, const std::string& namespace_,
         Code::bad_request,
         fmt::format("{} needs more than {} probes; choose a smaller target, or write a game day",
                     target, target_probes_max)};
-  request.target.has_steps = request.preset.empty() && request.game_day_file.empty();
-  if (request.target.has_steps) request.game_day = target_game_day(objects, target);
+  request.target.game_day = target_game_day(objects, target);
   return {};
 }
 

@@ -18,6 +18,7 @@ namespace {
 
 constexpr int draws_per_fault_max = 6;
 constexpr int given_steps_per_round = 3;
+constexpr size_t first_kills_max = 12;
 constexpr const char* kill_duration = "12s";  // more than the time in which its target must return
 constexpr const char* own_scope = R"(steps:
 - parallel:
@@ -25,10 +26,14 @@ constexpr const char* own_scope = R"(steps:
   - {fault: KillPod, workload: web, duration: 1s}
   - {fault: KillPod, workload: singleton, duration: 1s})";
 
-std::set<std::string> all_fault_types() {
-  std::set<std::string> names = {power_off_type};
-  for (const auto& type : live::fault_types()) names.emplace(type.name);
-  return names;
+bool selects_user_pods(const FaultTemplate& fault) {
+  return fault.select.has_pods() && !fault.select.own_pods;
+}
+
+json::Value with_pods_of(json::Value fault, const FaultTemplate& given) {
+  for (const char* key : {"workload", "pods", "pod", "namespace"})
+    if (const auto* value = given.written.find(key)) fault.set(key, *value);
+  return fault;
 }
 
 // Nodes are named by their roles, so that a step means the same after an election. The leader
@@ -73,6 +78,10 @@ std::string controller_of_actor(const std::string& path) {
 // Whether the node cannot accept `later` because of `earlier`.
 bool blocks_fault(const FaultTarget& earlier, const FaultTarget& later) {
   const live::FaultSpec &a = earlier.spec, &b = later.spec;
+  // A graceful fault removes pods, so other faults of these pods would miss them.
+  if (is_graceful(a.type) && (b.pod || is_graceful(b.type)) &&
+      (a.type == "RollingRestart" ? earlier.namespace_ == later.namespace_ : a.node == b.node))
+    return true;
   if (a.node != b.node || later.after < earlier.after ||
       later.after > earlier.after + Duration(a.duration.ns()))
     return false;
@@ -80,7 +89,7 @@ bool blocks_fault(const FaultTarget& earlier, const FaultTarget& later) {
       (a.type == "StopProcess" && a.process == "shoald"))
     return true;
   const auto *first = live::find_fault_type(a.type), *second = live::find_fault_type(b.type);
-  if (!second || first->family != second->family) return false;
+  if (!first || !second || first->family != second->family) return false;
   return first->family == live::FaultFamily::link || b.type == "PauseNode" ||
          live::fault_target(a) == live::fault_target(b);
 }
@@ -108,9 +117,10 @@ json::Value reached_of(const std::set<std::string>& all, const std::set<std::str
 
 }  // namespace
 
-Explorer::Explorer(const GameDay& day, uint64_t seed)
+Explorer::Explorer(const GameDay& day, uint64_t seed, bool attacks_target)
     : random_(seed),
       space_(*yaml::parse(search_space_texts().front())),
+      attacks_target_(attacks_target),
       scope_(parse_game_day(own_scope)->steps.front()) {
   for (const auto& step : day.steps) {
     json::Array faults;
@@ -118,7 +128,8 @@ Explorer::Explorer(const GameDay& day, uint64_t seed)
       faults.push_back(fault.written);
       scope_.faults.push_back(fault);
     }
-    if (faults.size() < parallel_faults_max) faults.push_back(json::Value::object());
+    if (!attacks_target && faults.size() < parallel_faults_max)
+      faults.push_back(json::Value::object());
     given_steps_.emplace_back(std::move(faults));
   }
 }
@@ -144,13 +155,40 @@ std::string Explorer::least_tried(const std::set<std::string>& names, const std:
 
 json::Array Explorer::next_pattern() {
   if (round_.empty()) {
-    round_ = json::list_at(space_, "patterns");
+    round_ = json::list_at(space_, attacks_target_ ? "targetPatterns" : "patterns");
     for (int i = 0; i < given_steps_per_round; ++i) round_.push_back(pick(given_steps_));
   }
-  std::swap(round_[random_.below(round_.size())], round_.back());
-  json::Array pattern = std::move(round_.back().elements());
-  round_.pop_back();
+  json::Array& from = opening_->empty() ? round_ : *opening_;
+  std::swap(from[random_.below(from.size())], from.back());
+  json::Array pattern = std::move(from.back().elements());
+  from.pop_back();
   return pattern;
+}
+
+// A node restarts a container at once only the first time, which is the case that failover
+// mechanisms miss. So each pod that may have a role of its own is killed before any other fault.
+json::Array Explorer::first_kills(const ClusterInventory& cluster) const {
+  json::Array patterns;
+  for (const FaultTemplate& given : scope_.faults) {
+    if (!selects_user_pods(given)) continue;
+    const auto kill = with_pods_of(json::Members{{"fault", "KillPod"}, {"after", "0s"}}, given);
+    for (const std::string& name : fixed_pod_names(given.select, cluster)) {
+      json::Array pattern(1, kill);
+      pattern.front().set("pod", name);
+      if (!std::ranges::count(patterns, json::Value(pattern))) patterns.emplace_back(pattern);
+    }
+  }
+  if (patterns.size() > first_kills_max) patterns.resize(first_kills_max);
+  return patterns;
+}
+
+// Graceful faults are only for the user's pods.
+std::set<std::string> Explorer::fault_type_names() const {
+  std::set<std::string> names = {power_off_type};
+  for (const auto& type : live::fault_types()) names.emplace(type.name);
+  if (std::ranges::any_of(scope_.faults, selects_user_pods))
+    for (const auto& type : graceful_types) names.emplace(type.name);
+  return names;
 }
 
 // Only a kill has an effect on an actor that gets no messages.
@@ -180,19 +218,19 @@ void Explorer::draw_actor(json::Value& fault, bool may_wait, const ClusterInvent
   if (waits) fault.set("moment", json::Members{{"handling", message}});
 }
 
-Status Explorer::draw_pod(json::Value& fault, const live::FaultType& type) {
+Status Explorer::draw_pod(json::Value& fault, const live::FaultType& type, bool of_user) {
   json::Array choices;
   for (const FaultTemplate& given : scope_.faults) {
-    if (given.select.pods.empty() || given.select.node_of_pods) continue;
+    if (!given.select.has_pods() || (of_user && given.select.own_pods)) continue;
+    if (given.select.node_of_pods && (type.required & live::fault_pod)) continue;
     if ((type.required & live::fault_volume) && given.spec.volume.empty()) continue;
-    json::Value choice = fault;
-    for (const char* key : {"workload", "pods", "namespace"})
-      if (const auto* value = given.written.find(key)) choice.set(key, *value);
+    json::Value choice = with_pods_of(fault, given);
     if (type.required & live::fault_volume) choice.set("volume", given.spec.volume);
     if ((type.optional & live::fault_container) && !given.spec.container.empty())
       choice.set("container", given.spec.container);
     choices.push_back(choice);
-    if (!(type.optional & live::fault_remote) || given.select.own_pods) continue;
+    if (!(type.optional & live::fault_remote) || given.select.own_pods || given.select.pods.empty())
+      continue;
     // The pod loses only the other members of its application.
     choice.set("remote", json::Members{{"pods", given.select.pods}});
     choices.push_back(choice);
@@ -202,13 +240,14 @@ Status Explorer::draw_pod(json::Value& fault, const live::FaultType& type) {
   return {};
 }
 
-void Explorer::draw_values(json::Value& fault, unsigned fields) {
+void Explorer::draw_values(json::Value& fault, unsigned fields, bool of_user) {
   const std::string type = json::text_at(fault, "fault");
-  if (happens_once(type) && !fault.find("duration") && !fault.find("moment"))
+  if (happens_once(type) && !is_graceful(type) && !fault.find("duration") && !fault.find("moment"))
     fault.set("duration", kill_duration);
   const json::Value& values = json::at(space_, "values");
   for (const std::string_view key : fault_keys(fields)) {
     const json::Value* offered = values.find(fmt::format("{}.{}", type, key));
+    if (!offered && of_user) offered = values.find(fmt::format("target.{}", key));
     if (!offered) offered = values.find(key);
     if (offered && !fault.find(key)) fault.set(key, pick(*offered));
   }
@@ -217,31 +256,36 @@ void Explorer::draw_values(json::Value& fault, unsigned fields) {
 
 Result<FaultTemplate> Explorer::complete(json::Value& fault, const std::string& focus,
                                          const ClusterInventory& cluster) {
+  const bool aimed = json::text_at(fault, "pods") == "target" && fault.erase("pods");
+  if (const auto types = json::texts_at(fault, {"fault"}); aimed && !types.empty())
+    fault.set("fault", least_tried({types.begin(), types.end()}));
   for (auto& field : fault.members()) field.value = pick(field.value);
   const bool open = !fault.find("fault");
   if (open)
-    fault.members().insert(fault.members().begin(), {"fault", least_tried(all_fault_types())});
-  const auto* known = live::find_fault_type(json::text_at(fault, "fault"));
-  const live::FaultType type = known ? *known : live::FaultType{};
+    fault.members().insert(fault.members().begin(), {"fault", least_tried(fault_type_names())});
+  const live::FaultType type = *find_step_type(json::text_at(fault, "fault"));
+  const bool of_user = aimed || is_graceful(type.name);
   const auto lacks = [&](auto... keys) { return (!fault.find(keys) && ...); };
   if ((type.required & live::fault_actor) && lacks("actor")) draw_actor(fault, open, cluster);
-  if ((type.required & live::fault_pod) && lacks("pods", "workload"))
-    SHOAL_TRY(draw_pod(fault, type));
+  if (((type.required & live::fault_pod) || of_user) && lacks("pods", "pod", "workload") &&
+      (!of_user || lacks("node", "hosts", "nodeLabels")))
+    SHOAL_TRY(draw_pod(fault, type, of_user));
   if (json::text_at(fault, "node") == "focus") fault.set("node", focus);
-  if (lacks("node", "hosts", "nodeLabels", "count", "pods", "workload")) {
+  if (lacks("node", "hosts", "nodeLabels", "count", "pods", "pod", "workload")) {
     const std::string controller = controller_of_actor(json::text_at(fault, "actor"));
     if (controller.empty())
       fault.set("node", pick(node_roles(cluster, json::text_at(fault, "kind"))));
     else
       fault.set("hosts", controller);
   }
-  draw_values(fault, type.required | (open ? type.optional & random_.next() : 0));
+  draw_values(fault, type.required | (open ? type.optional & random_.next() : 0), of_user);
   const std::string text = json::print(fault);
   return read_fault_template({text, fault});
 }
 
 GameStep Explorer::draw(const ClusterInventory& cluster, uint64_t choice, const Admit& admit) {
   for (const auto& actor : cluster.actors) kinds_.insert(actor.type);
+  if (!opening_) opening_ = first_kills(cluster);
   const std::string focus = pick(node_roles(cluster)).text();
   GameStep step;
   for (const json::Value& alternatives : next_pattern()) {
@@ -275,7 +319,7 @@ json::Value Explorer::coverage(const std::vector<FaultRecord>& faults) const {
     if (!why.empty() && !types.contains(type)) refusals.emplace_back(type + ": " + why);
   return json::Members{{"effectiveFaults", effective},
                        {"overlappingFaults", overlapping},
-                       {"faultTypes", reached_of(all_fault_types(), types)},
+                       {"faultTypes", reached_of(fault_type_names(), types)},
                        {"actorKinds", reached_of(kinds_, kinds)},
                        {"refusals", std::move(refusals)}};
 }

@@ -11,13 +11,66 @@
 namespace shoal::chaos {
 namespace {
 
+constexpr size_t other_pods_max = 4;
+
+json::Value with_pod(json::Value fault, const std::string& pod) {
+  for (const char* key : {"pods", "node", "nodeLabels", "hosts"}) fault.erase(key);
+  fault.set("pod", pod);
+  return fault;
+}
+
 json::Value with_names(json::Value fault, const live::FaultSpec& spec) {
-  if (spec.pod) return fault;  // another run has other pods
-  for (const char* key : {"hosts", "pods", "namespace", "workload"}) fault.erase(key);
+  // Another run has other pods. A drain needs the selector for the namespace of its pods.
+  if (spec.pod || spec.type == "DrainNode") return fault;
+  for (const char* key : {"hosts", "pods", "pod", "namespace", "workload"}) fault.erase(key);
   fault.set("node", spec.node);
   if (json::at(fault, "actor").is_array()) fault.set("actor", spec.actor);
   if (!spec.peers.empty()) fault.set("peers", json::Array(spec.peers.begin(), spec.peers.end()));
   return fault;
+}
+
+// Returns the fault as it repeats the hit, followed by its variants for the other pods.
+json::Array named_variants(const GameStep& step, size_t index,
+                           const std::vector<FaultTarget>& targets,
+                           const ClusterInventory& cluster) {
+  const FaultTemplate& fault = step.faults[index];
+  if (std::ranges::count(targets, index, &FaultTarget::fault) != 1)
+    return json::Array(1, fault.written);
+  const FaultTarget& target = *std::ranges::find(targets, index, &FaultTarget::fault);
+  TargetSelector siblings = fault.select;
+  if (!siblings.pods.empty()) siblings.pod.clear();
+  std::vector<std::string> names = fixed_pod_names(siblings, cluster);
+  const auto hit = std::ranges::find(names, target.pod);
+  if (hit == names.end()) return json::Array(1, with_names(fault.written, target.spec));
+  // Each variant shifts the pods of all faults alike, so different pods stay different.
+  std::ranges::rotate(names, hit);
+  if (names.size() > 1 + other_pods_max) {
+    std::ranges::sort(names.begin() + 1, names.end());  // roles begin at the lowest ordinals
+    names.resize(1 + other_pods_max);
+  }
+  json::Array variants;
+  for (const std::string& name : names) variants.push_back(with_pod(fault.written, name));
+  return variants;
+}
+
+// Takes this variant of each fault; the first one if the fault has fewer.
+Schedule named_schedule(std::span<const json::Value> steps, size_t variant) {
+  Schedule schedule;
+  for (size_t i = 0; i < steps.size(); ++i)
+    for (const auto& entry : json::list_at(steps[i], "byName"))
+      if (entry.is_array() && !entry.elements().empty())
+        schedule.push_back({i, entry.elements()[variant < entry.elements().size() ? variant : 0]});
+  return schedule;
+}
+
+Status cut_and_check(const json::Value& settings, Schedule& schedule) {
+  if (schedule.size() > replayed_faults_max)
+    schedule.erase(schedule.begin(), schedule.end() - replayed_faults_max);
+  if (count_faults(schedule) == 0)
+    return {Code::invalid, "it has no record of a fault before the violation"};
+  const auto day = parse_game_day(game_day_text(settings, schedule));
+  if (day.ok()) return {};
+  return {Code::invalid, "its steps are not a game day: " + day.status().message()};
 }
 
 // Prints YAML in one line, as the presets are written.
@@ -40,14 +93,13 @@ size_t count_faults(const Schedule& schedule) {
       schedule, [](const ReplayEntry& entry) { return entry.written.find("fault") != nullptr; });
 }
 
-void record_step(const GameStep& step, const std::vector<FaultTarget>& targets, Duration began,
-                 json::Array& steps) {
+void record_step(const GameStep& step, const std::vector<FaultTarget>& targets,
+                 const ClusterInventory& cluster, Duration began, json::Array& steps) {
   json::Array written, named;
   if (step.faults.empty()) written.emplace_back(json::Members{{"wait", duration_text(step.wait)}});
   for (const auto& fault : step.faults) written.push_back(fault.written);
   for (size_t i = 0; i < written.size(); ++i)
-    named.push_back(targets.size() == written.size() ? with_names(written[i], targets[i].spec)
-                                                     : written[i]);
+    named.emplace_back(step.faults.empty() ? written : named_variants(step, i, targets, cluster));
   if (steps.size() == recorded_steps_max) steps.erase(steps.begin());
   steps.emplace_back(json::Members{
       {"beganMillis", int64_t{began / 1ms}}, {"bySelector", written}, {"byName", named}});
@@ -69,21 +121,20 @@ json::Value replay_json(const GameDay& day, json::Array steps) {
 
 Result<Replay> read_replay(const Run& run, Duration until) {
   Replay replay{json::at(run.plan, {"replay", "settings"})};
-  const json::Array& steps = json::list_at(run.plan, {"replay", "steps"});
-  for (size_t i = 0; i < steps.size(); ++i) {
-    if (json::integer_at(steps[i], "beganMillis") > until / 1ms) break;
+  const json::Array& all = json::list_at(run.plan, {"replay", "steps"});
+  const std::span steps(all.begin(), std::ranges::find_if(all, [&](const json::Value& step) {
+                          return json::integer_at(step, "beganMillis") > until / 1ms;
+                        }));
+  for (size_t i = 0; i < steps.size(); ++i)
     for (const auto& entry : json::list_at(steps[i], "bySelector"))
       replay.by_selector.push_back({i, entry});
-    for (const auto& entry : json::list_at(steps[i], "byName"))
-      replay.by_name.push_back({i, entry});
-  }
-  for (Schedule* schedule : {&replay.by_selector, &replay.by_name}) {
-    if (schedule->size() > replayed_faults_max)
-      schedule->erase(schedule->begin(), schedule->end() - replayed_faults_max);
-    if (count_faults(*schedule) == 0)
-      return Status(Code::invalid, "it has no record of a fault before the violation");
-    if (const auto day = parse_game_day(game_day_text(replay.settings, *schedule)); !day.ok())
-      return Status(Code::invalid, "its steps are not a game day: " + day.status().message());
+  replay.by_name = named_schedule(steps, 0);
+  SHOAL_TRY(cut_and_check(replay.settings, replay.by_selector));
+  SHOAL_TRY(cut_and_check(replay.settings, replay.by_name));
+  for (size_t variant = 1; variant <= other_pods_max; ++variant) {
+    Schedule other = named_schedule(steps, variant);
+    SHOAL_TRY(cut_and_check(replay.settings, other));
+    if (other != replay.by_name) replay.on_other_pods.push_back(std::move(other));
   }
   return replay;
 }

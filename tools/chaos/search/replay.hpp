@@ -22,11 +22,15 @@ size_t count_faults(const Schedule& schedule);
 struct Replay {
   json::Value settings;  // a game day without steps
   Schedule by_selector;
-  Schedule by_name;  // the same faults, on the nodes and actors that they have hit
+  Schedule by_name;  // the same faults, on the nodes, actors and pods that they have hit
+  // A role such as the primary may have moved during the run, and begins elsewhere in a new
+  // installation. Each of these schedules is `by_name` with other pods of the same selectors. Empty
+  // if no pod has a fixed name, or a sibling.
+  std::vector<Schedule> on_other_pods;
 };
 
-void record_step(const GameStep& step, const std::vector<FaultTarget>& targets, Duration began,
-                 json::Array& steps);
+void record_step(const GameStep& step, const std::vector<FaultTarget>& targets,
+                 const ClusterInventory& cluster, Duration began, json::Array& steps);
 // Returns the field "replay" of Run::plan.
 json::Value replay_json(const GameDay& day, json::Array steps);
 

@@ -43,10 +43,33 @@ patterns:
 - - {fault: [CutLink, CutLink, PauseNode, PowerOff], workload: singleton, after: 2s, duration: 16s}
   - [{fault: [KillProcess, StopProcess, DriftClock, JumpClock], workload: singleton, after: [2500ms, 4s]}, {after: [8s, 17s]}]
 
-# The values of fields, as FIELD or as TYPE.FIELD. Optional fields are drawn only if the pattern leaves the type open.
+# With --target, these replace the patterns above. `pods: target` stands for pods of the target, or for a node that runs one.
+targetPatterns:
+- [{fault: [DeletePod, EvictPod], pods: target, after: 0s}]
+- [{fault: RollingRestart, pods: target, after: 0s}]
+- [{fault: DrainNode, pods: target, after: 0s}]
+- [&ofPod {fault: [KillPod, FreezePod, CutPodNetwork, DelayPodNetwork, FailDNS, StressCPU, StressMemory], pods: target}, *ofPod]
+- [*ofPod, *ofPod, {}]
+- [{fault: [SlowVolume, FillVolume, FailVolume], pods: target}, *ofPod]
+# A member is away for longer than a failover takes, and then comes back. Redis Sentinel and Patroni wait for 30 s by default.
+- [{fault: [FreezePod, CutPodNetwork], pods: target, after: 0s, duration: 45s}]
+- [{fault: [PowerOff, PauseNode, CutLink], pods: target, after: 0s, duration: [20s, 45s]}]
+# A second fault meets the failover.
+- - {fault: [FreezePod, CutPodNetwork], pods: target, after: 0s, duration: 15s}
+  - {fault: [KillPod, DeletePod, EvictPod], pods: target, after: [3s, 6s, 10s]}
+- [{fault: [PowerOff, CutLink], pods: target}, *ofPod]
+- [{fault: PowerOff, node: any, count: all, after: 0s, duration: 1s}]
+
+# The values of fields, as FIELD, TYPE.FIELD or target.FIELD. Optional fields are drawn only if the pattern leaves the type open.
 values:
   after: [0s, 0s, 100ms, 300ms, 600ms, 1s, 1500ms]
   duration: [1s, 2s, 2s, 3s, 4s]
+  target.duration: [2s, 5s, 10s]
+  # These three end as soon as the pods are replaced.
+  DeletePod.duration: [2m]
+  EvictPod.duration: [2m]
+  RollingRestart.duration: [5m]
+  DrainNode.duration: [10s, 20s]
   SpinActor.duration: [500ms, 1s]
   delay: [20ms, 100ms, 300ms, 1s]
   percent: [10, 30, 60]

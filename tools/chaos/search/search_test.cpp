@@ -24,6 +24,8 @@ ClusterInventory explored_cluster(bool local) {
     for (const char* namespace_ : {"own", "default"}) {
       cluster.pods.push_back({namespace_, "web-" + name, "uid", name});
       cluster.pods.back().labels["app"] = "web";
+      cluster.pods.back().controller = "StatefulSet";
+      cluster.pods.back().has_fixed_name = true;
     }
   }
   cluster.actors.push_back({"n3/only-here", "RareActor"});
@@ -72,6 +74,33 @@ TEST(ExplorerTest, RestartsAllNodesOnlyInALocalCluster) {
   }
 }
 
+TEST(ExplorerTest, AttacksATargetGracefullyAndForLong) {
+  const GameDay target = *parse_game_day(R"(steps:
+- {fault: KillPod, pods: app=web, duration: 30s}
+- {fault: SlowVolume, pods: app=web, volume: data, delay: 1s, duration: 5s})");
+  for (uint64_t seed = 0; seed < 10; ++seed) {
+    Explorer explorer(target, seed, true);
+    DrawnSteps steps = draw_steps(explorer, explored_cluster(true));
+    steps.resize(3 + 14);  // the first kills, and one round
+    std::set<std::string> killed_first, types;
+    for (const auto& step : std::span(steps).first(3))
+      if (step.size() == 1 && step[0].spec.type == "KillPod") killed_first.insert(step[0].pod);
+    EXPECT_EQ(killed_first.size(), 3u);
+    int faults = 0, of_pods = 0, lasting = 0;
+    for (const auto& step : steps)
+      for (const auto& fault : step) {
+        ++faults;
+        of_pods += fault.spec.pod && fault.spec.pod->namespace_ == "default";
+        lasting += Duration(fault.spec.duration.ns()) == 45s;
+        types.insert(fault.spec.type);
+      }
+    EXPECT_GT(3 * of_pods, 2 * faults);
+    EXPECT_GT(lasting, 0);
+    EXPECT_TRUE(types.contains("RollingRestart") && types.contains("DrainNode"));
+    EXPECT_TRUE(types.contains("DeletePod") || types.contains("EvictPod"));
+  }
+}
+
 // Step N begins after N seconds.
 Result<Replay> recorded_replay(Duration until) {
   const ChaosPlan plan{*parse_game_day(R"(
@@ -87,7 +116,7 @@ steps:
 - {fault: FailDisk, duration: 2s})")};
   json::Array steps;
   for (const auto& step : plan.day.steps)
-    record_step(step, *choose_targets(step, explored_cluster(true), 1),
+    record_step(step, *choose_targets(step, explored_cluster(true), 1), explored_cluster(true),
                 1s * (std::ssize(steps) + 1), steps);
   chaos::Run run;
   run.plan.set("replay", replay_json(plan.day, steps));
@@ -129,6 +158,29 @@ TEST(ShrinkTest, FindsARareViolationThatDependsOnTheNameOfANode) {
   const Shrunk shrunk = shrink(*recorded_replay(1min), trial, trial);
   EXPECT_EQ(shrunk.schedule.size(), 1u);
   EXPECT_TRUE(shrunk.violations == 1 || shrunk.violations == 2);
+}
+
+TEST(ShrinkTest, PinsThePodThatHasTheRoleInANewInstallation) {
+  const GameDay day = *parse_game_day(R"(steps:
+- parallel:
+  - {fault: KillActor, actor: raft, count: 2, duration: 9s}
+  - {fault: KillPod, pods: app=web, duration: 9s})");
+  const ClusterInventory cluster = explored_cluster(true);
+  json::Array steps;
+  record_step(day.steps[0], *choose_targets(day.steps[0], cluster, 1), cluster, 1s, steps);
+  chaos::Run run;
+  run.plan.set("replay", replay_json(day, steps));
+  for (const char* primary : {"pod: web-n1", "pod: web-n2", "pod: web-n3"}) {
+    int trials = 0;
+    const auto trial = [&](const Schedule& schedule) {
+      ++trials;
+      return violated_if(has_text(schedule, primary));
+    };
+    const Shrunk shrunk = shrink(*read_replay(run, 1min), trial, trial);
+    EXPECT_EQ(shrunk.schedule.size(), 1u);
+    EXPECT_EQ(shrunk.violations, measuring_trials);
+    EXPECT_LE(trials, 11);
+  }
 }
 
 TEST(ShrinkTest, UndoesAShorteningThatWasOnlyLucky) {

@@ -18,6 +18,22 @@ Schedule last_steps(Schedule schedule, size_t steps) {
   return schedule;
 }
 
+// Returns the forms of the last steps in the order in which they are tried. A pod is best chosen by
+// its name, because a selector may hit a follower as well as the primary. A node is best chosen by
+// its role. The best form gets a second chance.
+std::vector<Schedule> forms_of_last_steps(const Replay& replay, size_t steps) {
+  const Schedule by_selector = last_steps(replay.by_selector, steps);
+  const Schedule by_name = last_steps(replay.by_name, steps);
+  if (std::ranges::none_of(by_name, [](const auto& entry) { return entry.written.find("pod"); }))
+    return {by_selector, by_selector, by_name};
+  std::vector<Schedule> forms = {by_name};
+  for (const Schedule& other : replay.on_other_pods)
+    if (Schedule form = last_steps(other, steps); !std::ranges::count(forms, form))
+      forms.push_back(std::move(form));
+  forms.insert(forms.end(), {by_name, by_selector});
+  return forms;
+}
+
 // Returns false if the time cannot be shortened. The duration of a kill is only a limit.
 bool halve_time(json::Value& written, std::string_view key) {
   const auto time = api::Duration::parse(json::text_at(written, key));
@@ -38,13 +54,13 @@ class ShrinkSearch {
     for (int round = 1; round <= reproducing_rounds_max; ++round) {
       patience_ = round * trials_per_candidate;
       for (size_t steps = 1;; steps *= 2) {
-        const Schedule candidate = last_steps(replay.by_selector, steps);
-        if (adopt(candidate, 1)) {
-          if (round == 1 && violates(candidate)) violations_needed_ = 2;
+        const std::vector<Schedule> forms = forms_of_last_steps(replay, steps);
+        for (const Schedule& form : forms) {
+          if (!adopt(form, 1)) continue;
+          if (round == 1 && form.size() > 1 && violates(form)) violations_needed_ = 2;
           return true;
         }
-        if (adopt(candidate, 1) || adopt(last_steps(replay.by_name, steps), 1)) return true;
-        if (candidate.size() == replay.by_selector.size()) break;
+        if (last_steps(replay.by_selector, steps).size() == replay.by_selector.size()) break;
       }
     }
     return false;

@@ -28,7 +28,7 @@ constexpr FaultFamilyRow fault_family_rows[] = {
     {"Actor", "actors"}, {"Messages", "actors"}, {"CrashProcess", "actors"},
     {"Link", "network"}, {"Disk", "disk"},       {"Clock", "clock"},
     {"Pod", "pods"},     {"Stress", "pods"},     {"DNS", "pods"},
-    {"Volume", "pods"}};
+    {"Volume", "pods"},  {"Drain", "pods"},      {"RollingRestart", "pods"}};
 
 bool isolates(const FaultRecord& fault, const Run& run) {
   if (fault.type != "CutLink" || fault.partial) return false;

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "schema/base/result.hpp"
+#include "tools/chaos/install/fresh_cluster.hpp"
 #include "tools/chaos/runner/background_run.hpp"
 #include "tools/chaos/verdict/report.hpp"
 #include "tools/cli/arguments.hpp"
@@ -14,18 +15,24 @@ namespace shoal::cli {
 inline constexpr int exit_inconclusive = 3;
 
 Result<int> run_chaos_run(const Arguments& arguments);  // also `explore`
+Result<int> run_chaos_test(const Arguments& arguments);
 Result<int> run_chaos_shrink(const Arguments& arguments);
 Result<int> run_chaos_stop(const Arguments& arguments);
 
 // Returns a request without a game day and a cluster.
 Result<chaos::RunRequest> read_run_options(const Arguments& arguments);
+Status read_game_day_file(const std::string& file, chaos::RunRequest& request);
 Status find_run_cluster(const Arguments& arguments, chaos::RunRequest& request);
 // Returns the given options that choose a cluster, each after a space.
 std::string cluster_flags(const Arguments& arguments);
 // A cluster that does not answer is not the user's mistake, so it gives exit_inconclusive.
 Result<int> failed_before_run(const Status& status);
 
-// Finds out before the run that its results could not be saved. Creates nothing.
+// Carries out the run, prints its summary, and writes the files of --out and --junit.
+Result<int> run_and_report(const Arguments& arguments, chaos::RunRequest request);
+
+// These find out before the run that its results could not be saved. They create nothing.
+Status check_run_output(const Arguments& arguments);
 Status check_writable(const std::string& file);
 Status create_folder_of(const std::string& file);
 
@@ -51,7 +58,25 @@ enum class Progress { all_lines, status_line };
 // below the lines of progress. The first SIGINT, SIGTERM or SIGHUP interrupts the run, the second
 // hurries it, and the third ends the process.
 chaos::RunState follow_run(chaos::BackgroundRun& run, Progress progress = Progress::all_lines);
-bool was_signalled();  // during any call of follow_run()
+// From now on, the first two of these signals are only counted. follow_run() calls this too.
+void catch_signals();
+bool was_signalled();
+
+// Overwrites the fields for which there is an option, and sets the folder to the current one.
+Status read_installation(const Arguments& arguments, chaos::Installation& installation);
+
+// Makes one fresh cluster after another, each with the same application.
+struct FreshInstaller {
+  chaos::Installation installation;
+  json::Array objects;
+  std::string name;  // of each cluster
+
+  // Reads the manifests, and calls catch_signals(). The process must not have threads yet.
+  static Result<FreshInstaller> prepare(chaos::Installation installation);
+  // Also makes `request` refer to the new cluster.
+  Result<std::unique_ptr<chaos::FreshCluster>> start(chaos::RunRequest& request,
+                                                     Progress progress) const;
+};
 
 // For example "[####------] 0:48/2:00 injecting | leader n2 | 9 faults | ...". Pure.
 std::string run_status_line(const chaos::RunState& state);

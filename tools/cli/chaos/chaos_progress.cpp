@@ -18,33 +18,17 @@ constexpr Duration progress_gap = 100ms;
 constexpr int64_t progress_bar_cells = 10;
 constexpr int signals_until_exit = 3;
 
-// Counts the signals that ask the process to end, while it exists.
-class CountedSignals {
- public:
-  CountedSignals() {
-    signal(SIGPIPE, SIG_IGN);  // a closed pipe must not keep the run from ending its faults
-    handle_with([](int number) {
-      last_ = number;
-      if (++count_ >= signals_until_exit) _exit(128 + number);
-    });
-  }
-  ~CountedSignals() { handle_with(SIG_DFL); }
+std::atomic<int> signal_count = 0, last_signal = 0;
 
-  static int count() { return count_; }
-  std::string reason() const {
-    return last_ == SIGINT ? "the user pressed Ctrl-C"
-                           : fmt::format("it received SIG{}", sigabbrev_np(last_));
-  }
+void count_signal(int number) {
+  last_signal = number;
+  if (++signal_count >= signals_until_exit) _exit(128 + number);
+}
 
- private:
-  // nohup ignores SIGHUP on purpose. A shell ignores SIGINT for any command in the background.
-  static void handle_with(void (*handler)(int)) {
-    for (const int number : {SIGINT, SIGTERM, SIGHUP})
-      if (signal(number, handler) == SIG_IGN && number == SIGHUP) signal(number, SIG_IGN);
-  }
-
-  static inline std::atomic<int> count_ = 0, last_ = 0;
-};
+std::string signal_reason() {
+  return last_signal == SIGINT ? "the user pressed Ctrl-C"
+                               : fmt::format("it received SIG{}", sigabbrev_np(last_signal));
+}
 
 std::string minutes_and_seconds(Duration duration) {
   return fmt::format("{}:{:02}", duration / 1min, duration / 1s % 60);
@@ -84,15 +68,22 @@ std::string run_status_line(const chaos::RunState& state) {
                      state.violations, state.failed_requests, state.requests);
 }
 
+// nohup ignores SIGHUP on purpose. A shell ignores SIGINT for any command in the background.
+void catch_signals() {
+  signal(SIGPIPE, SIG_IGN);  // a closed pipe must not keep the run from ending its faults
+  for (const int number : {SIGINT, SIGTERM, SIGHUP})
+    if (signal(number, count_signal) == SIG_IGN && number == SIGHUP) signal(number, SIG_IGN);
+}
+
 bool was_signalled() {
-  return CountedSignals::count() > 0;
+  return signal_count > 0;
 }
 
 chaos::RunState follow_run(chaos::BackgroundRun& run, Progress progress) {
-  const CountedSignals signals;
+  catch_signals();
   for (uint64_t shown = 0;; std::this_thread::sleep_for(progress_gap)) {
-    if (signals.count() >= 1) run.interrupt(signals.reason());
-    if (signals.count() >= 2) run.hurry();
+    if (signal_count >= 1) run.interrupt(signal_reason());
+    if (signal_count >= 2) run.hurry();
     chaos::RunState state = run.state();
     show_progress(state, progress == Progress::all_lines ? shown : state.lines_total);
     shown = state.lines_total;

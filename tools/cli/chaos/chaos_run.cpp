@@ -35,13 +35,7 @@ Status read_game_day(const Arguments& arguments, chaos::RunRequest& request) {
   if (words.size() + arguments.has("preset") != 2 || (words.size() == 1 && request.preset.empty()))
     return {Code::bad_request,
             "name a --target, a preset, such as --preset all, or one game day file"};
-  if (words.size() == 1) return {};
-  request.game_day_file = words[1];
-  const std::string path = words[1] == "-" ? "/dev/stdin" : words[1];
-  if (access(path.c_str(), R_OK) != 0 || std::filesystem::is_directory(path))
-    return {Code::not_found, "cannot read the game day " + words[1]};
-  request.game_day = read_file(path, chaos::game_day_bytes_max + 1);
-  return {};
+  return words.size() == 1 ? Status() : read_game_day_file(words[1], request);
 }
 
 bool names_cluster(const Arguments& arguments) {
@@ -61,6 +55,10 @@ Status print_plan(const Arguments& arguments, chaos::RunRequest request, chaos::
   }
   print(arguments.json() ? json::print(chaos::plan_json(plan)) + "\n" : chaos::plan_text(plan));
   return {};
+}
+
+std::string output_folder(const Arguments& arguments) {
+  return arguments.has("out") ? arguments.get("out") : ".";
 }
 
 struct RunOutput {
@@ -103,10 +101,21 @@ Result<chaos::RunRequest> read_run_options(const Arguments& arguments) {
     request.seed = seed;
   }
   request.probes = arguments.all("probe");
-  request.image = arguments.get("image");
+  const auto images = arguments.has("image") ? arguments.all("image") : std::vector{std::string()};
+  if (images.size() > 1) return Status(Code::bad_request, "the workload has only one --image");
+  request.image = images.front();
   request.force = arguments.has("force");
   request.stop_on_violation = arguments.has("stop-on-violation");
   return request;
+}
+
+Status read_game_day_file(const std::string& file, chaos::RunRequest& request) {
+  request.game_day_file = file;
+  const std::string path = file == "-" ? "/dev/stdin" : file;
+  if (access(path.c_str(), R_OK) != 0 || std::filesystem::is_directory(path))
+    return {Code::not_found, "cannot read the game day " + file};
+  request.game_day = read_file(path, chaos::game_day_bytes_max + 1);
+  return {};
 }
 
 Status find_run_cluster(const Arguments& arguments, chaos::RunRequest& request) {
@@ -141,6 +150,12 @@ Status check_writable(const std::string& file) {
   return {Code::invalid, fmt::format("cannot write the file '{}'", file)};
 }
 
+Status check_run_output(const Arguments& arguments) {
+  if (output_folder(arguments).empty()) return {Code::bad_request, "--out is empty"};
+  SHOAL_TRY(check_writable(output_folder(arguments) + "/run.json"));
+  return arguments.has("junit") ? check_writable(arguments.get("junit")) : Status();
+}
+
 Status create_folder_of(const std::string& file) {
   std::error_code error;
   std::filesystem::create_directories(std::filesystem::absolute(file, error).parent_path(), error);
@@ -168,12 +183,16 @@ Result<int> run_chaos_run(const Arguments& arguments) {
     const Status printed = print_plan(arguments, std::move(request), std::move(plan));
     return printed.ok() ? Result<int>(0) : failed_before_run(printed);
   }
-  RunOutput output{arguments.has("out") ? arguments.get("out") : ".", arguments.get("junit")};
-  if (output.folder.empty()) return Status(Code::bad_request, "--out is empty");
-  SHOAL_TRY(check_writable(output.folder + "/run.json"));
-  if (arguments.has("junit")) SHOAL_TRY(check_writable(output.junit));
+  SHOAL_TRY(check_run_output(arguments));
   if (const Status found = find_run_cluster(arguments, request); !found.ok())
     return failed_before_run(found);
+  return run_and_report(arguments, std::move(request));
+}
+
+Result<int> run_and_report(const Arguments& arguments, chaos::RunRequest request) {
+  RunOutput output{output_folder(arguments), arguments.get("junit")};
+  if (request.installation.is_object() && output.junit.empty())
+    output.junit = output.folder + "/junit.xml";
   SHOAL_ASSIGN(const auto run, chaos::BackgroundRun::start(
                                    std::move(request), [&](const auto& record, const auto& report) {
                                      take_judgement(record, report, arguments.json(), output);
@@ -182,7 +201,8 @@ Result<int> run_chaos_run(const Arguments& arguments) {
     return failed_before_run(failure);
   print_styled(output.summary);
   if (output.saved.ok()) {
-    say(fmt::format("wrote {0}/report.html and {0}/run.json", output.folder));
+    say(fmt::format("wrote {1}{0}/report.html and {0}/run.json", output.folder,
+                    output.junit.empty() ? "" : output.junit + ", "));
     if (output.code == 1)
       say(fmt::format("`shoal chaos shrink {}/run.json{}` finds the faults that matter",
                       output.folder, cluster_flags(arguments)));

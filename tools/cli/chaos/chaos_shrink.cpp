@@ -1,6 +1,7 @@
 // `shoal chaos shrink` runs smaller and smaller parts of a saved run.
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -13,6 +14,7 @@
 #include "tools/chaos/verdict/wording.hpp"
 #include "tools/cli/chaos/chaos_commands.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/machines/remote/ssh.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -52,11 +54,18 @@ FirstViolation first_violation(const chaos::Run& run) {
   return first;
 }
 
+Status resolve_recorded_target(chaos::RunRequest& request) {
+  const chaos::RunTarget recorded = request.target;
+  if (recorded.name.empty()) return {};
+  return chaos::resolve_target(recorded.name, recorded.namespace_, request);
+}
+
 // Each trial is a run of its own, with a new workload.
 struct ShrinkTrials {
   chaos::RunRequest request;
   json::Value settings;
   std::string property;
+  std::optional<FreshInstaller> installer;  // if set, each trial has a cluster of its own
   int count = 0;
   bool reproduced = false;
   Status ended = {};  // why no more trials are possible
@@ -72,8 +81,8 @@ struct ShrinkTrials {
       reproduced |= violated.ok() && *violated;
       if (violated.ok())
         return *violated ? chaos::TrialResult::violated : chaos::TrialResult::not_violated;
-      // A step may depend on one that was removed.
-      if (searches && reproduced && violated.status().code() == Code::invalid)
+      // A step may depend on one that was removed, or on the history of the first installation.
+      if (searches && (reproduced || installer) && violated.status().code() == Code::invalid)
         return chaos::TrialResult::not_violated;
       if (attempt == unjudged_trials_max) ended = violated.status();
     }
@@ -81,6 +90,18 @@ struct ShrinkTrials {
   }
 
   Result<bool> run_once() {
+    const auto violated = installer ? run_in_fresh_cluster() : run_game_day();
+    if (was_signalled()) ended = {Code::unavailable, "it was interrupted"};
+    return violated;
+  }
+
+  Result<bool> run_in_fresh_cluster() {
+    SHOAL_ASSIGN(const auto cluster, installer->start(request, Progress::status_line));
+    SHOAL_TRY(resolve_recorded_target(request));
+    return run_game_day();
+  }
+
+  Result<bool> run_game_day() {
     Result<bool> violated = false;
     bool interrupted = false;
     const auto on_judged = [&](const chaos::Run& run, const chaos::Report& report) {
@@ -88,6 +109,8 @@ struct ShrinkTrials {
       const auto verdict = std::ranges::find(report.verdicts, property, &chaos::Verdict::id);
       if (verdict != report.verdicts.end() && verdict->outcome == chaos::Outcome::violated)
         violated = true;
+      else if (installer && report.result == chaos::RunResult::violated)
+        violated = false;  // another property was violated first, which would happen again
       else if (verdict != report.verdicts.end() && verdict->outcome == chaos::Outcome::inconclusive)
         violated = Status(Code::unavailable, "inconclusive: " + verdict->detail);
       else if (run.end != chaos::RunEnd::completed)
@@ -95,7 +118,7 @@ struct ShrinkTrials {
     };
     SHOAL_ASSIGN(const auto trial, chaos::BackgroundRun::start(request, on_judged));
     const Status failure = follow_run(*trial, Progress::status_line).failure;
-    if (interrupted || was_signalled()) ended = {Code::unavailable, "it was interrupted"};
+    if (interrupted) ended = {Code::unavailable, "it was interrupted"};
     SHOAL_TRY(failure);
     return violated;
   }
@@ -109,11 +132,27 @@ std::string shrunk_header(const chaos::Shrunk& shrunk, const FirstViolation& vio
          (shrunk.complete ? "" : "# The search ended early, so a smaller game day may exist.\n");
 }
 
-std::string options_to_repeat(const chaos::RunRequest& request) {
-  std::string text = request.force ? " --force" : "";
-  if (!request.target.name.empty())
-    text += fmt::format(" --target {} -n {}", request.target.name, request.target.namespace_);
-  return request.image.empty() ? text : text + " --image " + request.image;
+std::string command_to_repeat(const ShrinkTrials& trials, const std::string& path) {
+  const chaos::RunRequest& request = trials.request;
+  std::string text = fmt::format("shoal chaos {} {}", trials.installer ? "test" : "run", path);
+  const auto add = [&](const char* option, const std::string& value) {
+    const bool plain = value.find_first_of(" \t\n'\"$&;|<>()*?`\\") == std::string::npos;
+    if (!value.empty())
+      text += fmt::format(" {} {}", option, plain ? value : remote::shell_quoted(value));
+  };
+  if (request.force) text += " --force";
+  add("--target", request.target.name);
+  add("--image", request.image);
+  if (!request.target.name.starts_with("namespace/")) add("-n", request.target.namespace_);
+  if (!trials.installer) return text;
+  const chaos::Installation &installation = trials.installer->installation, defaults;
+  for (const auto& manifests : installation.manifests) add("-f", manifests);
+  for (const auto& archive : installation.images) add("--image", archive);
+  add("--setup", installation.setup);
+  if (installation.nodes != defaults.nodes) add("--nodes", std::to_string(installation.nodes));
+  if (text.find(" -n ") == std::string::npos && installation.namespace_ != defaults.namespace_)
+    add("-n", installation.namespace_);
+  return text;
 }
 
 Result<int> report_shrunk(const chaos::Shrunk& shrunk, const ShrinkTrials& trials,
@@ -137,23 +176,59 @@ Result<int> report_shrunk(const chaos::Shrunk& shrunk, const ShrinkTrials& trial
   print(arguments.json() ? json::print(document) + "\n" : chaos::printable_text(text));
   SHOAL_TRY(create_folder_of(path));
   SHOAL_TRY(save_text(text, path));
-  say(fmt::format("wrote {0}; run it with `shoal chaos run {0}{1}`", path,
-                  cluster_flags(arguments) + options_to_repeat(trials.request)));
+  say(fmt::format("wrote {}; run it with `{}{}`", path, command_to_repeat(trials, path),
+                  cluster_flags(arguments)));
   return shrunk.violations > 0 ? 0 : exit_inconclusive;
 }
 
-Status prepare_trials(const Arguments& arguments, const chaos::Run& run,
-                      chaos::RunRequest& request) {
+Status prepare_shared_cluster(const Arguments& arguments, const chaos::Run& run,
+                              chaos::RunRequest& request) {
+  for (const char* option : {"nodes", "timeout", "namespace"})
+    if (arguments.has(option))
+      return {Code::bad_request, fmt::format("--{} needs -f or --setup", option)};
   SHOAL_TRY(find_run_cluster(arguments, request));
   if (cluster_flags(arguments).empty()) request.expected_cluster = run.cluster;
   for (const auto& [name, counts] : run.workloads)
     if (!counts.empty() && !request.force) request.expected_pods[name] = counts.back().wanted;
+  if (request.image.empty()) request.image = json::text_at(run.plan, {"replay", "image"});
+  if (!run.workloads.empty())
+    say("warning: the trials share your application, so each one inherits the data, the roles and "
+        "the backoff that the last one has left. With -f MANIFESTS, each gets a fresh "
+        "installation");
+  return resolve_recorded_target(request);
+}
+
+// The recorded paths and commands count from the folder of the run. If that does not exist, as
+// after a run on another machine, the current one stands in for it.
+Result<FreshInstaller> prepare_fresh_clusters(const Arguments& arguments,
+                                              chaos::Installation installation) {
+  if (const std::string flags = cluster_flags(arguments); !flags.empty())
+    return Status(Code::bad_request, "each trial gets a cluster of its own; remove" + flags);
+  if (!arguments.has("filename") && !arguments.has("image") && !arguments.has("setup") &&
+      chdir(installation.folder.c_str()) == 0)
+    say("installing the application from " + chaos::printable_text(installation.folder));
+  SHOAL_TRY(read_installation(arguments, installation));
+  return FreshInstaller::prepare(std::move(installation));
+}
+
+Status prepare_trials(const Arguments& arguments, const chaos::Run& run, ShrinkTrials& trials) {
   const json::Value& recorded = json::at(run.plan, "replay");
-  if (request.image.empty()) request.image = json::text_at(recorded, "image");
+  chaos::Installation installation = chaos::installation_from(json::at(recorded, "installation"));
+  const bool fresh = !installation.empty() || arguments.has("filename") || arguments.has("setup");
+  chaos::RunRequest& request = trials.request;
+  SHOAL_ASSIGN(request, read_run_options(fresh ? arguments.without("image") : arguments));
+  request.length.reset();
   request.game_day_file = "the steps of the run";
-  const std::string target = json::text_at(recorded, "target");
-  if (target.empty()) return {};
-  return chaos::resolve_target(target, json::text_at(recorded, "namespace"), request);
+  request.stop_on_property = trials.property;
+  request.target = {json::text_at(recorded, "target"), json::text_at(recorded, "namespace")};
+  if (!fresh) return prepare_shared_cluster(arguments, run, request);
+  if (installation.empty()) {
+    installation.nodes = std::ssize(run.nodes);
+    if (!request.target.namespace_.empty()) installation.namespace_ = request.target.namespace_;
+  }
+  request.force |= json::is_true_at(recorded, {"force"});
+  SHOAL_ASSIGN(trials.installer, prepare_fresh_clusters(arguments, std::move(installation)));
+  return {};
 }
 
 }  // namespace
@@ -165,10 +240,10 @@ Result<int> run_chaos_shrink(const Arguments& arguments) {
   if (std::error_code ignored; is_directory(source, ignored)) source /= "run.json";
   const std::filesystem::path folder =
       arguments.has("out") ? arguments.get("out") : source.parent_path().string();
-  const std::string path = folder / "shrunk.yaml";
+  const std::string path = absolute(folder / "shrunk.yaml").lexically_normal();
   SHOAL_TRY(check_writable(path));
-  SHOAL_ASSIGN(chaos::RunRequest request, read_run_options(arguments));
-  const Duration length = std::exchange(request.length, {}).value_or(shrink_length);
+  SHOAL_ASSIGN(const auto options, read_run_options(arguments.without("image")));
+  const Duration length = options.length.value_or(shrink_length);
   if (length < 1s || length > chaos::run_length_max)
     return Status(Code::bad_request, "--for must be between 1s and 24h");
 
@@ -179,13 +254,13 @@ Result<int> run_chaos_shrink(const Arguments& arguments) {
   if (!replay.ok())
     return Status(Code::invalid,
                   fmt::format("cannot shrink {}: {}", source.string(), replay.status().message()));
-  if (const Status found = prepare_trials(arguments, run, request); !found.ok())
+  ShrinkTrials trials{{}, replay->settings, violation.id};
+  if (const Status found = prepare_trials(arguments, run, trials); !found.ok())
     return failed_before_run(found);
 
   say(fmt::format("searching for up to {} for the faults that violate \"{}\", among {}",
                   chaos::duration_text(length), chaos::printable_text(violation.title),
                   count_faults(replay->by_selector)));
-  ShrinkTrials trials{std::move(request), replay->settings, violation.id};
   const MonoTime limit = chaos::runner_now() + length;
   const auto measure = [&](const chaos::Schedule& schedule) { return trials.run(schedule, false); };
   const auto search = [&](const chaos::Schedule& schedule) {
