@@ -4,6 +4,7 @@
 #include "schema/base/check.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/store/binary.hpp"
+#include "storage/store/late_writes.hpp"
 #include "storage/store/machine.hpp"
 #include "storage/store/object_body.hpp"
 
@@ -110,7 +111,13 @@ void Store::Machine::commit(const log::Transaction& transaction, StagedTransacti
 Outcome Store::Machine::attempt(const log::Transaction& transaction, Applied& applied) {
   StagedTransaction staged(state, applied.term);
   auto outcome = staged.check(transaction);
-  if (outcome.committed()) commit(transaction, staged, outcome, applied);
+  if (!outcome.committed()) return outcome;
+  if (is_late(transaction, state.records, applied.term)) {
+    const auto* count = find_record(state.records, record_key::counter, late_commits_counter);
+    staged.put_record(join(record_key::counter, late_commits_counter),
+                      count ? count->number + 1 : 1);
+  }
+  commit(transaction, staged, outcome, applied);
   return outcome;
 }
 

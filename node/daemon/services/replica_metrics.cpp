@@ -5,6 +5,7 @@
 
 #include "actors/cluster/rules/member.hpp"
 #include "node/daemon/services/node_metrics.hpp"
+#include "storage/store/late_writes.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -49,6 +50,11 @@ void measure_content(metrics::Registry& registry, node::State& state) {
                       number([](node::State& s) { return s.state_bytes(); }));
   registry.gauge_read("shoal_log_size_bytes", "Size of the log, in bytes",
                       number([](node::State& s) { return s.log_bytes(); }));
+  registry.gauge_read("shoal_late_commits",
+                      "Transactions of a deposed controller that took effect; must be 0",
+                      number([](node::State& s) {
+                        return s.store().snapshot().counter(store::late_commits_counter);
+                      }));
 }
 
 void measure_members(metrics::Registry& registry, node::State& state) {
