@@ -134,6 +134,11 @@ std::string selector_query(const json::Value& selector) {
   return all.to_string();
 }
 
+bool matches_labels(const std::string& selector, const json::Value& object) {
+  const auto parsed = schema::LabelSelector::parse(selector);
+  return parsed.ok() && parsed->matches(labels_in(object));
+}
+
 Result<std::vector<InventoryNode>> fetch_members(Connections& connections, std::stop_token stop) {
   const Request request{"GET", "/apis/shoal.dev/v1alpha1/peers", "", "", members_timeout, stop};
   SHOAL_ASSIGN(const auto items, items_of(connections.send_any(request)));

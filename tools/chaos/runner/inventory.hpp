@@ -20,6 +20,7 @@ Status update_inventory(std::span<const GameStep> steps, Connections& connection
 
 // Converts a LabelSelector to the syntax of a query.
 std::string selector_query(const json::Value& selector);
+bool matches_labels(const std::string& selector, const json::Value& object);
 Result<json::Array> list_items(Connections& connections, const std::string& target);
 
 // Returns what is wrong, such as "n2 is stalled", or an empty text.

@@ -61,7 +61,7 @@ Result<ChaosPlan> requested_plan(const RunRequest& request) {
                                 text, duration_text(day->limits.recovery)));
   day->limits.stop_on_violation |= request.stop_on_violation;
   const uint64_t seed = request.seed.value_or(day->seed.value_or(entropy() % random_seed_bound));
-  return ChaosPlan{std::move(*day), seed, {}, request.explores};
+  return ChaosPlan{std::move(*day), seed, request.target.left_out, request.explores};
 }
 
 }  // namespace shoal::chaos

@@ -15,7 +15,8 @@ struct RunTarget {
   std::string name;  // KIND/NAME
   std::string namespace_;
   std::vector<std::string> probes;
-  bool has_steps = false;  // the game day is derived too
+  std::vector<std::string> left_out;  // its parts that are not tested, each with the reason
+  bool has_steps = false;             // the game day is derived too
 };
 
 struct RunRequest {

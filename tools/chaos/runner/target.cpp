@@ -10,40 +10,31 @@
 #include "schema/base/text.hpp"
 #include "tools/chaos/runner/inventory.hpp"
 #include "tools/chaos/workload/observer.hpp"
-#include "tools/chaos/workload/probe.hpp"
+#include "tools/chaos/workload/probes.hpp"
 #include "tools/client/kubeconfig.hpp"
 
 namespace shoal::chaos {
 namespace {
 
-constexpr size_t target_workloads_max = 32, target_probes_max = 16;
+constexpr size_t target_workloads_max = 32;
 // The user has promised no availability, so a derived probe only has to recover. After repeated
 // kills, a node delays the restart of a container by up to five minutes.
 constexpr const char* derived_condition = " gap<6m";
 
-struct TargetKind {
-  std::string_view name, short_name;
-};
-constexpr TargetKind target_kinds[] = {
-    {"deployment", "deploy"}, {"statefulset", "sts"}, {"daemonset", "ds"}};
+// The ports of databases and brokers, some of which log a request in HTTP as an attack.
+constexpr int64_t ports_without_http[] = {22,   25,   53,   1433, 1883, 2181,  3306,  4222,
+                                          5432, 5672, 6379, 9042, 9092, 11211, 26379, 27017};
 
-bool is_kind(const std::string& word, TargetKind kind) {
-  return word == kind.name || word == kind.short_name || word == fmt::format("{}s", kind.name);
+// A Service may select only some pods of a workload, such as the primary of a database.
+bool selects_workload(const json::Value& service, const TargetWorkload& workload) {
+  const std::string selector = labels_query(json::at(service, {"spec", "selector"}));
+  return !selector.empty() &&
+         std::ranges::any_of(workload.pods, std::bind_front(matches_labels, selector));
 }
 
-bool selects_workload(const json::Value& service, const json::Value& workload) {
-  const json::Value& selector = json::at(service, {"spec", "selector"});
-  const json::Value& labels = json::at(workload, {"spec", "template", "metadata", "labels"});
-  return selector.is_object() && !selector.members().empty() &&
-         std::ranges::all_of(selector.members(), [&](const auto& label) {
-           return json::at(labels, label.key) == label.value;
-         });
-}
-
-// Returns the path at which the node checks this port of the pods with HTTP, or an empty string.
-std::string health_path(const json::Value& workload, const json::Value& port) {
-  for (const auto& container :
-       json::list_at(workload, {"spec", "template", "spec", "containers"})) {
+// Returns the path at which the node checks this port of the pod with HTTP, or an empty string.
+std::string health_path(const json::Value& pod, const json::Value& port) {
+  for (const auto& container : json::list_at(pod, {"spec", "containers"})) {
     const auto number_of = [&](const json::Value& reference) {
       for (const auto& named : json::list_at(container, "ports"))
         if (json::at(named, "name") == reference) return json::at(named, "containerPort");
@@ -58,26 +49,55 @@ std::string health_path(const json::Value& workload, const json::Value& port) {
   return "";
 }
 
-// Some databases log a request in HTTP as an attack, so other ports never get one.
 bool may_speak_http(const json::Value& port) {
   const std::string name = json::text_at(port, "appProtocol", json::text_at(port, "name"));
   const int64_t number = json::integer_at(port, "port");
+  const auto is_known = [&](int64_t other) {
+    return other == number || other == json::integer_at(port, "targetPort");
+  };
   return name.starts_with("http") || name == "web" || number == 80 || number == 3000 ||
-         number / 100 == 80;
+         number / 100 == 80 || (name.empty() && std::ranges::none_of(ports_without_http, is_known));
 }
 
-void add_service_urls(const json::Value& service, const json::Value& workload,
-                      const std::string& namespace_, const AnswersHttp& answers,
+// Returns the paths that Ingresses and HTTPRoutes lead to this port of a Service.
+std::set<std::string> routed_paths(const TargetObjects& objects, const std::string& service,
+                                   const json::Value& port) {
+  std::set<std::string> paths;
+  for (const auto& ingress : objects.ingresses)
+    for (const auto& rule : json::list_at(ingress, {"spec", "rules"}))
+      for (const auto& path : json::list_at(rule, {"http", "paths"}))
+        if (const json::Value& to = json::at(path, {"backend", "service"});
+            json::text_at(to, "name") == service &&
+            (json::at(to, {"port", "number"}) == json::at(port, "port") ||
+             json::text_at(to, {"port", "name"}) == json::text_at(port, "name", "-")))
+          paths.insert(json::text_at(path, "path", "/"));
+  for (const auto& route : objects.routes)
+    for (const auto& rule : json::list_at(route, {"spec", "rules"}))
+      for (const auto& to : json::list_at(rule, "backendRefs"))
+        if (json::text_at(to, "name") == service && json::at(to, "port") == json::at(port, "port"))
+          for (const auto& match : json::list_at(rule, "matches"))
+            paths.insert(json::text_at(json::at(match, "path"), "value", "/"));
+  return paths;
+}
+
+// A readiness path often works while the application does not, so the paths for users come first.
+void add_service_urls(const json::Value& service, const json::Value& pod,
+                      const TargetObjects& objects, const AnswersHttp& answers,
                       std::vector<std::string>& urls) {
   const std::string name = json::text_at(service, {"metadata", "name"});
   for (const auto& port : json::list_at(service, {"spec", "ports"})) {
     if (json::text_at(port, "protocol", "TCP") != "TCP") continue;
     const int64_t number = json::integer_at(port, "port");
-    std::string path = health_path(workload, json::at(port, "targetPort"));
-    if (path.empty() ? may_speak_http(port) && answers(name, number) : path[0] != '/')
-      path.insert(0, "/");
-    urls.push_back(fmt::format("{}://{}.{}:{}{}", path.empty() ? "tcp" : "http", name, namespace_,
-                               number, path));
+    const std::string health = health_path(pod, json::at(port, "targetPort"));
+    auto paths = routed_paths(objects, name, port);
+    if (may_speak_http(port) || !health.empty()) paths.insert("/");
+    std::erase_if(paths, [&](const std::string& path) { return !answers(name, number, path); });
+    // If the root fails, the report says so.
+    if (!health.empty() && paths.empty()) paths.insert("/");
+    const std::string host = fmt::format("{}.{}:{}", name, objects.namespace_, number);
+    for (const std::string& path : paths) urls.push_back("http://" + host + path);
+    if (!health.empty()) urls.push_back("http://" + host + (health[0] == '/' ? "" : "/") + health);
+    if (paths.empty()) urls.push_back("tcp://" + host);
   }
 }
 
@@ -104,7 +124,7 @@ void add_ingress_urls(const json::Value& ingress, const std::set<std::string>& s
 }
 
 // Returns the fields of each fault, without the selector of the pods.
-std::vector<std::string> faults_for_workload(const json::Value& workload,
+std::vector<std::string> faults_for_workload(const TargetWorkload& workload,
                                              const TargetObjects& objects) {
   std::vector<std::string> faults = {"KillPod, duration: 30s", "FreezePod, duration: 5s"};
   // A cut proves its effect by dropped packets, and only a cluster IP leads probes to every pod.
@@ -114,9 +134,7 @@ std::vector<std::string> faults_for_workload(const json::Value& workload,
       }))
     faults.push_back("CutPodNetwork, duration: 5s");
   std::vector<std::string> volumes;
-  for (const auto& claim : json::list_at(workload, {"spec", "volumeClaimTemplates"}))
-    volumes.push_back(json::text_at(claim, {"metadata", "name"}));
-  for (const auto& volume : json::list_at(workload, {"spec", "template", "spec", "volumes"}))
+  for (const auto& volume : json::list_at(workload.pods.front(), {"spec", "volumes"}))
     if (volume.find("persistentVolumeClaim")) volumes.push_back(json::text_at(volume, "name"));
   for (const std::string& volume : volumes)
     faults.push_back(fmt::format("SlowVolume, delay: 200ms, volume: '{}', duration: 5s", volume));
@@ -125,51 +143,29 @@ std::vector<std::string> faults_for_workload(const json::Value& workload,
   return faults;
 }
 
-// An empty name selects all workloads of the namespace that should have pods.
-Status fetch_workloads(Connections& connections, TargetKind kind, const std::string& name,
-                       TargetObjects& objects) {
-  SHOAL_ASSIGN(auto items, list_items(connections, apps_path(objects.namespace_,
-                                                             fmt::format("{}s", kind.name))));
-  for (json::Value& item : items) {
-    const std::string own_name = json::text_at(item, {"metadata", "name"});
-    const json::Value& status = json::at(item, "status");
-    const int64_t wanted = json::integer_at(status, "desiredNumberScheduled",
-                                            json::integer_at(item, {"spec", "replicas"}));
-    const int64_t ready =
-        json::integer_at(status, "numberReady", json::integer_at(status, "readyReplicas"));
-    if (wanted == 0 || (!name.empty() && name != own_name)) continue;
-    if (ready < wanted)
-      return {Code::conflict, fmt::format("{0}/{1} has {2} of {3} pods ready before any fault; "
-                                          "`shoal why {0}/{1} -n {4}` tells why",
-                                          kind.name, own_name, ready, wanted, objects.namespace_)};
-    objects.workloads.push_back(std::move(item));
-  }
-  return {};
-}
-
 Result<TargetObjects> fetch_target(Connections& connections, const std::string& target,
-                                   const std::string& namespace_, const std::string& otherwise) {
+                                   const std::string& namespace_, const std::string& otherwise,
+                                   std::vector<std::string>& left_out) {
   const auto parts = split_at(target, '/');
-  const std::string word = parts.size() == 2 && !parts[1].empty() ? to_lower(parts[0]) : "";
-  const bool whole = is_kind(word, {"namespace", "ns"});
-  if (!whole && std::ranges::none_of(target_kinds, std::bind_front(is_kind, word)))
-    return Status(
-        Code::bad_request,
-        "--target must be deployment/NAME, statefulset/NAME, daemonset/NAME or namespace/NAME");
-  const std::string name(parts[1]);
+  if (parts.size() != 2 || parts[0].empty() || parts[1].empty())
+    return Status(Code::bad_request,
+                  "--target must be KIND/NAME, such as deployment/web or namespace/shop");
+  const std::string word = to_lower(parts[0]), name(parts[1]);
+  const bool whole = word == "namespace" || word == "namespaces" || word == "ns";
   if (whole && !namespace_.empty() && namespace_ != name)
     return Status(Code::bad_request, "--target and --namespace name different namespaces");
   TargetObjects objects{http::percent_encode(whole                ? name
                                              : namespace_.empty() ? otherwise
                                                                   : namespace_,
                                              false)};
-  for (const TargetKind kind : target_kinds)
-    if (whole || is_kind(word, kind))
-      SHOAL_TRY(fetch_workloads(connections, kind, whole ? "" : name, objects));
-  if (objects.workloads.empty())
-    return Status(Code::not_found,
-                  fmt::format("the namespace {} has no {} with pods", objects.namespace_,
-                              whole ? "Deployment, StatefulSet or DaemonSet" : target));
+  const ReadObject read = [&](const std::string& path) -> Result<json::Value> {
+    const Reply reply = connections.send_any({.target = path, .timeout = 10s});
+    return reply.ok() ? json::parse(reply.body) : reply.error();
+  };
+  SHOAL_ASSIGN(TargetPods pods,
+               find_target_pods(read, objects.namespace_, whole ? "" : word, name));
+  objects.workloads = std::move(pods.workloads);
+  left_out = std::move(pods.left_out);
   if (objects.workloads.size() > target_workloads_max)
     return Status(Code::bad_request,
                   fmt::format("{} has more than {} workloads; choose one of them", target,
@@ -178,6 +174,12 @@ Result<TargetObjects> fetch_target(Connections& connections, const std::string& 
                list_items(connections, core_path(objects.namespace_, "services")));
   SHOAL_ASSIGN(objects.ingresses, list_items(connections, "/apis/networking.k8s.io/v1/namespaces/" +
                                                               objects.namespace_ + "/ingresses"));
+  auto routes = list_items(connections, "/apis/gateway.networking.k8s.io/v1/namespaces/" +
+                                            objects.namespace_ + "/httproutes");
+  if (routes.ok())
+    objects.routes = std::move(*routes);
+  else if (routes.status().code() != Code::not_found)
+    left_out.push_back("the paths of HTTPRoutes: " + routes.status().message());
   return objects;
 }
 
@@ -190,7 +192,7 @@ std::vector<std::string> target_probes(const TargetObjects& objects, const Answe
     for (const auto& workload : objects.workloads)
       if (selects_workload(service, workload) &&
           services.insert(json::text_at(service, {"metadata", "name"})).second)
-        add_service_urls(service, workload, objects.namespace_, answers, urls);
+        add_service_urls(service, workload.pods.front(), objects, answers, urls);
   for (const auto& ingress : objects.ingresses) add_ingress_urls(ingress, services, urls);
   for (const std::string& url : urls)
     if (seen.insert(url).second && parse_probe(url + derived_condition).ok())
@@ -202,9 +204,8 @@ std::string target_game_day(const TargetObjects& objects, const std::string& nam
   std::string text = fmt::format("name: '{}'\nsteps:\n", name);
   for (const auto& workload : objects.workloads)
     for (const std::string& fault : faults_for_workload(workload, objects))
-      text +=
-          fmt::format("- {{fault: {}, namespace: '{}', pods: '{}'}}\n", fault, objects.namespace_,
-                      selector_query(json::at(workload, {"spec", "selector"})));
+      text += fmt::format("- {{fault: {}, namespace: '{}', {}}}\n", fault, objects.namespace_,
+                          workload.selector);
   return text;
 }
 
@@ -214,20 +215,22 @@ Status resolve_target(const std::string& target, const std::string& namespace_,
   SHOAL_ASSIGN(const auto connections, Connections::open(request.kubeconfig, request.context));
   SHOAL_ASSIGN(const auto objects,
                fetch_target(*connections, target, namespace_,
-                            access.namespace_.empty() ? "default" : access.namespace_));
+                            access.namespace_.empty() ? "default" : access.namespace_,
+                            request.target.left_out));
   request.target.name = target;
   request.target.namespace_ = objects.namespace_;
-  request.target.probes = target_probes(objects, [&](const std::string& service, int64_t port) {
-    const auto proxy = fmt::format("services/http:{}:{}/proxy/", service, port);
-    const int status =
-        connections->send_any({.target = core_path(objects.namespace_, proxy)}).status;
-    return status >= 200 && status < 400;
-  });
-  if (request.target.probes.size() > target_probes_max)
+  request.target.probes = target_probes(
+      objects, [&](const std::string& service, int64_t port, const std::string& path) {
+        const auto proxy = fmt::format("services/http:{}:{}/proxy{}", service, port, path);
+        const int status =
+            connections->send_any({.target = core_path(objects.namespace_, proxy)}).status;
+        return status >= 200 && status < 400;
+      });
+  if (request.target.probes.size() > probes_max)
     return {
         Code::bad_request,
         fmt::format("{} needs more than {} probes; choose a smaller target, or write a game day",
-                    target, target_probes_max)};
+                    target, probes_max)};
   request.target.has_steps = request.preset.empty() && request.game_day_file.empty();
   if (request.target.has_steps) request.game_day = target_game_day(objects, target);
   return {};

@@ -5,18 +5,20 @@
 #include <functional>
 
 #include "tools/chaos/runner/request.hpp"
+#include "tools/chaos/runner/target_pods.hpp"
 
 namespace shoal::chaos {
 
 // The objects of one namespace.
 struct TargetObjects {
   std::string namespace_;
-  json::Array workloads;  // only those of the target
-  json::Array services, ingresses;
+  std::vector<TargetWorkload> workloads;    // only those of the target
+  json::Array services, ingresses, routes;  // the last are HTTPRoutes
 };
 
-// Returns whether GET / succeeds at this port of a Service.
-using AnswersHttp = std::function<bool(const std::string& service, int64_t port)>;
+// Returns whether a GET of the path succeeds at this port of a Service.
+using AnswersHttp =
+    std::function<bool(const std::string& service, int64_t port, const std::string& path)>;
 
 // These two are pure.
 std::vector<std::string> target_probes(const TargetObjects& objects, const AnswersHttp& answers);

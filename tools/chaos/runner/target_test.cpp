@@ -10,16 +10,14 @@ namespace {
 
 TargetObjects shop_objects() {
   const auto list = [](const char* text) { return yaml::parse(text).value().elements(); };
-  return {"shop", list(R"(
-- spec:
-    selector: {matchLabels: {app: db}}
-    volumeClaimTemplates: [{metadata: {name: data}}]
-    template:
-      metadata: {labels: {app: db}}
-      spec:
-        containers:
-        - ports: [{name: admin, containerPort: 9000}]
-          readinessProbe: {httpGet: {port: admin, path: /ready}})"),
+  return {"shop",
+          {{"pods: 'app=db'", list(R"(
+- metadata: {labels: {app: db}}
+  spec:
+    volumes: [{name: data, persistentVolumeClaim: {}}]
+    containers:
+    - ports: [{name: admin, containerPort: 9000}]
+      readinessProbe: {httpGet: {port: admin, path: /ready}})")}},
           list(R"(
 - metadata: {name: db}
   spec:
@@ -31,15 +29,72 @@ TargetObjects shop_objects() {
 - spec:
     tls: [{hosts: [db.test]}]
     rules:
-    - {host: db.test, http: {paths: [{path: /a, backend: {service: {name: db}}}]}}
-    - {host: other.test, http: {paths: [{backend: {service: {name: other}}}]}})")};
+    - host: db.test
+      http: {paths: [{path: /a, backend: {service: {name: db, port: {number: 80}}}}]}
+    - {host: other.test, http: {paths: [{backend: {service: {name: other}}}]}})"),
+          list("- spec: {rules: [{matches: [{path: {value: /b}}], backendRefs: [{name: db, port: "
+               "80}]}]}")};
 }
 
 TEST(ChaosTarget, probes_come_from_its_services_and_ingresses) {
-  EXPECT_EQ(target_probes(shop_objects(), [](const auto&, int64_t port) { return port != 8080; }),
-            (std::vector<std::string>{"http://db.shop:80/ gap<6m", "tcp://db.shop:8080 gap<6m",
-                                      "http://db.shop:90/ready gap<6m", "tcp://db.shop:5432 gap<6m",
-                                      "https://db.test/a gap<6m"}));
+  const auto answers = [](const auto&, int64_t port, const auto&) { return port != 8080; };
+  EXPECT_EQ(target_probes(shop_objects(), answers),
+            (std::vector<std::string>{"http://db.shop:80/ gap<6m", "http://db.shop:80/a gap<6m",
+                                      "http://db.shop:80/b gap<6m", "tcp://db.shop:8080 gap<6m",
+                                      "http://db.shop:90/ gap<6m", "http://db.shop:90/ready gap<6m",
+                                      "tcp://db.shop:5432 gap<6m", "https://db.test/a gap<6m"}));
+}
+
+// Returns the selectors and the omissions, or the error.
+std::string pods_of_target(const std::string& kind, const std::string& name) {
+  const auto api = yaml::parse(R"(
+/apis/pg.test/v1:
+  resources: [{name: clusters, kind: Cluster, shortNames: [pg], namespaced: true}]
+/apis/apps/v1:
+  resources: [{name: statefulsets, kind: StatefulSet, namespaced: true}]
+/apis/apps/v1/namespaces/shop/statefulsets/cache:
+  metadata: {ownerReferences: [{apiVersion: pg.test/v1, kind: Cluster, name: top}]}
+  spec: {replicas: 1, selector: {matchLabels: {app: cache}}}
+/api/v1/namespaces/shop/pods:
+  items:
+  - metadata:
+      name: db-1
+      labels: {pg: db, role: primary}
+      ownerReferences: &db [{apiVersion: pg.test/v1, kind: Cluster, name: db, controller: true}]
+    status: &ready {conditions: [{type: Ready, status: 'True'}]}
+  - {metadata: {name: db-2, labels: {pg: db, role: replica}, ownerReferences: *db}, status: *ready}
+  - metadata:
+      name: cache-0
+      labels: {app: cache, revision: a}
+      ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: cache}]
+    status: *ready
+  - {metadata: {name: bare}, status: *ready}
+  - metadata: {name: once, ownerReferences: [{apiVersion: batch/v1, kind: Job, name: once}]}
+)")
+                       .value();
+  const auto read = [&](const std::string& path) -> Result<json::Value> {
+    if (const auto* object = api.find(path)) return *object;
+    return Status(Code::not_found, path);
+  };
+  const auto found = find_target_pods(read, "shop", kind, name);
+  if (!found.ok()) return found.status().message();
+  std::string text;
+  for (const auto& workload : found->workloads) text += workload.selector + ";";
+  for (const auto& sentence : found->left_out) text += sentence;
+  return text;
+}
+
+TEST(ChaosTarget, may_be_any_owner_of_pods) {
+  for (const char* kind : {"cluster.pg.test", "clusters.v1.pg.test", "clusters", "pg"})
+    EXPECT_EQ(pods_of_target(kind, "db"), "pods: 'pg=db';") << kind;
+  EXPECT_EQ(pods_of_target("cluster", "top"), "pods: 'app=cache';");
+  EXPECT_EQ(pods_of_target("pod", "db-2"), "pod: 'db-2';");
+  EXPECT_EQ(pods_of_target("", ""),
+            "pods: 'pg=db';pod: 'bare';pods: 'app=cache';"
+            "faults of job/once: the pods of a Job end by themselves");
+  EXPECT_EQ(pods_of_target("cluster.other.test", "db"),
+            "the namespace shop has no cluster.other.test/db with pods; it has cluster.pg.test/db, "
+            "cluster.pg.test/top, job/once, pod/bare");
 }
 
 TEST(ChaosTarget, faults_hit_its_pods_volumes_and_nodes) {
