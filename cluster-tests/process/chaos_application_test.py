@@ -90,6 +90,15 @@ class ChaosApplication(unittest.TestCase):
                                      at_lines=[("measuring the baseline", broken.touch), ("a probe has failed", broken.unlink)])
         self.assertIn(verdicts["application-recovers"]["outcome"], ("violated", "inconclusive"))  # the latter under overload
 
+    def test_one_replica_of_a_headless_service_stays_ready_but_returns_errors(self):
+        self.deploy("many", 4, "busybox rm -f /srv/d/index.html; busybox mkdir /srv/d/once && " + SERVE.replace("&&", ";"))
+        self.api.call("POST", "/api/v1/namespaces/default/services", {"metadata": {"name": "many"}, "spec": {
+            "selector": {"app": "many"}, "clusterIP": "None", "ports": [{"port": 8080}]}})
+        report, verdicts = self.run_chaos("{limits: {recovery: 20s}, steps: [{fault: KillPod, pods: app=many, duration: 1m}]}",
+                                          "--probe", "http://many/ errors<90%")
+        self.assertIn("each endpoint (4 worked before)", report["probeDepths"][0])
+        self.assertIn("the endpoint many-", verdicts["application-recovers"]["findings"][0]["summary"])
+
     def test_faults_use_the_namespace_of_the_target_where_a_user_may_delete_a_workload(self):
         self.api.call("POST", "/api/v1/namespaces", {"metadata": {"name": "other"}})
         for name in ("kept", "deleted"):

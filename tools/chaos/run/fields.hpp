@@ -23,6 +23,9 @@ constexpr std::array<std::string_view, 4> enum_names(WatchStepKind) {
 constexpr std::array<std::string_view, 3> enum_names(DeathKind) {
   return {"process", "actor", "container"};
 }
+constexpr std::array<std::string_view, 7> enum_names(DeathCause) {
+  return {"other", "killed", "exited", "hung", "outOfMemory", "aborted", "crashed"};
+}
 constexpr std::array<std::string_view, 4> enum_names(RunEnd) {
   return {"running", "completed", "interrupted", "aborted"};
 }
@@ -195,6 +198,8 @@ void fields(MaybeConst<ProbeRecord> auto& record, auto&& visit) {
   visit("latencyShare", record.latency_share);
   visit("successMin", record.success_min);
   visit("results", record.results);
+  visit("every", record.every);
+  visit("depth", record.depth);
 }
 
 void fields(MaybeConst<Convergence> auto& record, auto&& visit) {
@@ -206,6 +211,7 @@ void fields(MaybeConst<Convergence> auto& record, auto&& visit) {
   visit("application", record.application);
   visit("crashing", record.crashing);
   visit("overload", record.overload);
+  visit("unasked", record.unasked);
 }
 
 void fields(MaybeConst<Period> auto& record, auto&& visit) {
@@ -221,11 +227,14 @@ void fields(MaybeConst<DeathRecord> auto& record, auto&& visit) {
   visit("within", record.within);
   visit("pod", record.pod);
   visit("leaseBound", record.lease_bound);
+  visit("cause", record.cause);
+  visit("failedProbe", record.failed_probe);
 }
 
 void fields(MaybeConst<Deaths> auto& record, auto&& visit) {
   visit("all", record.all);
   visit("missed", record.missed);
+  visit("simulatedPods", record.simulated_pods);
   visit("nodes", record.nodes);
 }
 
@@ -238,6 +247,13 @@ void fields(MaybeConst<ReadyCount> auto& record, auto&& visit) {
 void fields(MaybeConst<WorkloadRecord> auto& record, auto&& visit) {
   visit("name", record.name);
   visit("counts", record.counts);
+}
+
+void fields(MaybeConst<LateWrites> auto& record, auto&& visit) {
+  visit("within", record.within);
+  visit("node", record.node);
+  visit("refused", record.refused);
+  visit("committed", record.committed);
 }
 
 void fields(MaybeConst<Alert> auto& record, auto&& visit) {
@@ -282,6 +298,7 @@ void fields(MaybeConst<Run> auto& record, auto&& visit) {
   visit("workloads", record.workloads);
   visit("hostPaths", record.host_paths);
   visit("deaths", record.deaths);
+  visit("lateWrites", record.late_writes);
   visit("overloads", record.overloads);
   visit("alerts", record.alerts);
   visit("verdicts", record.verdicts);

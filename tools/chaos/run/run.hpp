@@ -180,6 +180,8 @@ struct ProbeRecord {
   double latency_share = 1;           // the share of successful attempts that must keep latency_max
   std::optional<double> success_min;  // the share of attempts, from 0 to 1
   std::vector<ProbeResult> results;
+  Duration every = 250ms;  // the pause between the attempts of one origin
+  std::string depth;       // how much a success proves, for example "only a TCP connection"
 };
 
 // A wait for the cluster and the workload to be healthy again, while no fault is active: after a
@@ -192,8 +194,10 @@ struct Convergence {
   // By the name of a pod of the workload: when a restarted container of it was first seen to run.
   std::map<std::string, Duration> restarts = {};
   std::vector<std::string> application = {};  // like `remaining`, for the user's probes and pods
-  bool crashing = false;      // one of these pods is down because its container has ended
+  // Slow machines cannot explain that: a container has ended, or one endpoint returns errors.
+  bool crashing = false;
   std::string overload = {};  // the sign of overload because of which the runner waited longer
+  bool unasked = false;       // nothing failed, but the callers did not ask every endpoint in time
 };
 
 struct Period {
@@ -202,23 +206,33 @@ struct Period {
 };
 
 enum class DeathKind : uint8_t { process, actor, container };
+enum class DeathCause : uint8_t {
+  other,  // for example an exception, a broken invariant, or a signal that is not listed here
+  killed,
+  exited,  // with any exit code
+  hung,    // the guard killed shoald
+  out_of_memory,
+  aborted,  // SIGABRT in a container
+  crashed,  // SIGSEGV, SIGBUS, SIGILL or SIGFPE in a container
+};
 // Something has crashed or was killed, by a fault or not.
 struct DeathRecord {
   DeathKind kind = DeathKind::process;
   std::string name;  // of the program or the container, or the path of the actor
   std::string node;
-  std::string reason;  // for example SIGSEGV
+  std::string reason;  // for example SIGSEGV; only shown
   Period within;       // from the last look that did not show it to the first that did
   std::string pod;     // of a container, as NAMESPACE/NAME
   bool lease_bound = false;
+  DeathCause cause = DeathCause::other;
+  std::string failed_probe;  // liveness or startup, if the node stopped the container for that
 };
-// The reason if a node has a new shoald, and does not know how the previous one ended.
-inline constexpr const char* vanished_reason = "it vanished without a report";
 
 struct Deaths {
   std::vector<DeathRecord> all;
-  uint64_t missed = 0;  // there were too many to record
-  uint64_t nodes = 0;   // that report their crashes
+  uint64_t missed = 0;          // there were too many to record
+  uint64_t nodes = 0;           // that report their crashes
+  uint64_t simulated_pods = 0;  // ready pods of the application whose deaths are not recorded
 };
 
 struct ReadyCount {
@@ -230,6 +244,14 @@ struct ReadyCount {
 struct WorkloadRecord {
   std::string name;                // for example "Deployment shop/web"
   std::vector<ReadyCount> counts;  // the baseline, and each change
+};
+
+// Since the last look, the replica of a node has applied writes of deposed controllers.
+struct LateWrites {
+  Period within;
+  std::string node;
+  uint64_t refused = 0;  // because of their epoch
+  uint64_t committed = 0;
 };
 
 // A violation that was shown while the run went on.
@@ -300,6 +322,7 @@ struct Run {
   // By node, or "" for any node: a pod or a claim that can write to a folder of the host.
   std::map<std::string, std::string> host_paths;
   Deaths deaths;
+  std::vector<LateWrites> late_writes;
   std::vector<Period> overloads;  // in which the runner's machine was short of CPU time
   std::vector<Alert> alerts;
 

@@ -88,7 +88,7 @@ constexpr NeededRule needed_rules[] = {
     {"", "services", "create get"},
     {"", "pods", "list watch delete"},
     {"", "pods/log", "get"},
-    {"", "events", "list"},
+    {"", "events", "list watch"},
     {"apps", "deployments", "create get list patch delete"},
     {"apps", "daemonsets", "create get delete"},
     {"apps", "statefulsets", "create get delete"},

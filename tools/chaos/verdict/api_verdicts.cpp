@@ -55,6 +55,9 @@ class CallCursor {
     add_finding(verdicts_.writes_kept, std::move(finding));
   }
 
+  Moment last_answer() const { return last_answer_; }
+  Moment last_list() const { return last_list_; }
+
  private:
   void count_unchecked(const CallIndex::Entry& entry) {
     verdicts_.linearizable.unchecked += !entry.failed;
@@ -85,6 +88,8 @@ class CallCursor {
     if (entry.failed && !changed) return;
     const bool lists = call.request.verb == ApiVerb::list && call.answer.status == 200 &&
                        !call.request.at_least && !call.request.exactly;
+    last_answer_ = call.asked;
+    if (lists) last_list_ = call.asked;
     if (lists && call.answer.revision < earliest)
       wrong_lists_[call.node] = witness_of(call);
     else if (lists)
@@ -126,6 +131,7 @@ class CallCursor {
   Violations& violations_;
   ApiAnswerChecker checker_;
   std::map<std::string, WitnessLine> wrong_lists_;  // by node, since the last current list
+  Moment last_answer_, last_list_;                  // when these calls were sent
   size_t next_ = 0;
 };
 
@@ -154,6 +160,7 @@ class WatchCursor {
       if (oldest >= window.from &&
           (revision <= window.through || is_complete(run_, window, step.at))) {
         ++verdict.checks;
+        last_checked_ = step.at;
         watch_.saw(step.event, window.history, violations);
       } else {
         ++verdict.unchecked;
@@ -162,6 +169,8 @@ class WatchCursor {
       if (!violations.empty()) report(std::exchange(violations, {}).all().front(), step, verdict);
     }
   }
+
+  Moment last_checked() const { return last_checked_; }
 
  private:
   static void report(Violation violation, const WatchStep& step, Verdict& verdict) {
@@ -173,6 +182,7 @@ class WatchCursor {
   const Run& run_;
   const WatchRecord& record_;
   ApiWatch watch_;
+  Moment last_checked_;  // when that event arrived
   size_t next_ = 0;
 };
 
@@ -203,13 +213,19 @@ ApiVerdicts judge_api(const Run& run, const CallIndex& calls, WindowSize size, R
   add_results(events, of_history, "api_watch");
   const bool no_history = run.history.spans.empty();
   const auto why = [&](const char* text) { return no_history ? "no history was recorded" : text; };
-  return {concluded(writes, count_of(writes.checks, "acknowledged write"),
-                    why("no write was acknowledged")),
-          concluded(answers, count_of(answers.checks, "answer"), why("no call was answered")),
-          concluded(events,
-                    count_of(events.checks, "event") + " of " +
-                        count_of(run.watches.size(), "watch", "watches"),
-                    why("no watch received an event"))};
+  writes = concluded(writes, count_of(writes.checks, "acknowledged write"),
+                     why("no write was acknowledged"));
+  answers = concluded(answers, count_of(answers.checks, "answer"), why("no call was answered"));
+  events = concluded(
+      events,
+      count_of(events.checks, "event") + " of " + count_of(run.watches.size(), "watch", "watches"),
+      why("no watch received an event"));
+  for (const WatchCursor& watch : watches)
+    events = if_seen_after_faults(events, run, watch.last_checked(), "a watch received no event",
+                                  sparse_evidence_slack);
+  return {if_seen_after_faults(writes, run, call_cursor.last_list(), "no node was read"),
+          if_seen_after_faults(answers, run, call_cursor.last_answer(), "no call was answered"),
+          events};
 }
 
 }  // namespace shoal::chaos

@@ -14,7 +14,7 @@ constexpr size_t workload_rows_max = 12;
 
 struct Disruptions {
   std::vector<Period> gaps;       // a probe kept failing, or a workload had no ready pod
-  std::vector<Period> shortages;  // a workload had too few ready pods
+  std::vector<Period> shortages;  // a workload had too few ready pods, or a probe was blind
   std::vector<Duration> errors;   // when attempts failed
 };
 
@@ -27,12 +27,14 @@ void measure_probe(const Run& run, const ProbeRecord& probe, ApplicationReport& 
                    Disruptions& all) {
   uint64_t attempts = 0, failed = 0, early = 0;
   std::vector<Duration> latencies;
-  for (const ProbeResult& attempt : probe.results) {
+  const ProbeEvidence evidence = evidence_of(run, probe);
+  for (size_t i = 0; i < evidence.attempts.size(); ++i) {
+    const ProbeResult& attempt = evidence.attempts[i];
     if (attempt.asked < run.baseline.to) {
       ++early;
       if (attempt.ok) latencies.push_back(attempt.answered - attempt.asked);
     }
-    if (origin_is_sound(run, attempt)) {
+    if (evidence.counts[i]) {
       ++attempts;
       failed += !attempt.ok;
       if (!attempt.ok) all.errors.push_back(attempt.answered);
@@ -40,29 +42,41 @@ void measure_probe(const Run& run, const ProbeRecord& probe, ApplicationReport& 
   }
   if (attempts == 0) return;
   AvailabilityRow row{probe.name, fmt::format("{} of {} ok", latencies.size(), early),
-                      1 - static_cast<double>(failed) / attempts};
+                      1.0 * (attempts - failed) / (attempts + evidence.missed)};
+  row.unobserved = total_length(evidence.blind);
+  if (!probe.depth.empty())
+    report.depths.push_back(fmt::format("The probe '{}' checks {}.", probe.name, probe.depth));
+  std::ranges::copy(evidence.blind, std::back_inserter(all.shortages));
   std::ranges::sort(latencies);
   if (!latencies.empty()) {
     const Duration median = latencies[latencies.size() / 2];  // callers measure in steps of 10 ms
     row.baseline += median > 0s ? ", " + short_duration(median) : ", under 10 ms";
   }
-  add_gaps(probe_gaps(run, probe), row, all);
+  add_gaps(probe_gaps(evidence), row, all);
   report.rows.push_back(std::move(row));
   report.attempts += attempts;
   report.failed_attempts += failed;
 }
 
-AvailabilityRow measure_workload(const Run& run, const WorkloadRecord& workload, Disruptions& all) {
+// The status of pods is stale while all nodes are `off`, and while the run is `blind`.
+AvailabilityRow measure_workload(const Run& run, const WorkloadRecord& workload,
+                                 const std::vector<Period>& off, const std::vector<Period>& blind,
+                                 Disruptions& all) {
   const auto& counts = workload.counts;
   AvailabilityRow row{workload.name, count_of(counts.front().ready, "ready pod")};
-  const Duration observed = std::max<Duration>(run.elapsed - counts.front().at, 1ms);
-  std::vector<Period> gaps;
+  const Period whole{counts.front().at, std::max(run.elapsed, counts.front().at + 1ms)};
+  std::vector<Period> gaps = off, down = off;
   for (size_t i = 0; i < counts.size(); ++i) {
     const Period period{counts[i].at, i + 1 < counts.size() ? counts[i + 1].at : run.elapsed};
-    if (counts[i].ready == 0) row.share -= 1.0 * (period.to - period.from) / observed;
+    if (counts[i].ready == 0) down.push_back(period);
     if (counts[i].ready < counts[i].wanted)
       (counts[i].ready ? all.shortages : gaps).push_back(period);
   }
+  const Duration not_down = total_length(uncovered(whole, down, 0s));
+  std::ranges::copy(blind, std::back_inserter(down));
+  const Duration up = total_length(uncovered(whole, down, 0s));
+  row.share = 1.0 * up / (whole.to - whole.from);
+  row.unobserved = not_down - up;
   add_gaps(gaps, row, all);
   return row;
 }
@@ -108,19 +122,31 @@ bool has_application(const Run& run) {
 Verdict judge_application_recovery(const Run& run) {
   Verdict verdict{property::application_recovers, "The application recovers"};
   verdict.of_application = true;
+  std::string doubt;
   for (const Convergence& wait : run.convergences) {
     // Overload is an excuse only while the cluster is down too, and no container keeps ending.
     const bool excused = !wait.application.empty() && !wait.remaining.empty() && !wait.crashing &&
                          !sign_of_overload(run, wait).empty();
     // After a wait that overload has extended, one success of a probe was enough.
-    ++(excused || !wait.overload.empty() ? verdict.unchecked : verdict.checks);
-    if (!excused && !wait.application.empty()) add_finding(verdict, failed_recovery(wait, run));
+    const bool overloaded = excused || !wait.overload.empty();
+    ++(overloaded || wait.unasked ? verdict.unchecked : verdict.checks);
+    if (overloaded) doubt = "a recovery exceeded its limit while the machines were overloaded";
+    if (excused || wait.application.empty()) continue;
+    if (wait.unasked)
+      doubt = wait.application.front();
+    else
+      add_finding(verdict, failed_recovery(wait, run));
   }
   verdict = concluded(verdict, count_of(verdict.checks, "wait"), "the run did not wait for it");
   if (verdict.outcome == Outcome::violated || run.convergences.empty()) return verdict;
-  std::string doubt = verdict.unchecked ? "it was down while the machines were overloaded" : "";
+  bool has_worked = std::ranges::any_of(run.probes, [](const ProbeRecord& probe) {
+    return !probe.built_in && !probe.results.empty();
+  });
   for (const WorkloadRecord& workload : run.workloads) {
-    if (std::ranges::any_of(workload.counts, &ReadyCount::wanted)) continue;
+    if (std::ranges::any_of(workload.counts, &ReadyCount::wanted)) {
+      has_worked = true;
+      continue;
+    }
     verdict.detail += "; " + workload.name + " was never ready";
     // The names of pods begin with that of their workload.
     const std::string prefix = workload.name.substr(workload.name.find(' ') + 1);
@@ -134,10 +160,12 @@ Verdict judge_application_recovery(const Run& run) {
   // Its pods may be ready although the database refuses all writes.
   if (!run.database.problem.empty())
     doubt = "its database was not checked: " + run.database.problem;
-  if (doubt.empty()) return verdict;
-  verdict.outcome = Outcome::inconclusive;
-  verdict.detail = doubt;
-  return verdict;
+  if (!has_worked && doubt.empty()) {
+    verdict.outcome = Outcome::never_exercised;
+    verdict.expected = false;
+    verdict.detail = "no pod of it was ever ready";
+  }
+  return with_doubt(verdict, doubt);
 }
 
 ApplicationReport measure_application(const Run& run) {
@@ -145,9 +173,12 @@ ApplicationReport measure_application(const Run& run) {
   Disruptions all;
   for (const ProbeRecord& probe : run.probes)
     if (!probe.built_in) measure_probe(run, probe, report, all);
+  if (report.rows.empty() && !run.workloads.empty())
+    report.depths = {"No probe calls the application; only the status of its pods is checked."};
   std::vector<AvailabilityRow> rows;
+  const auto off = times_without_nodes(run), blind = times_without_samples(run);
   for (const WorkloadRecord& workload : run.workloads)
-    if (!workload.counts.empty()) rows.push_back(measure_workload(run, workload, all));
+    if (!workload.counts.empty()) rows.push_back(measure_workload(run, workload, off, blind, all));
   std::ranges::stable_sort(rows, {}, &AvailabilityRow::share);
   rows.resize(std::min(rows.size(), workload_rows_max));
   report.rows.insert(report.rows.end(), rows.begin(), rows.end());

@@ -114,12 +114,6 @@ std::string doubt_about_durability(const Run& run, const Verdict& kept) {
   return count_of(kept.unchecked, "write") + " could not be read back at the end";
 }
 
-void cast_doubt(Verdict& verdict, const std::string& doubt) {
-  if (doubt.empty() || verdict.outcome == Outcome::violated) return;
-  verdict.outcome = Outcome::inconclusive;
-  verdict.detail = doubt;
-}
-
 }  // namespace
 
 std::vector<Verdict> judge_database(const Run& run) {
@@ -128,9 +122,12 @@ std::vector<Verdict> judge_database(const Run& run) {
   Verdict fresh{property::database_linearizable, "The database is linearizable"};
   std::map<uint64_t, KeyCalls> keys;
   uint64_t failed = 0;
+  Moment last_read;
   for (const DatabaseCall& call : run.database.calls) {
     keys[call.key].push_back(&call);
     failed += call.end != CommandEnd::ok;
+    if (call.end == CommandEnd::ok && call.verb != DatabaseVerb::write)
+      last_read = std::max<Moment>(last_read, call.asked);
   }
   for (auto& [key, calls] : keys) {
     std::ranges::sort(calls, {}, &DatabaseCall::answered);
@@ -142,10 +139,11 @@ std::vector<Verdict> judge_database(const Run& run) {
       concluded(fresh,
                 count_of(fresh.checks, "read") + "; " + count_of(failed, "command") + " failed",
                 "no read succeeded")};
-  cast_doubt(verdicts.front(), doubt_about_durability(run, kept));
+  verdicts.front() = with_doubt(verdicts.front(), doubt_about_durability(run, kept));
   for (Verdict& verdict : verdicts) {
     verdict.of_application = true;
-    cast_doubt(verdict, doubt_about_commands(run));
+    verdict = if_seen_after_faults(with_doubt(verdict, doubt_about_commands(run)), run, last_read,
+                                   "no read succeeded");
   }
   return verdicts;
 }

@@ -16,7 +16,7 @@ constexpr Duration status_lag_max = 3s;
 
 // No fault explains a signal such as SIGSEGV or SIGABRT.
 bool ends_process(const FaultRecord& fault, const DeathRecord& death) {
-  const std::string &type = fault.type, &reason = death.reason;
+  const std::string& type = fault.type;
   if (death.name == "guard")
     return type == "PowerOff" || (type == "KillProcess" && fault.target == "guard");
   // A containerd that is stopped may refuse connections too.
@@ -25,35 +25,39 @@ bool ends_process(const FaultRecord& fault, const DeathRecord& death) {
   if (death.name != "shoald") return type == "PowerOff";
   const bool kills = type == "PowerOff" || type == "CrashProcess" ||
                      (type == "KillProcess" && fault.target != "containerd");
-  if (reason == "SIGKILL" || reason == vanished_reason) return kills;
+  if (death.cause == DeathCause::killed) return kills;
   // The guard kills a process whose heartbeat stops, or in which a handler does not return.
-  if (reason == "spin")
+  if (death.cause == DeathCause::hung)
     return type == "SpinActor" || type == "DriftClock" || fault.target == fault.node + "/guard";
-  return reason.starts_with("exit code") && (type == "FailDisk" || type == "FillDisk");
+  return death.cause == DeathCause::exited && (type == "FailDisk" || type == "FillDisk");
 }
 
 // No fault explains an exception or a broken invariant.
 bool ends_actor(const FaultRecord& fault, const DeathRecord& death) {
-  return fault.type == "KillActor" && death.reason.starts_with("killed") &&
+  return fault.type == "KillActor" && death.cause == DeathCause::killed &&
          is_at_or_below(death.name, fault.target);
 }
 
 // A program may crash when it lacks a resource, and its watchdog may abort it when it is slow.
 bool may_cause_exit(const FaultRecord& fault, const DeathRecord& death) {
-  const bool aborted = death.reason == "exit code 134", segfault = death.reason == "exit code 139";
-  if (!aborted && !segfault) return true;
+  const bool aborted = death.cause == DeathCause::aborted;
+  if (!aborted && death.cause != DeathCause::crashed) return true;
   if (!fault.container.empty() && fault.container != death.name) return false;
   const std::string& type = fault.type;
   return type == "FailVolume" || type == "FillVolume" || type == "StressMemory" ||
          (aborted && (type == "FreezePod" || type == "SlowVolume"));
 }
 
+bool may_have_lost_lease(const DeathRecord& death) {
+  return death.lease_bound && death.cause == DeathCause::killed && death.failed_probe.empty();
+}
+
 // A fault need not kill a container itself: it may fail its liveness probe, or end its lease.
 bool ends_container(const FaultRecord& fault, const DeathRecord& death, const Run& run) {
+  if (!may_cause_exit(fault, death)) return false;
   if (lane_family(fault) == "pods")
-    return fault.target == death.pod && (fault.had_effect || !fault.ended) &&
-           may_cause_exit(fault, death);
-  if (death.lease_bound) return true;
+    return fault.target == death.pod && (fault.had_effect || !fault.ended);
+  if (may_have_lost_lease(death)) return true;
   const bool cuts = fault.type == "CutLink" || fault.type == "FlapLink";
   if (fault.node == death.node)
     return cuts || impact_of(fault, run) == Impact::dead || fault.target == "containerd";
@@ -77,7 +81,7 @@ std::string check_deaths(const Run& run, Verdict& verdict) {
     if (of_user != verdict.of_application) continue;
     if (cause_of_death(death, run)) {
       ++explained;
-    } else if (death.lease_bound && was_overloaded(run, death.within)) {
+    } else if (may_have_lost_lease(death) && was_overloaded(run, death.within)) {
       ++verdict.unchecked;  // a node that is too slow to renew the lease must kill it
     } else {
       Finding finding{death.within.to, death_text(death) + ", and no fault explains that"};
@@ -125,7 +129,9 @@ std::string death_text(const DeathRecord& death) {
                               : death.kind == DeathKind::process
                                   ? death.name + " on " + death.node
                                   : "the container " + death.name + " of " + death.pod;
-  return fmt::format("{} ended ({})", subject, death.reason);
+  if (death.failed_probe.empty()) return fmt::format("{} ended ({})", subject, death.reason);
+  return fmt::format("{} was killed by its {} probe ({})", subject, death.failed_probe,
+                     death.reason);
 }
 
 Verdict judge_crashes(const Run& run) {
@@ -142,7 +148,7 @@ Verdict judge_crashes(const Run& run) {
                      : verdict.unchecked ? "a lease ended while the machine was overloaded"
                                          : "not every node has reported its crashes";
   }
-  return verdict;
+  return if_sampled_after_faults(verdict, run);
 }
 
 Verdict judge_containers(const Run& run) {
@@ -151,8 +157,12 @@ Verdict judge_containers(const Run& run) {
   verdict.expected = false;
   for (const WorkloadRecord& workload : run.workloads)
     if (!workload.counts.empty()) verdict.checks += workload.counts.front().ready;
+  verdict.checks -= std::min(verdict.checks, run.deaths.simulated_pods);
   const std::string deaths = check_deaths(run, verdict);
-  return concluded(verdict, count_of(verdict.checks, "pod") + deaths, "no pod was ready");
+  verdict = concluded(verdict, count_of(verdict.checks, "pod") + deaths, "no real pod was ready");
+  if (verdict.unchecked)
+    return with_doubt(verdict, "a lease ended while the machine was overloaded");
+  return if_sampled_after_faults(verdict, run);
 }
 
 }  // namespace shoal::chaos

@@ -91,14 +91,17 @@ std::string report_json(const Run& run, const Report& report) {
     application.emplace_back(json::Members{{"name", row.name},
                                            {"baseline", row.baseline},
                                            {"availability", row.share},
-                                           {"longestGapMs", json_ms(row.longest_gap)}});
+                                           {"longestGapMs", json_ms(row.longest_gap)},
+                                           {"unobservedMs", json_ms(row.unobserved)}});
   for (const Verdict& verdict : report.verdicts) verdicts.push_back(verdict_json(verdict));
   for (const RecoveryRow& row : report.recovery) recovery.push_back(row_json(row));
+  const auto& depths = report.application.depths;
   const json::Value document =
       json::Members{{"version", document_version},
                     {"result", result_name(report.result)},
                     {"headline", report.headline},
                     {"reasons", json::Array(report.reasons.begin(), report.reasons.end())},
+                    {"probeDepths", json::Array(depths.begin(), depths.end())},
                     {"run", run_json(run, report)},
                     {"application", std::move(application)},
                     {"verdicts", std::move(verdicts)},

@@ -104,16 +104,24 @@ FailoverVerdicts judge_failover(const Run& run, const CallIndex& calls,
   Verdict progress{property::controllers_progress, "Controllers make progress"};
   add_results(progress, violations, "controllers_progress");
   add_faults(run, progress);
+  Moment worked;
   for (const Sample& sample : run.samples)
-    progress.checks = std::max(progress.checks, sample.work_done);
+    if (sample.work_done > progress.checks) {
+      progress.checks = sample.work_done;
+      worked = sample.asked;
+    }
 
-  return {concluded(dead, count_of(dead.checks, "dead node"),
-                    dead.expected ? "no dead node could be observed"
-                                  : "no node was dead for long enough while a quorum remained"),
-          concluded(living, count_of(living.checks, "observation"),
-                    "the nodes could not be observed without a fault"),
-          concluded(progress, count_of(progress.checks, "piece of work", "pieces of work"),
-                    "no work of a controller was observed")};
+  dead = concluded(dead, count_of(dead.checks, "dead node"),
+                   dead.expected ? "no dead node could be observed"
+                                 : "no node was dead for long enough while a quorum remained");
+  living = concluded(living, count_of(living.checks, "observation"),
+                     "the nodes could not be observed without a fault");
+  progress = concluded(progress, count_of(progress.checks, "piece of work", "pieces of work"),
+                       "no work of a controller was observed");
+  const std::string doubt = doubt_about_samples(run);
+  return {dead, if_sampled_after_faults(with_doubt(living, doubt), run),
+          if_seen_after_faults(with_doubt(progress, doubt), run, worked, "no work was finished",
+                               sparse_evidence_slack)};
 }
 
 }  // namespace shoal::chaos

@@ -17,8 +17,7 @@ constexpr Duration runner_silence_max = 10s;
 
 // A violation is dated at the beginning or the end of its time limit.
 constexpr Duration overload_margin = 5s;
-constexpr int64_t overloaded_percent_max = 25;
-constexpr int64_t slow_samples_min = 12;
+constexpr int64_t failed_samples_min = 12;
 
 struct FaultFamilyRow {
   std::string_view type_part;
@@ -108,11 +107,14 @@ std::string_view lane_family(const FaultRecord& fault) {
   return "processes";
 }
 
+bool stops_pods(const FaultRecord& fault) {
+  return fault.type == "PauseNode" || fault.type == "PowerOff";
+}
+
 Impact impact_of(const FaultRecord& fault, const Run& run) {
   const bool stops_shoald =
       fault.type == "StopProcess" && (fault.target.empty() || fault.target == "shoald");
-  if (fault.type == "PauseNode" || fault.type == "PowerOff" || stops_shoald || isolates(fault, run))
-    return Impact::dead;
+  if (stops_pods(fault) || stops_shoald || isolates(fault, run)) return Impact::dead;
   if (fault.type == "HangDisk") return Impact::hung_disk;
   // Stress also slows down the pod's neighbours.
   return lane_family(fault) == "pods" && !fault.type.starts_with("Stress") ? Impact::pod
@@ -170,28 +172,18 @@ bool was_overloaded(const Run& run, Period period) {
   });
 }
 
-std::string lasting_overload(const Run& run) {
-  const Duration begin = run.baseline.from;
-  Duration starved{0};
-  for (const auto [from, to] : run.overloads)
-    starved = std::min(run.elapsed, starved + std::max(to - std::max(from, begin), Duration(0)));
-  if (starved > 0s && starved > (run.elapsed - begin) / 100 * overloaded_percent_max)
-    return "the runner was short of CPU time for " + seconds_text(starved);
-  for (const Convergence& wait : run.convergences)
-    if (!wait.overload.empty() && wait.remaining.empty() && wait.application.empty())
-      return "a recovery took longer than its limit, and " + wait.overload;
+std::string doubt_about_samples(const Run& run) {
   std::vector<Period> disturbed;
   for (const FaultRecord& fault : run.faults) disturbed.push_back(until_recovery(fault, run));
-  int64_t calm = 0, slow = 0;
+  int64_t calm = 0, failed = 0;
   for (const Sample& sample : run.samples) {
     const auto covers = [&](Period p) { return p.from <= sample.answered && sample.asked <= p.to; };
-    if (sample.asked < begin || std::ranges::any_of(disturbed, covers)) continue;
+    if (sample.asked < run.baseline.from || std::ranges::any_of(disturbed, covers)) continue;
     ++calm;
-    slow += !sample.current || !unrest_between(sample, sample).empty();
+    failed += !sample.current;
   }
-  if (slow < slow_samples_min || 100 * slow <= calm * overloaded_percent_max) return "";
-  return std::to_string(100 * slow / calm) +
-         "% of the reads between the faults were slow or failed";
+  if (failed < failed_samples_min || 2 * failed <= calm) return "";
+  return std::to_string(100 * failed / calm) + "% of the reads between the faults failed";
 }
 
 const Convergence* wait_after(const FaultRecord& fault, const Run& run) {

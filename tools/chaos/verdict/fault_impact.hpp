@@ -21,6 +21,8 @@ enum class Impact : uint8_t {
   unknown,    // anything may be slow or fail, also on other nodes
 };
 Impact impact_of(const FaultRecord& fault, const Run& run);
+// Returns whether nothing runs on the node while the fault is active.
+bool stops_pods(const FaultRecord& fault);
 // Returns actors, processes, network, disk, clock or pods.
 std::string_view lane_family(const FaultRecord& fault);
 
@@ -40,8 +42,9 @@ std::string sign_of_overload(const Run& run, const Convergence& wait);
 
 // Returns whether the runner's machine was overloaded in this period, or a few seconds from it.
 bool was_overloaded(const Run& run, Period period);
-// Returns why the time limits of the whole run prove nothing, or an empty string.
-std::string lasting_overload(const Run& run);
+// Time limits count only while reads succeed. Returns a doubt if most reads between the faults
+// failed, or else an empty string.
+std::string doubt_about_samples(const Run& run);
 
 // Returns the wait for recovery that followed the fault, or null if none has ended yet.
 const Convergence* wait_after(const FaultRecord& fault, const Run& run);

@@ -18,6 +18,7 @@ constexpr Duration failures_remembered_for = 60s;
 constexpr Duration overrun_max = 2s;
 // A lease-bound pod is replaced about 8 s after its node has died.
 constexpr Duration replacement_expected_after = 14s;
+constexpr Duration caller_heard_within = 3s;
 
 bool is_kill(const FaultRecord& fault) {
   return fault.type == "KillActor" || fault.type == "CrashProcess" || fault.type == "KillProcess";
@@ -64,6 +65,19 @@ bool should_have_been_replaced(const PodLifetime& pod, const Run& run) {
   });
 }
 
+// The silence of an old instance proves something only if its caller was heard, or nothing ran.
+bool could_have_reported(const PodLifetime& pod, Duration at, const Run& run) {
+  const auto heard = [&](const ProbeResult& attempt) {
+    return attempt.node == pod.node && std::chrono::abs(attempt.asked - at) < caller_heard_within;
+  };
+  return std::ranges::any_of(
+             run.probes,
+             [&](const ProbeRecord& probe) { return std::ranges::any_of(probe.results, heard); }) ||
+         std::ranges::any_of(run.faults, [&](const FaultRecord& fault) {
+           return fault.node == pod.node && stops_pods(fault) && may_be_active(fault, pod.last, at);
+         });
+}
+
 Finding overlap_of(const PodLifetime& old_pod, const PodLifetime& new_pod) {
   const auto runs = [](const PodLifetime& pod, const char* verb) {
     return fmt::format("{} with the uid {} {} on {}", pod.pod, pod.uid, verb, pod.node);
@@ -87,7 +101,7 @@ Verdict judge_lease_bound_pods(const Run& run) {
   for (const PodLifetime& pod : pods) {
     if (longest && longest->pod != pod.pod) longest = nullptr;
     if (longest && longest->uid != pod.uid) {
-      ++verdict.checks;
+      ++(could_have_reported(*longest, pod.first, run) ? verdict.checks : verdict.unchecked);
       if (pod.first < longest->last) add_finding(verdict, overlap_of(*longest, pod));
     }
     if (!longest || pod.last > longest->last) longest = &pod;
@@ -95,7 +109,33 @@ Verdict judge_lease_bound_pods(const Run& run) {
   verdict.expected = std::ranges::any_of(
       pods, [&](const PodLifetime& pod) { return should_have_been_replaced(pod, run); });
   return concluded(verdict, count_of(verdict.checks, "replacement"),
-                   "no lease-bound pod was replaced");
+                   verdict.unchecked ? "the node of the replaced pod was not observed"
+                                     : "no lease-bound pod was replaced");
+}
+
+Verdict judge_deposed_controllers(const Run& run) {
+  Verdict verdict{property::deposed_controllers, "No deposed controller commits a write"};
+  verdict.expected = false;
+  // All replicas apply the same writes, but one that restarts forgets its refusals.
+  std::map<std::string, LateWrites> totals;
+  for (const LateWrites& late : run.late_writes) {
+    LateWrites& total = totals[late.node];
+    total.refused += late.refused;
+    total.committed += late.committed;
+    verdict.checks = std::max(verdict.checks, total.refused + total.committed);
+    if (total.committed <= verdict.violations) continue;
+    Finding finding{late.within.to, fmt::format("{} has applied {} with an outdated epoch",
+                                                late.node, count_of(late.committed, "write"))};
+    for (const FaultRecord& fault : run.faults)
+      if (may_be_active(fault, late.within.from, late.within.to))
+        finding.witness.push_back(beginning_of(fault));
+    finding.witness.push_back({late.within.to, "the metric shoal_late_commits has risen"});
+    add_finding(verdict, std::move(finding));
+    verdict.violations = total.committed;
+  }
+  verdict = concluded(verdict, count_of(verdict.checks, "late write"),
+                      "no write of a deposed controller reached the log");
+  return if_sampled_after_faults(verdict, run);
 }
 
 Verdict judge_actors_return(const Run& run) {
@@ -104,15 +144,15 @@ Verdict judge_actors_return(const Run& run) {
   for (const FaultRecord& fault : run.faults) {
     if (!is_kill(fault) || !fault.began || !fault.had_effect) continue;
     verdict.expected = true;
-    const Duration down = fault.seen_down.value_or(*fault.began);
+    const Duration down = fault.restarted.value_or(fault.seen_down.value_or(*fault.began));
     const bool overdue = down - *fault.began >= return_limit(fault, run) &&
                          !node_had_fault(run, fault.node, *fault.began, down, &fault);
     ++(fault.restarted || overdue ? verdict.checks : verdict.unchecked);
-    if (fault.restarted || !overdue) continue;
+    if (!overdue) continue;
     add_finding(verdict, {fault.began,
                           fmt::format("{} on {} had not returned after {}", fault.target,
                                       fault.node, short_duration(down - *fault.began)),
-                          {beginning_of(fault), {down, fault.target + " is still not running"}}});
+                          {beginning_of(fault), {down, fault.target + " has not run until now"}}});
   }
   return concluded(verdict, count_of(verdict.checks, "kill"),
                    verdict.expected ? "no restart could be observed" : "no actor was killed");
@@ -121,11 +161,19 @@ Verdict judge_actors_return(const Run& run) {
 Verdict judge_convergence(const Run& run) {
   Verdict verdict{property::converges, "Everything converges"};
   Duration longest{0};
+  Moment waited;
+  std::string doubt;
   for (const Convergence& wait : run.convergences) {
     const bool disturbed = std::ranges::any_of(run.faults, [&](const FaultRecord& fault) {
       return may_be_active(fault, wait.began + 1s, wait.ended);
     });
-    if (!wait.remaining.empty() && (disturbed || !sign_of_overload(run, wait).empty())) {
+    waited = wait.ended;
+    // A wait that overload has extended has missed its limit, too.
+    const std::string sign = wait.remaining.empty() ? wait.overload : sign_of_overload(run, wait);
+    if (!sign.empty())
+      doubt = "a recovery exceeded its limit, but the machines may have been overloaded: " + sign +
+              "; repeat the run on idle machines, or raise limits.recovery";
+    if (!sign.empty() || (disturbed && !wait.remaining.empty())) {
       ++verdict.unchecked;
       continue;
     }
@@ -140,9 +188,10 @@ Verdict judge_convergence(const Run& run) {
       finding.witness.push_back({wait.ended, remaining});
     add_finding(verdict, std::move(finding));
   }
-  return concluded(verdict,
-                   count_of(verdict.checks, "wait") + ", the longest " + short_duration(longest),
-                   "the run did not wait for the cluster to recover");
+  verdict = concluded(verdict,
+                      count_of(verdict.checks, "wait") + ", the longest " + short_duration(longest),
+                      "the run did not wait for the cluster to recover");
+  return if_seen_after_faults(with_doubt(verdict, doubt), run, waited, "the run did not wait");
 }
 
 Verdict judge_fault_ends(const Run& run) {

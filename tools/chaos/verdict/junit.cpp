@@ -56,9 +56,12 @@ std::string report_junit(const Run& run, const Report& report) {
   for (const Verdict& verdict : report.verdicts)
     cases += junit_case(verdict.title, junit_result(verdict), verdict.of_application);
   for (const std::string& reason : report.reasons) reasons += reason + "\n";
+  const std::string evidence =
+      fmt::format("{} of {} had evidence of an effect",
+                  std::ranges::count(run.faults, true, &FaultRecord::had_effect),
+                  count_of(run.faults.size(), "fault"));
   cases += junit_case("The run is conclusive",
-                      reasons.empty() ? "<system-out>" + count_of(run.faults.size(), "fault") +
-                                            " with evidence</system-out>"
+                      reasons.empty() ? "<system-out>" + evidence + "</system-out>"
                                       : "<error type=\"inconclusive\" message=\"inconclusive\">" +
                                             xml_text(reasons) + "</error>");
   const auto count = [&](Outcome outcome) {

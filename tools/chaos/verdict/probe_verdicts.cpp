@@ -14,8 +14,6 @@ namespace {
 // Endpoints and the rules of each node get this long to follow a fault's beginning or end.
 constexpr Duration service_settles_in = 5s;
 constexpr Duration service_outage_max = 5s;
-// A node needs this long after a fault to learn the current endpoints.
-constexpr Duration origin_recovers_in = 5s;
 
 using Attempts = std::vector<const ProbeResult*>;
 
@@ -28,9 +26,9 @@ struct ProbeOutage {
 };
 
 // Finds the outages of each origin. An attempt that does not count ends an outage.
-std::vector<ProbeOutage> outages_of(const ProbeRecord& probe, auto&& counts) {
+std::vector<ProbeOutage> outages_of(const std::vector<ProbeResult>& results, auto&& counts) {
   Attempts attempts;
-  for (const ProbeResult& result : probe.results) attempts.push_back(&result);
+  for (const ProbeResult& result : results) attempts.push_back(&result);
   std::ranges::stable_sort(attempts, {},
                            [](const ProbeResult* r) { return std::tie(r->node, r->asked); });
   std::vector<ProbeOutage> outages;
@@ -49,6 +47,12 @@ std::vector<ProbeOutage> outages_of(const ProbeRecord& probe, auto&& counts) {
   }
   std::ranges::stable_sort(outages, {}, [](const ProbeOutage& o) { return o.first->asked; });
   return outages;
+}
+
+std::vector<ProbeOutage> outages_of(const ProbeEvidence& evidence) {
+  return outages_of(evidence.attempts, [&](const ProbeResult& attempt) -> bool {
+    return evidence.counts[&attempt - evidence.attempts.data()];
+  });
 }
 
 WitnessLine attempt_line(const ProbeResult& attempt) {
@@ -103,29 +107,59 @@ void check_latency(const ProbeRecord& probe, Attempts good, Verdict& verdict) {
                {attempt_line(*slowest)}});
 }
 
-// A slow machine explains long gaps and timeouts, but no error of a probe that allows none.
-bool depends_on_speed(const ProbeRecord& probe) {
+// A slow machine explains long gaps and timeouts, but no error of a probe that allows none. Nor
+// does it explain a limit that was exceeded while no node ran.
+bool depends_on_speed(const Run& run, const ProbeRecord& probe, const ProbeEvidence& evidence) {
   constexpr Duration like_timeout = 900ms;
+  if (evidence.without_nodes > 0) {
+    for (const auto [from, to] : times_without_nodes(run))
+      if (probe.gap_max && to - from >= *probe.gap_max) return false;
+    if (1 - 1.0 * evidence.without_nodes / evidence.attempts.size() < probe.success_min)
+      return false;
+  }
   return probe.gap_max || probe.success_min || probe.latency_max ||
-         std::ranges::all_of(probe.results, [&](const ProbeResult& attempt) {
-           return attempt.ok || attempt.answered - attempt.asked >= like_timeout;
-         });
+         (evidence.without_nodes == 0 &&
+          std::ranges::all_of(probe.results, [&](const ProbeResult& attempt) {
+            return attempt.ok || attempt.answered - attempt.asked >= like_timeout;
+          }));
+}
+
+std::string blindness_text(Period blind) {
+  return fmt::format("no attempt was observed for {}, from {} on",
+                     short_duration(blind.to - blind.from), seconds_text(blind.from));
+}
+
+// Returns a doubt if the probe would have exceeded a limit, had all missing attempts failed or been
+// slow. `good` has the successful ones of the `counted` attempts.
+std::string doubt_about_probe(const ProbeRecord& probe, const ProbeEvidence& evidence,
+                              const Attempts& good, uint64_t counted) {
+  const bool tolerant = probe.gap_max || probe.success_min;
+  const uint64_t failed = tolerant ? 0 : counted - good.size();  // no condition judges these
+  const double fast = std::ranges::count_if(good, [&](const ProbeResult* attempt) {
+    return attempt->answered - attempt->asked < probe.latency_max;
+  });
+  const bool may_be_slow =
+      probe.latency_max && fast < probe.latency_share * (good.size() + failed + evidence.missed);
+  if (may_be_slow && failed > 0)
+    return count_of(failed, "attempt") + " failed, and so have no latency; add errors< or gap<";
+  if (evidence.blind.empty()) return "";
+  if (may_be_slow || (!tolerant && !probe.latency_max) ||
+      good.size() < probe.success_min.value_or(0) * (counted + evidence.missed))
+    return blindness_text(evidence.blind.front());
+  if (!probe.gap_max) return "";
+  std::vector<Period> successes;
+  for (const ProbeResult* attempt : good) successes.push_back({attempt->asked, attempt->answered});
+  for (const Period gap : uncovered(evidence.period, successes, *probe.gap_max))
+    for (const Period blind : evidence.blind)
+      if (gap.from < blind.to && blind.from < gap.to) return blindness_text(blind);
+  return "";
 }
 
 }  // namespace
 
-// A probe on a node that is cut off or paused says nothing about the application.
-bool origin_is_sound(const Run& run, const ProbeResult& attempt) {
-  return attempt.node.empty() || std::ranges::none_of(run.faults, [&](const FaultRecord& fault) {
-           return may_be_active(fault, attempt.asked - origin_recovers_in, attempt.answered) &&
-                  fault.node == attempt.node && impact_of(fault, run) == Impact::dead;
-         });
-}
-
-std::vector<Period> probe_gaps(const Run& run, const ProbeRecord& probe) {
+std::vector<Period> probe_gaps(const ProbeEvidence& evidence) {
   std::vector<Period> gaps;
-  const auto counts = [&](const ProbeResult& attempt) { return origin_is_sound(run, attempt); };
-  for (const ProbeOutage& outage : outages_of(probe, counts))
+  for (const ProbeOutage& outage : outages_of(evidence))
     gaps.push_back({outage.first->asked, outage.ended});
   return gaps;
 }
@@ -139,30 +173,38 @@ Verdict judge_services(const Run& run, const std::vector<AnnotatedSample>& sampl
            !node_had_fault(run, attempt.node, attempt.asked - origin_recovers_in, attempt.answered);
   };
   uint64_t excused = 0;
+  Moment succeeded;
+  std::string doubt;
   for (const ProbeRecord& probe : run.probes) {
     if (!probe.built_in) continue;
-    for (const ProbeResult& attempt : probe.results)
+    for (const ProbeResult& attempt : probe.results) {
       ++(attempt.ok || must_succeed(attempt) ? verdict.checks : excused);
-    for (const ProbeOutage& outage : outages_of(probe, must_succeed))
+      if (attempt.ok) succeeded = std::max<Moment>(succeeded, attempt.answered);
+    }
+    for (const auto [from, to] : evidence_of(run, probe).blind)
+      if (to - from >= service_outage_max && must_succeed({to - service_outage_max, to}) &&
+          must_succeed({to - service_outage_max, to - service_outage_max}))
+        doubt = blindness_text({from, to});
+    for (const ProbeOutage& outage : outages_of(probe.results, must_succeed))
       if (outage.length() >= service_outage_max && outage.first != outage.last)
         add_finding(verdict, finding_of(outage, run, ", although the Service had ready endpoints"));
   }
   std::string detail = count_of(verdict.checks, "request");
   if (excused) detail += fmt::format("; {} more failed during faults", grouped_digits(excused));
-  return concluded(verdict, detail, "no request to the Service was observed");
+  verdict = with_doubt(concluded(verdict, detail, "no request to the Service was observed"), doubt);
+  return if_seen_after_faults(verdict, run, succeeded, "no request succeeded");
 }
 
 Verdict judge_probe(const Run& run, const ProbeRecord& probe, size_t number) {
   Verdict verdict{fmt::format("probe-{}", number), "Probe " + probe.name};
   verdict.of_application = true;
-  const auto counts = [&](const ProbeResult& attempt) { return origin_is_sound(run, attempt); };
+  const ProbeEvidence evidence = evidence_of(run, probe);
   Attempts good;
-  for (const ProbeResult& attempt : probe.results) {
-    const bool counted = counts(attempt);
-    ++(counted ? verdict.checks : verdict.unchecked);
-    if (counted && attempt.ok) good.push_back(&attempt);
+  for (size_t i = 0; i < evidence.attempts.size(); ++i) {
+    ++(evidence.counts[i] ? verdict.checks : verdict.unchecked);
+    if (evidence.counts[i] && evidence.attempts[i].ok) good.push_back(&evidence.attempts[i]);
   }
-  const auto outages = outages_of(probe, counts);
+  const auto outages = outages_of(evidence);
   const bool tolerant = probe.gap_max || probe.success_min;
   Duration longest{0};
   for (const ProbeOutage& outage : outages) {
@@ -190,7 +232,9 @@ Verdict judge_probe(const Run& run, const ProbeRecord& probe, size_t number) {
       fmt::format("{}, {:.2f}% succeeded, {}", count_of(verdict.checks, "attempt"), 100 * share,
                   outages.empty() ? "no gap" : "longest gap " + short_duration(longest)),
       "it made no attempt");
-  return depends_on_speed(probe) ? unless_overloaded(verdict, run) : verdict;
+  if (verdict.outcome == Outcome::held && run.end != RunEnd::running)
+    return with_doubt(verdict, doubt_about_probe(probe, evidence, good, verdict.checks));
+  return depends_on_speed(run, probe, evidence) ? unless_overloaded(verdict, run) : verdict;
 }
 
 }  // namespace shoal::chaos

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "tools/chaos/verdict/evidence.hpp"
 #include "tools/chaos/verdict/fault_impact.hpp"
 #include "tools/chaos/verdict/history_windows.hpp"
 #include "tools/chaos/verdict/report.hpp"
@@ -35,6 +36,7 @@ FailoverVerdicts judge_failover(const Run& run, const CallIndex& calls,
                                 const std::vector<AnnotatedSample>& samples);
 
 Verdict judge_lease_bound_pods(const Run& run);
+Verdict judge_deposed_controllers(const Run& run);
 Verdict judge_actors_return(const Run& run);
 Verdict judge_convergence(const Run& run);
 Verdict judge_fault_ends(const Run& run);
@@ -46,8 +48,7 @@ Verdict judge_services(const Run& run, const std::vector<AnnotatedSample>& sampl
 Verdict judge_probe(const Run& run, const ProbeRecord& probe, size_t number);
 
 // The outages of a probe from each origin. Attempts from a dead node do not count.
-std::vector<Period> probe_gaps(const Run& run, const ProbeRecord& probe);
-bool origin_is_sound(const Run& run, const ProbeResult& attempt);
+std::vector<Period> probe_gaps(const ProbeEvidence& evidence);
 
 // Returns the fault that explains a death, or null.
 const FaultRecord* cause_of_death(const DeathRecord& death, const Run& run);

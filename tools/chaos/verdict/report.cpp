@@ -21,6 +21,7 @@ std::vector<Verdict> verdicts_of(const Run& run, const CallIndex& calls, RunBoth
                                    api.linearizable,
                                    api.watches,
                                    judge_lease_bound_pods(run),
+                                   judge_deposed_controllers(run),
                                    unless_overloaded(judge_actors_return(run), run),
                                    unless_overloaded(failover.dead_nodes_leave, run),
                                    unless_overloaded(failover.living_nodes_stay, run),
@@ -102,15 +103,6 @@ std::vector<std::string> doubts_about(const Run& run, const std::vector<Verdict>
       reasons.push_back(
           fmt::format("Only the first {} of the probe \"{}\" were recorded; raise its every=.",
                       count_of(probe.results.size(), "attempt"), probe.name));
-  for (const Convergence& wait : run.convergences)
-    if (const auto sign = wait.remaining.empty() ? "" : sign_of_overload(run, wait); !sign.empty())
-      reasons.push_back(fmt::format(
-          "The cluster did not recover in {}, but its machines may have been overloaded: {}. "
-          "Repeat the run on idle machines, or raise limits.recovery.",
-          short_duration(wait.ended - wait.began), sign));
-  if (const std::string sign = lasting_overload(run); !sign.empty())
-    reasons.push_back("The machines were overloaded: " + sign +
-                      ". Repeat the run on idle machines.");
   for (const Verdict& verdict : verdicts)
     if (verdict.outcome == Outcome::inconclusive)
       reasons.push_back(fmt::format("\"{}\" is inconclusive: {}.", verdict.title, verdict.detail));

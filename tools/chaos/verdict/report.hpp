@@ -19,6 +19,7 @@ inline constexpr const char* writes_kept = "writes-kept";
 inline constexpr const char* linearizable = "linearizable";
 inline constexpr const char* watches = "watches";
 inline constexpr const char* lease_bound_pods = "lease-bound-pods";
+inline constexpr const char* deposed_controllers = "deposed-controllers";
 inline constexpr const char* actors_return = "actors-return";
 inline constexpr const char* dead_nodes_leave = "dead-nodes-leave";
 inline constexpr const char* living_nodes_stay = "living-nodes-stay";
@@ -80,8 +81,9 @@ struct FaultRecovery {
 struct AvailabilityRow {
   std::string name;
   std::string baseline;  // for example "3 ready pods"
-  double share = 1;      // of the attempts or of the time
+  double share = 1;      // of the attempts or of the time; only what was seen to work
   Duration longest_gap{0};
+  Duration unobserved{0};
 };
 
 // The effect of one fault on the application, until it had recovered.
@@ -92,6 +94,7 @@ struct ApplicationImpact {
 };
 
 struct ApplicationReport {
+  std::vector<std::string> depths;        // sentences that say how much the probes prove
   std::vector<AvailabilityRow> rows;      // empty if the run has no application
   std::vector<ApplicationImpact> faults;  // in the order of Run::faults
   uint64_t attempts = 0, failed_attempts = 0;

@@ -181,6 +181,8 @@ TEST_F(Judging, a_killed_actor_must_return) {
   EXPECT_EQ(result(), "actors-return");
   kill_raft(1s);
   EXPECT_EQ(result(), "held") << "it may be degraded";
+  run.faults[0].restarted = 50s;
+  EXPECT_EQ(result(), "actors-return");
 }
 
 TEST_F(Judging, a_restarted_process_is_useful_when_its_own_node_acknowledges_a_write) {
@@ -288,12 +290,13 @@ TEST_F(Judging, each_limit_of_a_probe_is_checked) {
     return result();
   };
   EXPECT_EQ(with({}), "probe-1");
-  EXPECT_EQ(with({}, "n3"), "held") << "its origin was paused";
+  EXPECT_EQ(with({}, "n3"), "inconclusive") << "its only origin was paused";
   EXPECT_EQ(with({.gap_max = 3s}), "held");
   EXPECT_EQ(with({.gap_max = 2s}), "probe-1");
   EXPECT_EQ(with({.success_min = 0.95}), "held");
   EXPECT_EQ(with({.success_min = 0.96}), "probe-1");
-  EXPECT_EQ(with({.latency_max = 100ms, .latency_share = 0.99}), "held");
+  EXPECT_EQ(with({.gap_max = 3s, .latency_max = 100ms, .latency_share = 0.99}), "held");
+  EXPECT_EQ(with({.latency_max = 100ms, .latency_share = 0.99}), "inconclusive");
   EXPECT_EQ(with({.latency_max = 100ms}), "probe-1");
 }
 
@@ -317,6 +320,7 @@ TEST_F(Judging, a_fault_of_a_workload_that_was_never_ready_proves_nothing) {
   add_fault(run, "KillPod", "n2", 10s, 11s).target = "shop/web-0";
   run.workloads = {{"StatefulSet shop/db", {{0s, 0, 0}}}};
   EXPECT_EQ(result(), "held");
+  EXPECT_EQ(verdict(property::application_recovers).outcome, Outcome::never_exercised);
   run.faults[0].target = "shop/db-0";
   EXPECT_EQ(result(), "inconclusive");
 }
@@ -360,31 +364,41 @@ TEST_F(Judging, a_fault_explains_only_the_deaths_that_it_can_cause) {
   add_fault(run, "KillPod", "n3", 10s, 11s).target = "shop/db-0";
   run.convergences.insert(run.convergences.begin(), {11s, 15s, 5});
   run.workloads = {{"StatefulSet shop/db", {{0s, 2, 2}}}};
-  const auto with = [&](DeathRecord death) {
+  const auto with = [&](DeathRecord death, DeathCause cause = DeathCause::killed) {
+    death.cause = cause;
     run.deaths.all = {death};
     return result();
   };
   const Period during{10s, 11s}, later{30s, 31s};
   EXPECT_EQ(with({process, "shoald", "n2", "SIGKILL", during}), "held");
   EXPECT_EQ(with({process, "shoald", "n2", "SIGKILL", later}), "no-crashes");
-  EXPECT_EQ(with({process, "shoald", "n2", "SIGSEGV", during}), "no-crashes");
+  EXPECT_EQ(with({process, "shoald", "n2", "SIGSEGV", during}, DeathCause::other), "no-crashes");
   EXPECT_EQ(with({process, "shoald", "n1", "SIGKILL", during}), "no-crashes");
   EXPECT_EQ(with({process, "dns", "n2", "signal 9", during}), "no-crashes");
   EXPECT_EQ(with({actor, "n1/raft", "n1", "killed", during}), "held");
-  EXPECT_EQ(with({actor, "n1/raft", "n1", "exception: bad", during}), "no-crashes");
+  EXPECT_EQ(with({actor, "n1/raft", "n1", "exception: bad", during}, DeathCause::other),
+            "no-crashes");
   EXPECT_EQ(with({actor, "n1/cache", "n1", "killed", during}), "no-crashes");
   EXPECT_EQ(with({container, "c", "n3", "", during, "shop/db-0"}), "held");
   EXPECT_NE(report_json(run, report).find("the container c of shop/db-0"), std::string::npos);
   EXPECT_EQ(with({container, "c", "n3", "", later, "shop/db-0"}), "containers-stay");
   EXPECT_EQ(with({container, "c", "n2", "", during, "shop/db-1"}), "containers-stay");
   EXPECT_EQ(with({container, "c", "n2", "", during, "shop/db-1", true}), "held");
+  for (const DeathCause cause : {DeathCause::crashed, DeathCause::exited})
+    EXPECT_EQ(with({container, "c", "n2", "", during, "shop/db-1", true}, cause),
+              "containers-stay");
+  with({container, "c", "n2", "", during, "shop/db-1", true, {}, "liveness"});
+  EXPECT_NE(report_text(run, report).find("killed by its liveness probe"), std::string::npos);
   EXPECT_EQ(with({container, "c", "n2", "", during, "chaos/web-a"}), "no-crashes");
-  EXPECT_EQ(with({container, "c", "n3", "exit code 139", during, "shop/db-0"}), "containers-stay");
+  EXPECT_EQ(with({container, "c", "n3", "exit code 139", during, "shop/db-0"}, DeathCause::crashed),
+            "containers-stay");
   run.faults.back().type = "FreezePod";
-  EXPECT_EQ(with({container, "c", "n3", "exit code 134", during, "shop/db-0"}), "held");
+  EXPECT_EQ(with({container, "c", "n3", "exit code 134", during, "shop/db-0"}, DeathCause::aborted),
+            "held");
   run.faults.back().container = "sidecar";
   EXPECT_EQ(with({container, "c", "n3", "exit code 1", during, "shop/db-0"}), "held");
-  EXPECT_EQ(with({container, "c", "n3", "exit code 134", during, "shop/db-0"}), "containers-stay");
+  EXPECT_EQ(with({container, "c", "n3", "exit code 134", during, "shop/db-0"}, DeathCause::aborted),
+            "containers-stay");
   run.deaths = {.missed = 1, .nodes = 3};
   EXPECT_EQ(result(), "held") << "that was n1/raft";
   run.deaths.missed = 2;
@@ -395,13 +409,11 @@ TEST_F(Judging, a_fault_explains_only_the_deaths_that_it_can_cause) {
 
 TEST_F(Judging, overload_excuses_time_limits_but_no_violation_of_safety) {
   kill_raft(2s);
-  run.overloads = {{10s, 20s}};
-  EXPECT_EQ(result(), "held");
   run.overloads = {{10s, 30s}};
-  EXPECT_EQ(result(), "inconclusive");
-  EXPECT_NE(report.reasons.at(0).find("overloaded"), std::string::npos);
+  EXPECT_EQ(result(), "held") << "all limits were kept nevertheless";
   fail_attempts(add_probe({.gap_max = 2s}), 12s, 16s);
   EXPECT_EQ(result(), "inconclusive");
+  EXPECT_EQ(report.reasons.size(), 1u);
   fail_attempts(run.probes[1], 50s, 54s);
   EXPECT_EQ(result(), "probe-1");
   run.overloads = {{0s, 60s}};
@@ -411,10 +423,12 @@ TEST_F(Judging, overload_excuses_time_limits_but_no_violation_of_safety) {
   EXPECT_EQ(result(), "linearizable no-crashes");
 }
 
-TEST_F(Judging, a_cluster_that_is_slow_between_the_faults_proves_nothing) {
+TEST_F(Judging, slow_reads_are_evidence_but_failed_ones_are_not) {
   kill_raft(50s);
   for (Sample& sample : run.samples)
     if (sample.asked < 20s) sample.answered += 2s;
+  EXPECT_EQ(result(), "held");
+  for (Sample& sample : run.samples) sample.current = sample.asked > 40s;
   EXPECT_EQ(result(), "inconclusive");
 }
 
@@ -438,6 +452,7 @@ TEST_F(Judging, the_presentations_show_the_whole_report) {
   add_fault(run, "HangDisk", "n2", 30s, 40s).description = "hang the disk of n2 for 10s";
   add_fault(run, "DelayLink", "n1", 45s, 50s).had_effect = false;
   fail_attempts(add_probe({.name = "http://web/ gap<2s", .gap_max = 2s}), 10s, 13s);
+  run.probes.back().depth = "the HTTP status of a path for users";
   for (uint64_t id : {200, 201})
     run.calls.push_back(
         {id + 1000, 0, "n3", 21s, 21002ms, {ApiVerb::create, "", "k9"}, {409, "AlreadyExists"}});

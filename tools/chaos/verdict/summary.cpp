@@ -45,10 +45,10 @@ std::string gap_cell(Duration gap) {
 
 std::string availability_lines(const std::vector<AvailabilityRow>& rows) {
   std::vector<TableRow> cells = {
-      {"", "PROBE OR WORKLOAD", "BASELINE", "AVAILABILITY", "LONGEST GAP"}};
+      {"", "PROBE OR WORKLOAD", "BASELINE", "AVAILABILITY", "LONGEST GAP", "UNOBSERVED"}};
   for (const AvailabilityRow& row : rows)
     cells.push_back({"", row.name, row.baseline, fmt::format("{:.2f}%", 100 * row.share),
-                     gap_cell(row.longest_gap)});
+                     gap_cell(row.longest_gap), gap_cell(row.unobserved)});
   return "\nApplication:\n" + format_table(cells);
 }
 
@@ -131,6 +131,7 @@ std::string report_text(const Run& run, const Report& report, bool colors) {
     text += fmt::format(", {} ({} failed)", count_of(application.attempts, "probe attempt"),
                         grouped_digits(application.failed_attempts));
   text += "\n";
+  for (const std::string& line : application.depths) text += printable_text(line) + "\n";
   if (!application.rows.empty())
     text += printable_text(availability_lines(application.rows) +
                            impact_lines(run, application.faults));

@@ -1,10 +1,13 @@
 #include "tools/chaos/workload/api_clients.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "actors/chaos/checkers/api_wire.hpp"
 #include "actors/net/http/uri.hpp"
 #include "schema/base/json/lookup.hpp"
+#include "tools/chaos/workload/manifests.hpp"
 
 namespace shoal::chaos {
 namespace {
@@ -25,7 +28,9 @@ constexpr const char* watch_colors[] = {"", "red"};
 Request request_for(const ApiRequest& request, uint64_t id) {
   auto wire = to_wire(request, id);
   if (request.verb == ApiVerb::list)
-    wire.query.emplace_back("fieldSelector", "metadata.name!=kube-root-ca.crt");
+    wire.query.emplace_back(
+        "fieldSelector",
+        fmt::format("metadata.name!=kube-root-ca.crt,metadata.name!={}", endpoints_map));
   Request out{wire.method, wire.path, wire.body, wire.content_type};
   char separator = '?';
   for (const auto& [name, value] : wire.query)

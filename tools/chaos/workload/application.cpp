@@ -8,6 +8,7 @@ namespace shoal::chaos {
 namespace {
 
 constexpr Duration pods_start_max = 30s, baseline_length = 3s;
+constexpr Duration errors_baseline_length = 10s;  // a share of errors needs more attempts
 constexpr size_t shortages_shown_max = 16;
 
 }  // namespace
@@ -28,10 +29,24 @@ Application::Application(Connections& connections, Recorder& recorder, Probes& p
                 recorder_.with([&](Run& run) {
                   pods_.update(json::at(event, "object"), gone, recorder_.now(), run);
                 });
+              }}),
+      stops_(connections, recorder, "/api/v1/events?fieldSelector=reason%3DKilling",
+             {[](const json::Value&) {},
+              [this](const json::Value& event) {
+                if (json::text_at(event, "type") == "DELETED") return;
+                recorder_.with([&](Run& run) {
+                  pods_.note_stop(json::at(event, "object"), recorder_.now(), run);
+                });
               }}) {}
+
+void Application::stop() {
+  watch_.stop();
+  stops_.stop();
+}
 
 Status Application::measure_baseline(const std::stop_token& interrupt) {
   SHOAL_TRY(watch_.start(interrupt));
+  SHOAL_TRY(stops_.start(interrupt));
   const auto have_started = [&] {
     return recorder_.with([&](Run&) { return !pods_.has_starting_pods(); });
   };
@@ -39,15 +54,20 @@ Status Application::measure_baseline(const std::stop_token& interrupt) {
   if (!have_started()) options_.say("waiting for pods of the application that are starting");
   recorder_.wait_for(pods_start_max, 100ms, interrupt, have_started);
   const Duration began = recorder_.now();
+  probes_.begin_wait(pods_start_max);
   probes_.record();
   if (exists_) {
     options_.say("measuring the baseline of the application");
-    recorder_.sleep(baseline_length, interrupt);
+    const bool may_fail =
+        std::ranges::any_of(options_.probes, [](const Probe& probe) { return !!probe.errors; });
+    recorder_.sleep(may_fail ? errors_baseline_length : baseline_length, interrupt);
   }
   const auto are_steady = [&] { return probes_.end_baseline(false).ok(); };
   if (!are_steady()) options_.say("a probe has failed; waiting until it works steadily");
   recorder_.wait_for(pods_start_max, 100ms, interrupt, are_steady);
   SHOAL_TRY(probes_.end_baseline(true));
+  if (!probes_.measure_endpoints(interrupt))
+    options_.say("this run cannot check each endpoint: the callers have not asked all in time");
   note_recovery();
   const Reply volumes =
       connections_.send_any({.target = "/api/v1/persistentvolumes", .stop = interrupt});
@@ -56,7 +76,7 @@ Status Application::measure_baseline(const std::stop_token& interrupt) {
   return {};
 }
 
-ApplicationState Application::check(Duration since, bool lenient, const std::stop_token& stop) {
+ApplicationState Application::check(bool lenient, const std::stop_token& stop) {
   ApplicationState state;
   const auto faults = options_.faults();
   for (const Shortage& shortage :
@@ -67,8 +87,15 @@ ApplicationState Application::check(Duration since, bool lenient, const std::sto
     state.crashing |= shortage.crashing;
     state.backs_off |= shortage.backs_off;
   }
-  for (auto& sentence : probes_.unrecovered(since, lenient))
-    state.unmet.push_back(std::move(sentence));
+  // The answers of an endpoint count only when the pods no longer restart.
+  EndpointState endpoints = state.unmet.empty() ? probes_.ask_endpoints(stop) : EndpointState();
+  state.crashing |= endpoints.certain;
+  endpoints.failing.resize(std::min(endpoints.failing.size(), shortages_shown_max));
+  if (!lenient || endpoints.certain)
+    std::ranges::move(endpoints.failing, std::back_inserter(state.unmet));
+  std::ranges::move(probes_.unrecovered(lenient), std::back_inserter(state.unmet));
+  state.unasked = state.unmet.empty() && endpoints.unasked > 0;
+  if (state.unasked) state.unmet.push_back("the callers have not asked every endpoint");
   return state;
 }
 

@@ -12,6 +12,7 @@ namespace shoal::chaos {
 struct ApplicationState {
   std::vector<std::string> unmet;            // empty if it has recovered
   bool crashing = false, backs_off = false;  // as in Shortage
+  bool unasked = false;                      // as in Convergence
 };
 
 class Application {
@@ -21,12 +22,13 @@ class Application {
 
   // Waits for pods that are starting, and measures for a few seconds. bad_request: a probe fails.
   Status measure_baseline(const std::stop_token& interrupt);
-  void stop() { watch_.stop(); }
+  void stop();
 
   // The time that a wait needs even if the application is healthy.
   Duration least_wait() const { return exists_ ? steady_after : 0s; }
-  // `since` is the beginning of the wait. With `lenient`, a probe needs only one success.
-  ApplicationState check(Duration since, bool lenient, const std::stop_token& stop);
+  // Call it between Probes::begin_wait() and end_wait(). With `lenient`, a probe needs only one
+  // success, and endpoints may be slow.
+  ApplicationState check(bool lenient, const std::stop_token& stop);
   void await_readiness_probes(Duration limit, const std::stop_token& stop);
   void note_recovery();
   size_t missing_pods() const;
@@ -41,6 +43,7 @@ class Application {
   bool exists_ = false;
   PodTracker pods_;  // under the lock of the recorder
   MergedWatch watch_;
+  MergedWatch stops_;  // of the Events that say why a container is stopped
 };
 
 }  // namespace shoal::chaos

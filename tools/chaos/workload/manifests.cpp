@@ -29,19 +29,26 @@ attempt() {
     *) busybox timeout "$1" busybox wget -q -Y off -O /dev/null --header "Host: $3" "$2" ;;
   esac
 }
-call() {
+report() {
+  now; asked=$now
+  error=$(attempt "$2" "$3" "$4" 2>&1)
+  code=$?; now
+  echo call "$1" "$asked" "$now" "$code" $error
+  return $code
+}
+call() { while :; do report "$1" "$3" "$4" "$5"; busybox sleep "$2"; done; }
+ask() { for turn in 1 2 3 4 5 6 7; do report "$@" || break; done; }
+ask_endpoints() {
   while :; do
-    now; asked=$now
-    error=$(attempt "$3" "$4" "$5" 2>&1)
-    code=$?; now
-    echo call "$1" "$asked" "$now" "$code" $error
-    busybox sleep "$2"
+    while read -r line; do ask $line & done < /srv/endpoints/list
+    wait; busybox sleep 0.25
   done
 }
 now; started=$now; number=0
 echo "$POD_IP" > /srv/chaos/index.html
 {
   while [ $# -gt 0 ]; do call "$@" & shift 5; done
+  ask_endpoints &
   busybox httpd -f -vv -p "$POD_IP:8081" -h /srv/chaos
 } 2>&1 | while read -r line; do
   case $line in
@@ -199,7 +206,25 @@ std::string caller_manifest(const PodSettings& settings, const std::vector<Calle
                              std::to_string(timeout_s), url, host})
       arguments.push_back(word);
   }
-  return owner_manifest("DaemonSet", "caller", pod_spec(settings, caller_script, arguments), "");
+  auto spec = pod_spec(settings, caller_script, arguments);
+  spec.find("volumes")->elements().push_back(
+      json::Members{{"name", "endpoints"}, {"configMap", json::Members{{"name", endpoints_map}}}});
+  container_in(spec)
+      .find("volumeMounts")
+      ->elements()
+      .push_back(json::Members{{"name", "endpoints"}, {"mountPath", "/srv/endpoints"}});
+  return owner_manifest("DaemonSet", "caller", spec, "");
+}
+
+std::string endpoint_line(size_t id, const CallerTarget& target) {
+  return fmt::format("{} {} {} {}\n", id,
+                     std::chrono::ceil<std::chrono::seconds>(target.timeout).count(), target.url,
+                     target.host);
+}
+
+std::string endpoints_manifest(const std::string& list) {
+  return json::print(json::Members{{"metadata", json::Members{{"name", endpoints_map}}},
+                                   {"data", json::Members{{"list", list}}}});
 }
 
 std::string singleton_manifest(const PodSettings& settings, const std::string& witness_ip) {

@@ -56,6 +56,10 @@ std::string witness_service_manifest();
 size_t web_replicas(const PodSettings& settings);
 std::string web_manifest(const PodSettings& settings, bool uses_dns);
 std::string caller_manifest(const PodSettings& settings, const std::vector<CallerTarget>& targets);
+// The ConfigMap `endpoints` has a list of lines. The callers keep asking the URLs in it.
+inline constexpr const char* endpoints_map = "endpoints";
+std::string endpoint_line(size_t id, const CallerTarget& target);
+std::string endpoints_manifest(const std::string& list);
 std::string singleton_manifest(const PodSettings& settings, const std::string& witness_ip);
 std::string tick_manifest(const PodSettings& settings);
 

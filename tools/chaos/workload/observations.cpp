@@ -101,6 +101,49 @@ std::string pod_trouble(const json::Value& pod) {
                                                          : "";
 }
 
+const json::Value& main_owner(const json::Value& metadata) {
+  static const json::Value none;
+  const json::Value* found = &none;
+  for (const auto& owner : list_at(metadata, "ownerReferences"))
+    if (text_at(owner, "kind") != "Node" &&
+        (found == &none || json::is_true_at(owner, {"controller"})))
+      found = &owner;
+  return *found;
+}
+
+std::optional<uint64_t> metric_in(std::string_view metrics, std::string_view series) {
+  const size_t found = metrics.find(fmt::format("\n{} ", series));
+  if (found == metrics.npos) return std::nullopt;
+  metrics.remove_prefix(found + series.size() + 2);
+  return parse_integer<uint64_t>(metrics.substr(0, metrics.find('\n')));
+}
+
+std::string labels_query(const json::Value& labels) {
+  std::string query;
+  if (labels.is_object())
+    for (const auto& [key, value] : labels.members())
+      query += fmt::format("{}{}={}", query.empty() ? "" : ",", key, value.text_or_empty());
+  return query;
+}
+
+std::vector<ReadyEndpoint> ready_endpoints(const json::Value& slices,
+                                           const std::string& port_name) {
+  std::vector<ReadyEndpoint> found;
+  for (const auto& slice : list_at(slices, "items")) {
+    int64_t port = 0;
+    for (const auto& entry : list_at(slice, "ports"))
+      if (text_at(entry, "name") == port_name) port = integer_at(entry, "port");
+    if (text_at(slice, "addressType") != "IPv4" || (!port && !list_at(slice, "ports").empty()))
+      continue;
+    for (const auto& endpoint : list_at(slice, "endpoints"))
+      if (const auto addresses = json::texts_at(endpoint, {"addresses"});
+          !addresses.empty() && json::at(endpoint, {"conditions", "ready"}) != json::Value(false))
+        found.push_back(
+            {text_at(at(endpoint, "targetRef"), "name", addresses[0]), addresses[0], port});
+  }
+  return found;
+}
+
 bool has_condition(const json::Value& object, std::string_view type) {
   return text_at(condition_of(object, type), "status") == "True";
 }
@@ -227,17 +270,14 @@ void require_running_actors(const json::Value& actors, Conditions& conditions) {
 
 void require_intact_invariants(const std::string& node, std::string_view metrics,
                                Conditions& conditions) {
-  constexpr std::string_view series = "\nshoal_invariants_broken_total ";
-  const size_t found = metrics.find(series);
-  if (found == metrics.npos)
+  const auto count = metric_in(metrics, "shoal_invariants_broken_total");
+  if (!count)
     return conditions.require(false, "metrics " + node,
                               "the metrics of " + node + " cannot be read");
-  metrics.remove_prefix(found + series.size());
-  const std::string_view count = metrics.substr(0, metrics.find('\n'));
   // The subject has the count, so that a failure before the run does not excuse later ones.
   conditions.require(
-      count == "0", fmt::format("invariants {} {}", node, count),
-      fmt::format("{} has broken invariants ({}); see actor_died in its log", node, count));
+      *count == 0, fmt::format("invariants {} {}", node, *count),
+      fmt::format("{} has broken invariants ({}); see actor_died in its log", node, *count));
 }
 
 void require_ready_pods(const json::Value& pods, const std::map<std::string, size_t>& wanted,

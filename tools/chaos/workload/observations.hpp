@@ -11,8 +11,23 @@ namespace shoal::chaos {
 // Returns whether the object has this condition with the status True.
 bool has_condition(const json::Value& object, std::string_view type);
 bool has_unreachable_taint(const json::Value& node);
+// Returns the reference to the object's controller, or else to its first owner, or null. A Node is
+// no owner.
+const json::Value& main_owner(const json::Value& metadata);
+// Returns the value of a series, with its labels, on a page /metrics.
+std::optional<uint64_t> metric_in(std::string_view metrics, std::string_view series);
 // Returns why a pod does not run; empty if it only needs time.
 std::string pod_trouble(const json::Value& pod);
+
+// Converts a map of labels to a selector in the syntax of a query.
+std::string labels_query(const json::Value& labels);
+
+struct ReadyEndpoint {
+  std::string pod, address;
+  int64_t port = 0;  // 0 if the Service has no ports
+};
+// Returns the ready IPv4 endpoints of one port of a Service.
+std::vector<ReadyEndpoint> ready_endpoints(const json::Value& slices, const std::string& port_name);
 
 struct SampledLists {
   json::Value nodes, peers;

@@ -55,9 +55,13 @@ std::string apps_path(const std::string& namespace_, std::string_view resource) 
   return fmt::format("/apis/apps/v1/namespaces/{}/{}", namespace_, resource);
 }
 
-std::string web_slices_path(const std::string& namespace_) {
+std::string slices_path(const std::string& namespace_, const std::string& service) {
   return "/apis/discovery.k8s.io/v1/namespaces/" + namespace_ +
-         "/endpointslices?labelSelector=kubernetes.io/service-name%3Dweb";
+         "/endpointslices?labelSelector=kubernetes.io/service-name%3D" + service;
+}
+
+std::string web_slices_path(const std::string& namespace_) {
+  return slices_path(namespace_, "web");
 }
 
 Observer::Observer(Connections& connections, Recorder& recorder, std::string namespace_name,

@@ -14,6 +14,7 @@ namespace shoal::chaos {
 // The path of a collection in a namespace. `resource` may end with a name or a query.
 std::string core_path(const std::string& namespace_, std::string_view resource);
 std::string apps_path(const std::string& namespace_, std::string_view resource);
+std::string slices_path(const std::string& namespace_, const std::string& service);
 std::string web_slices_path(const std::string& namespace_);
 // Lists the Nodes of the members, without the thousands of simulated nodes that they may host.
 std::string member_nodes_path(const std::vector<std::string>& members);

@@ -93,6 +93,7 @@ Status WorkloadPods::create_callers(const std::stop_token& stop) {
   if (!placement_.no_calls.empty()) return {Code::unavailable, placement_.no_calls};
   SHOAL_ASSIGN(const auto witness, post(core_path(namespace_, "services"),
                                         witness_service_manifest(), "witness", stop));
+  SHOAL_TRY(post(core_path(namespace_, "configmaps"), endpoints_manifest(""), endpoints_map, stop));
   SHOAL_TRY(post(apps_path(namespace_, "daemonsets"),
                  caller_manifest(settings_, probes_.caller_targets(web_ip_)), "caller", stop));
   wanted_["caller"] = placement_.nodes.size();

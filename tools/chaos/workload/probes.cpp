@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/net/http/uri.hpp"
 #include "schema/base/ipv4.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
@@ -14,8 +15,10 @@
 namespace shoal::chaos {
 namespace {
 
-constexpr size_t probes_max = 16;
 constexpr Duration first_success_max = 5s;
+constexpr Duration endpoints_settle_in = 5s, endpoints_measured_in = 30s;
+// A probe that has failed again must work for this share of the limit of the recovery.
+constexpr double relapse_debt_share = 0.1;
 // A machine that has lost power never closes its log stream, so the stream needs a time limit.
 constexpr Duration log_stream_lasts = 5s;
 // A call that lasts this much longer than its timeout shows that the caller itself was frozen.
@@ -48,12 +51,32 @@ Result<int64_t> service_port(const Probe& probe, const json::Value& service) {
   return Status(Code::bad_request, fmt::format("its Service has no port {}{}", wanted, known));
 }
 
+// Returns whether the node checks the pods at this path. The root is also a path for users.
+bool is_health_path(const json::Value& pods, const std::string& path) {
+  for (const auto& pod : json::list_at(pods, "items"))
+    for (const auto& container : json::list_at(pod, {"spec", "containers"}))
+      for (const char* kind : {"readinessProbe", "livenessProbe"})
+        if (path != "/" && json::text_at(container, {kind, "httpGet", "path"}) == path) return true;
+  return false;
+}
+
+std::string depth_of_service_probe(const Probe& probe, const json::Value& pods) {
+  if (probe.tcp) return "only that a TCP connection opens";
+  return is_health_path(pods, probe.path) ? "only the readiness or liveness path of the pods"
+                                          : "the HTTP status of a path for users";
+}
+
+std::string caller_url(const Probe& probe, const std::string& address, int64_t port) {
+  return fmt::format("{}://{}:{}{}", probe.tcp ? "tcp" : "http", address, port, probe.path);
+}
+
 ProbeRecord probe_record(const Probe& probe) {
   ProbeRecord record;
   record.name = probe.text;
   record.gap_max = probe.gap;
   record.latency_max = probe.latency;
   record.latency_share = probe.latency_share;
+  record.every = probe.every;
   if (probe.errors) record.success_min = 1 - *probe.errors;
   return record;
 }
@@ -85,6 +108,7 @@ Status Probes::resolve_one(Target& target, const std::string& default_namespace,
   const Probe& probe = target.probe;
   if (!probe.command.empty()) {
     target.attempt = command_attempt(probe);
+    target.depth = "the exit code of a command";
     return {};
   }
   const auto get = [&](std::string path) {
@@ -98,6 +122,8 @@ Status Probes::resolve_one(Target& target, const std::string& default_namespace,
       return {Code::bad_request, "tcp:// needs a Service; use a command for other hosts"};
     const auto read = [&](const std::string& path) { return json::parse_or_null(get(path).body); };
     SHOAL_ASSIGN(target.attempt, url_attempt(read, probe));
+    target.depth = of_ingress ? "a path for users through the Ingress; a constant 4xx status passes"
+                              : "the HTTP status of a URL";
     return {};
   }
   const Reply reply = get(core_path(name->namespace_, "services/" + name->name));
@@ -108,6 +134,11 @@ Status Probes::resolve_one(Target& target, const std::string& default_namespace,
   if (!reply.ok()) return reply.error();
   const auto service = json::parse_or_null(reply.body);
   SHOAL_ASSIGN(const int64_t port, service_port(probe, service));
+  const Reply pods = get(core_path(
+      name->namespace_,
+      "pods?resourceVersion=0&labelSelector=" +
+          http::percent_encode(labels_query(json::at(service, {"spec", "selector"})), false)));
+  target.depth = depth_of_service_probe(probe, json::parse_or_null(pods.body));
   const auto proxy = fmt::format("services/{}:{}:{}/proxy{}", probe.tls ? "https" : "http",
                                  name->name, port, probe.path);
   target.attempt = api_attempt(connections_, core_path(name->namespace_, proxy), probe.timeout);
@@ -115,9 +146,14 @@ Status Probes::resolve_one(Target& target, const std::string& default_namespace,
   if (probe.tls) return {};  // not every busybox has TLS
   auto address = json::text_at(json::at(service, "spec"), "clusterIP");
   if (!parse_ipv4(address)) address = fmt::format("{}.{}.svc", name->name, name->namespace_);
-  target.inside = {
-      fmt::format("{}://{}:{}{}", probe.tcp ? "tcp" : "http", address, port, probe.path),
-      probe.port ? fmt::format("{}:{}", probe.host, port) : probe.host, probe.every, probe.timeout};
+  target.inside = {caller_url(probe, address, port),
+                   probe.port ? fmt::format("{}:{}", probe.host, port) : probe.host, probe.every,
+                   probe.timeout};
+  target.slices = slices_path(name->namespace_, name->name);
+  target.port = port;
+  for (const auto& entry : json::list_at(service, {"spec", "ports"}))
+    if (json::integer_at(entry, "port") == port && json::text_at(entry, "protocol") == "TCP")
+      target.port_name = json::text_at(entry, "name");
   return {};
 }
 
@@ -195,7 +231,7 @@ void Probes::note(const std::string& node, CallerEvent event) {
     return recorder_.with(
         [&](Run& run) { lifetimes_.ran(event.ran, node, result.asked, run.lifetimes); });
   }
-  if (event.target >= inside_.size()) return;
+  if (event.target >= inside_.size()) return endpoints_.note(event.target, result);
   Target& target = targets_[inside_[event.target]];
   if (result.answered - result.asked > target.probe.timeout + frozen_after) return;
   if (event.target == 0 && result.ok) callers_[node].reached_web = result.asked;
@@ -210,12 +246,13 @@ void Probes::note_result(Target& target, ProbeResult result) {
   target.has_succeeded = target.has_succeeded || result.ok;
   if (!result.ok) target.error = result.error;
   if (!recording_since_ || result.asked < *recording_since_) return;
-  if (!result.ok) {
-    target.failing[result.node].reset();
-  } else if (const auto origin = target.failing.find(result.node); origin != target.failing.end()) {
-    origin->second = origin->second.value_or(result.asked);
-    if (result.answered + target.probe.every - *origin->second >= steady_after)
-      target.failing.erase(origin);
+  if (const Duration took = result.answered - result.asked; result.asked >= wait_began_) {
+    auto& score =
+        target.scores.try_emplace(result.node, target.new_score(wait_limit_)).first->second;
+    if (!result.ok && took >= target.probe.timeout * 9 / 10)
+      score.add_timeout();
+    else
+      score.add(result.ok, 1 + 1.0 * took / target.probe.every);
   }
   if (result.ok) target.succeeded = std::max<Moment>(target.succeeded, result.asked);
   ++calls_;
@@ -242,10 +279,12 @@ Status Probes::try_all(const std::stop_token& interrupt) {
   for (auto& target : targets_)
     if (target.attempt && !target.inside && !std::exchange(target.runs_here, true))
       locals_.emplace_back([this, &target](std::stop_token stop) { run_local(target, stop); });
+  const Duration began = recorder_.now();
   for (size_t i = 1; i < targets_.size(); ++i) {
     Target& target = targets_[i];
     if (target.left_out || (target.inside && callers_.empty())) continue;
-    if (recorder_.wait_for(first_success_max + target.probe.timeout, 20ms, interrupt, [&] {
+    const Duration left = began + first_success_max + target.probe.timeout - recorder_.now();
+    if (recorder_.wait_for(left, 20ms, interrupt, [&] {
           const std::lock_guard lock(mutex_);
           return target.has_succeeded;
         }))
@@ -270,6 +309,7 @@ void Probes::record() {
       targets_[i].record = run.probes.size();
       run.probes.push_back(probe_record(targets_[i].probe));
       run.probes.back().built_in = i == 0;
+      run.probes.back().depth = targets_[i].depth;
       if (targets_[i].left_out)
         run.unavailable[fmt::format("probe-{}", i)] =
             "it failed before any fault: " + targets_[i].error;
@@ -277,11 +317,28 @@ void Probes::record() {
   });
 }
 
+// One point stands for the pause between two attempts.
+RecoveryScore Probes::Target::new_score(Duration limit) const {
+  return {1.0 * steady_after / probe.every, relapse_debt_share * limit / probe.every, usual_errors};
+}
+
+bool Probes::Target::is_steady() const {
+  return !scores.empty() && std::ranges::all_of(scores, [](const auto& entry) {
+    return entry.second.has_recovered();
+  });
+}
+
 Status Probes::end_baseline(bool tolerant) {
   const std::lock_guard lock(mutex_);
   for (Target& target : std::span(targets_).subspan(1)) {
-    target.flaky = !target.failing.empty();
-    if (target.flaky && !(tolerant && target.succeeded && probe_record(target.probe).success_min))
+    const auto [attempts, failures] = recorder_.with([&](Run& run) {
+      const auto& results = run.probes[target.record].results;
+      return std::pair(results.size(), std::ranges::count(results, false, &ProbeResult::ok));
+    });
+    if (failures == 0) continue;
+    const bool may_fail = tolerant && target.succeeded && target.probe.errors;
+    if (may_fail) target.usual_errors = 1.0 * failures / attempts;
+    if (!may_fail && !target.is_steady())
       return {Code::bad_request,
               fmt::format("the probe '{}' fails before any fault was injected: {}",
                           target.probe.text, target.error)};
@@ -289,16 +346,82 @@ Status Probes::end_baseline(bool tolerant) {
   return {};
 }
 
-std::vector<std::string> Probes::unrecovered(Duration since, bool lenient) const {
+bool Probes::measure_endpoints(const std::stop_token& stop) {
+  const Duration began = recorder_.now();
+  asks_endpoints_ = recorder_.wait_for(endpoints_measured_in, 100ms, stop, [&] {
+    const EndpointState state = ask_endpoints(stop);
+    return state.unasked == 0 &&
+           (state.failing.empty() || recorder_.now() - began >= endpoints_settle_in);
+  });
+  end_wait(stop);
+  const std::lock_guard lock(mutex_);
+  endpoints_.end_baseline();
+  for (size_t i = 1; i < targets_.size(); ++i)
+    if (const size_t passed = endpoints_.passed(i); passed > 0 && asks_endpoints_)
+      recorder_.with([&](Run& run) {
+        run.probes[targets_[i].record].depth +=
+            fmt::format(", after each step also at each endpoint ({} worked before)", passed);
+      });
+  return asks_endpoints_;
+}
+
+void Probes::begin_wait(Duration limit) {
+  const std::lock_guard lock(mutex_);
+  wait_began_ = recorder_.now();
+  wait_limit_ = limit;
+  endpoints_.reset();
+  for (Target& target : targets_) {
+    // An origin that was failing must report again, however long its attempts take.
+    std::erase_if(target.scores, [](const auto& entry) { return entry.second.has_recovered(); });
+    for (auto& [origin, score] : target.scores) score = target.new_score(limit);
+  }
+}
+
+std::vector<std::string> Probes::unrecovered(bool lenient) const {
   const std::lock_guard lock(mutex_);
   std::vector<std::string> sentences;
-  for (const Target& target : std::span(targets_).subspan(1)) {
-    if (target.left_out) continue;
-    const bool steady = target.failing.empty() || lenient || target.flaky;
-    if (!steady || target.succeeded < since + steady_after / 2)
+  for (const Target& target : std::span(targets_).subspan(1))
+    if (!target.left_out &&
+        (!(lenient || target.is_steady()) || target.succeeded < wait_began_ + steady_after / 2))
       sentences.push_back(fmt::format("the probe '{}' fails: {}", target.probe.text, target.error));
-  }
   return sentences;
+}
+
+std::optional<std::vector<Endpoint>> Probes::read_endpoints(const std::stop_token& stop) {
+  std::vector<Endpoint> found;
+  for (size_t i = 1; i < targets_.size(); ++i) {
+    const Target& target = targets_[i];
+    if (!target.inside || target.left_out) continue;
+    const Reply reply = connections_.send_any({.target = target.slices, .stop = stop});
+    if (!reply.ok()) return std::nullopt;
+    for (const auto& [pod, address, port] :
+         ready_endpoints(json::parse_or_null(reply.body), target.port_name)) {
+      found.push_back({i, pod, *target.inside, target.usual_errors});
+      found.back().call.url = caller_url(target.probe, address, port ? port : target.port);
+    }
+  }
+  return found;
+}
+
+EndpointState Probes::ask_endpoints(const std::stop_token& stop) {
+  if (!asks_endpoints_) return {};
+  const auto endpoints = read_endpoints(stop);
+  if (!endpoints) return {.unasked = 1};
+  std::unique_lock lock(mutex_);
+  const std::string list = endpoints_.plan(*endpoints);
+  const EndpointState state = endpoints_.state();
+  lock.unlock();
+  tell_callers(list, stop);
+  return state;
+}
+
+void Probes::tell_callers(const std::string& list, const std::stop_token& stop) {
+  if (told_ == list) return;
+  const Request patch{.method = "PATCH",
+                      .target = core_path(namespace_, "configmaps/") + endpoints_map,
+                      .body = endpoints_manifest(list),
+                      .stop = stop};
+  told_ = connections_.send_any(patch, "", true).ok() ? std::optional(list) : std::nullopt;
 }
 
 void Probes::require_service_answers(Duration since, Conditions& conditions) const {

@@ -7,12 +7,15 @@
 #include <thread>
 
 #include "tools/chaos/workload/caller_log.hpp"
+#include "tools/chaos/workload/endpoint_check.hpp"
 #include "tools/chaos/workload/local_probes.hpp"
 #include "tools/chaos/workload/manifests.hpp"
 #include "tools/chaos/workload/observations.hpp"
 #include "tools/chaos/workload/recorder.hpp"
 
 namespace shoal::chaos {
+
+inline constexpr size_t probes_max = 32;
 
 class Probes {
  public:
@@ -35,10 +38,18 @@ class Probes {
   // bad_request: a probe does not work steadily. With `tolerant`, one that sets errors< may have
   // errors. Can be repeated.
   Status end_baseline(bool tolerant);
-  // Returns a sentence for each of the user's probes that has not succeeded since `since`, or not
-  // steadily from every origin. With `lenient`, or if it had errors in the baseline, one success is
-  // enough.
-  std::vector<std::string> unrecovered(Duration since, bool lenient) const;
+  // Finds out how many endpoints of the probed Services work. Returns false if the callers cannot
+  // ask them all, and leaves the endpoints alone from then on.
+  bool measure_endpoints(const std::stop_token& stop);
+
+  // Only later attempts count for the recovery, which may take as long as `limit`.
+  void begin_wait(Duration limit);
+  // Returns a sentence for each of the user's probes that does not work from every origin as in the
+  // baseline. With `lenient`, one success is enough.
+  std::vector<std::string> unrecovered(bool lenient) const;
+  // Lets the callers ask the endpoints that have not recovered yet. Only for the runner's thread.
+  EndpointState ask_endpoints(const std::stop_token& stop);
+  void end_wait(const std::stop_token& stop) { tell_callers("", stop); }
 
   // Each caller must have reached the Service web since `since`.
   void require_service_answers(Duration since, Conditions& conditions) const;
@@ -56,9 +67,16 @@ class Probes {
     bool has_succeeded = false;
     std::string error = "its callers have reported nothing";  // the last one
     Moment succeeded;                                         // when its last good attempt began
-    std::map<std::string, Moment> failing;  // origins with errors, and since when they work again
-    bool left_out = false;                  // it is derived, and has never worked
-    bool flaky = false;                     // it had errors in the baseline
+    std::map<std::string, RecoveryScore> scores;              // by origin, in the current wait
+    double usual_errors = 0;  // the share in the baseline, if the probe has a condition errors<
+    std::string depth;
+    // With `inside`: the path that lists the EndpointSlices of its Service, and the port in them.
+    std::string slices, port_name;
+    int64_t port = 0;
+    bool left_out = false;  // it is derived, and has never worked
+
+    RecoveryScore new_score(Duration limit) const;
+    bool is_steady() const;
   };
   struct Caller {
     Moment reached_web;
@@ -66,6 +84,9 @@ class Probes {
   };
   Status resolve_one(Target& target, const std::string& default_namespace,
                      const std::stop_token& interrupt);
+  // Returns nothing if a list cannot be read.
+  std::optional<std::vector<Endpoint>> read_endpoints(const std::stop_token& stop);
+  void tell_callers(const std::string& list, const std::stop_token& stop);
   void follow_caller(const std::string& node, const std::stop_token& stop);
   void note(const std::string& node, CallerEvent event);
   void note_result(Target& target, ProbeResult result);
@@ -76,9 +97,13 @@ class Probes {
   const std::string namespace_;
   std::vector<Target> targets_;  // the Service web, and then the user's probes
   std::vector<size_t> inside_;   // the index in targets_ for each target of the callers
+  bool asks_endpoints_ = true;
+  std::optional<std::string> told_ = "";  // the list of endpoints that the callers have, if known
 
   mutable std::mutex mutex_;
   Moment recording_since_;
+  Duration wait_began_{0}, wait_limit_{0};
+  EndpointCheck endpoints_;
   std::map<std::string, Caller> callers_;  // by node
   Lifetimes lifetimes_;
   Moment singleton_ran_;

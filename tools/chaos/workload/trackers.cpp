@@ -3,15 +3,19 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <csignal>
+#include <ranges>
 
 #include "schema/base/json/lookup.hpp"
+#include "schema/base/text.hpp"
 #include "tools/chaos/workload/manifests.hpp"
 
 namespace shoal::chaos {
 namespace {
 
 constexpr size_t ready_counts_max = 20'000;  // of one workload
-constexpr int64_t killed_exit_code = 137;
+// The Event that says why a container was stopped may arrive after the status of its pod.
+constexpr Duration event_lag_max = 5s;
 constexpr int64_t long_backoff_restarts = 3;  // the next restart waits 40 s
 
 void add_death(DeathRecord death, Deaths& deaths) {
@@ -21,12 +25,31 @@ void add_death(DeathRecord death, Deaths& deaths) {
     ++deaths.missed;
 }
 
+// The field status.crashes[].reason of a Peer; see docs/reference/logs.md.
+DeathCause cause_of_crash(std::string_view reason) {
+  if (reason == "SIGKILL" || reason.starts_with("killed")) return DeathCause::killed;
+  if (reason == "spin") return DeathCause::hung;
+  return reason.starts_with("exit code") ? DeathCause::exited : DeathCause::other;
+}
+
+// The exit code of a container that a signal has ended is 128 plus the signal.
+DeathCause cause_of_exit(const json::Value& terminated) {
+  if (json::text_at(terminated, "reason") == "OOMKilled") return DeathCause::out_of_memory;
+  const int64_t signal = json::integer_at(terminated, "exitCode") - 128;
+  if (signal == SIGKILL) return DeathCause::killed;
+  if (signal == SIGABRT) return DeathCause::aborted;
+  const bool crashed =
+      signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE;
+  return crashed ? DeathCause::crashed : DeathCause::exited;
+}
+
 std::string workload_of_pod(const json::Value& metadata) {
   std::string kind = "Pod", name = json::text_at(metadata, "name");
-  for (const auto& owner : json::list_at(metadata, "ownerReferences")) {
-    if (!json::is_true_at(owner, {"controller"}) || json::text_at(owner, "kind") == "Node")
-      continue;
+  if (const json::Value& owner = main_owner(metadata); owner.is_object()) {
     kind = json::text_at(owner, "kind");
+    // A custom kind may have the name of a built-in one.
+    const std::string version = json::text_at(owner, "apiVersion");
+    if (version.find('.') != version.npos) kind += "." + version.substr(0, version.find('/'));
     name = json::text_at(owner, "name");
   }
   const std::string hash = "-" + json::text_at(metadata, {"labels", "pod-template-hash"});
@@ -96,14 +119,33 @@ void CrashTracker::update(const json::Value& peers, Period read, Deaths& deaths)
       deaths.missed += number - before - 1;
       const std::string name = json::text_at(crash, "name");
       vanished &= name != "shoald" && name != "guard";
-      add_death({name.starts_with(node + "/") ? DeathKind::actor : DeathKind::process, name, node,
-                 json::text_at(crash, "reason"), within},
-                deaths);
+      const std::string reason = json::text_at(crash, "reason");
+      const auto kind = name.starts_with(node + "/") ? DeathKind::actor : DeathKind::process;
+      add_death({kind, name, node, reason, within, "", false, cause_of_crash(reason)}, deaths);
     }
-    if (vanished) add_death({DeathKind::process, "shoald", node, vanished_reason, within}, deaths);
+    if (vanished)
+      add_death({DeathKind::process, "shoald", node, "it vanished without a report", within, "",
+                 false, DeathCause::killed},
+                deaths);
     member.asked = std::max(member.asked, read.from);
   }
   deaths.nodes = members_.size();
+}
+
+void LateWriteTracker::update(const std::string& node, std::string_view metrics, Duration now,
+                              Run& run) {
+  const auto committed = metric_in(metrics, "shoal_late_commits");
+  if (!committed) return;  // it is a worker
+  const uint64_t refused =
+      metric_in(metrics, R"(shoal_transactions_refused_total{refusal="shard epoch"})").value_or(0);
+  const Look look{now, refused, *committed};
+  const Look last = std::exchange(looks_.try_emplace(node, look).first->second, look);
+  // The count of refusals begins at 0 when shoald starts.
+  const LateWrites late{{last.at, now},
+                        node,
+                        refused < last.refused ? refused : refused - last.refused,
+                        *committed - std::min(*committed, last.committed)};
+  if (late.refused || late.committed) run.late_writes.push_back(late);
 }
 
 void PodTracker::replace(const json::Value& list, Duration now, Run& run) {
@@ -170,29 +212,49 @@ void PodTracker::note_ends(const json::Value& object, Pod& pod, Duration now, Ru
       const int64_t ends = restarts + (end.is_object() && !state.find("running"));
       const int64_t code = json::integer_at(end, "exitCode");
       const std::string name = json::text_at(container, "name");
-      const bool oom = json::text_at(end, "reason") == "OOMKilled";
+      const DeathCause cause = cause_of_exit(end);
+      const bool killed = cause == DeathCause::killed;
       const bool late = ends > long_backoff_restarts;
       pod.awaits_late_restart |= late;
-      pod.backs_off |= late && code == killed_exit_code && !oom;
+      pod.backs_off |= late && killed;
       pod.simulated |= json::text_at(container, "containerID").starts_with("simulated:");
       if (ends <= pod.ends[name]) continue;
       pod.ends[name] = ends;
       pod.changed = pod.last_end = now;
       const bool finished = code == 0 && !(must_run && list == "containerStatuses");
       if (!has_baseline_ || pod.was_broken || pod.simulated || finished) continue;
-      pod.has_failed = code != killed_exit_code || oom ||
-                       json::text_at(object, {"spec", "restartPolicy"}) == "Never";
-      const Duration delay = code == killed_exit_code && !oom ? kill_delay_of(object, name) : 0s;
+      pod.has_failed = !killed || json::text_at(object, {"spec", "restartPolicy"}) == "Never";
+      const Duration delay = killed ? kill_delay_of(object, name) : 0s;
       add_death(
           {DeathKind::container,
            name,
            pod.node,
-           oom ? "out of memory" : fmt::format("exit code {}", code),
+           cause == DeathCause::out_of_memory ? "out of memory" : fmt::format("exit code {}", code),
            {now - std::min(now, delay), now},
            pod.name,
-           json::text_at(object, {"metadata", "annotations", "shoal.dev/lease-bound"}) == "true"},
+           json::text_at(object, {"metadata", "annotations", "shoal.dev/lease-bound"}) == "true",
+           cause,
+           std::exchange(pod.failed_probes[name], "")},
           run.deaths);
     }
+}
+
+void PodTracker::note_stop(const json::Value& event, Duration now, Run& run) {
+  const auto pod = pods_.find(json::text_at(event, {"involvedObject", "uid"}));
+  // The wording is that of Kubernetes: "Container NAME failed liveness probe, will be restarted".
+  const std::string sentence = json::text_at(event, "message");
+  const auto words = split_at(sentence, ' ');
+  if (pod == pods_.end() || words.size() < 5 || words[2] != "failed" || words[4] != "probe,")
+    return;
+  for (DeathRecord& death : run.deaths.all | std::views::reverse) {
+    if (now - death.within.to > event_lag_max) break;
+    if (death.pod != pod->second.name || death.name != words[1] || !death.failed_probe.empty() ||
+        death.cause == DeathCause::crashed)
+      continue;
+    death.failed_probe = words[3];
+    return;
+  }
+  pod->second.failed_probes[std::string(words[1])] = words[3];
 }
 
 void PodTracker::set_ready(Pod& pod, bool ready, Duration now, Run& run) {
@@ -230,16 +292,17 @@ bool PodTracker::has_starting_pods() const {
 void PodTracker::expect_steady_pods(Duration now, Run& run) {
   const bool first = !std::exchange(has_baseline_, true);
   for (auto& [name, group] : groups_) {
-    uint64_t steady = 0;
-    for (const Uid& uid : group.pods) {
-      Pod& pod = pods_.at(uid);
-      steady += pod.is_steady(now);
-      pod.was_broken = (first || pod.was_broken) && !pod.is_steady(now);
-      pod.has_failed = false;
-    }
     if (first) {
       group.record = run.workloads.size();
       run.workloads.push_back({name});
+    }
+    uint64_t steady = 0;
+    for (const Uid& uid : group.pods) {
+      Pod& pod = pods_.at(uid);
+      run.deaths.simulated_pods += first && pod.simulated && pod.ready;
+      steady += pod.is_steady(now);
+      pod.was_broken = (first || pod.was_broken) && !pod.is_steady(now);
+      pod.has_failed = false;
     }
     group.wanted = std::max(group.wanted, steady);
     record(group, now, run);

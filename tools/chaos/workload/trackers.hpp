@@ -26,6 +26,20 @@ class CrashTracker {
   std::map<std::string, Member> members_;
 };
 
+class LateWriteTracker {
+ public:
+  // Takes the page /metrics of a node that has just served a linearizable read. The counts on its
+  // first page are from before the run.
+  void update(const std::string& node, std::string_view metrics, Duration now, Run& run);
+
+ private:
+  struct Look {
+    Duration at{0};
+    uint64_t refused = 0, committed = 0;
+  };
+  std::map<std::string, Look> looks_;  // the last one, by node
+};
+
 // A workload that has fewer steady pods than it should.
 struct Shortage {
   std::string workload;
@@ -43,6 +57,8 @@ class PodTracker {
 
   void replace(const json::Value& list, Duration now, Run& run);
   void update(const json::Value& pod, bool gone, Duration now, Run& run);
+  // Takes an Event with the reason Killing, which may say that a container has failed a probe.
+  void note_stop(const json::Value& event, Duration now, Run& run);
   // Records the claims that are bound to a folder which an administrator has chosen.
   void note_volumes(const json::Value& list, Run& run) const;
 
@@ -70,7 +86,8 @@ class PodTracker {
     bool awaits_late_restart = false;
     Duration changed{0}, last_end{0};
     Duration readiness_lag{0};
-    std::map<std::string, int64_t> ends;  // how often each container has ended
+    std::map<std::string, int64_t> ends;               // how often each container has ended
+    std::map<std::string, std::string> failed_probes;  // of containers that are being stopped
 
     bool is_steady(Duration now) const { return ready && now - changed >= steady_after; }
   };

@@ -28,6 +28,21 @@ TEST(CrashTracker, records_each_new_crash_once) {
   EXPECT_EQ(deaths.missed, 2u);
 }
 
+TEST(LateWriteTracker, counts_only_during_the_run_and_across_restarts) {
+  LateWriteTracker tracker;
+  chaos::Run run;
+  for (const auto& [refused, committed] : {std::pair(5, 1), {5, 1}, {7, 1}, {1, 4}})
+    tracker.update("n1",
+                   fmt::format("\nshoal_late_commits {}\n"
+                               "shoal_transactions_refused_total{{refusal=\"shard epoch\"}} {}\n",
+                               committed, refused),
+                   1s, run);
+  ASSERT_EQ(run.late_writes.size(), 2u);
+  EXPECT_EQ(run.late_writes[0].refused, 2u);
+  EXPECT_EQ(run.late_writes[1].refused, 1u);
+  EXPECT_EQ(run.late_writes[1].committed, 3u);
+}
+
 class TrackedPods : public testing::Test {
  protected:
   void SetUp() override {
@@ -85,6 +100,24 @@ TEST_F(TrackedPods, a_kill_may_have_been_decided_one_grace_period_earlier) {
     "status": {"containerStatuses": [{"state": {"terminated": {"exitCode": 137}}}]}})";
   tracker.update(json::parse_or_null(pod), false, 50s, run);
   EXPECT_EQ(run.deaths.all.at(0).within.from, 20s);
+  EXPECT_EQ(run.deaths.all.at(0).cause, DeathCause::killed);
+}
+
+TEST_F(TrackedPods, an_event_before_or_after_a_death_names_the_failed_probe) {
+  const auto stop = [&](const char* why, Duration now) {
+    tracker.note_stop(json::Members{{"involvedObject", json::Members{{"uid", "a"}}},
+                                    {"message", fmt::format("Container  {}", why)}},
+                      now, run);
+  };
+  stop("failed liveness probe, will be restarted", 10s);
+  see("a", 20s, 1, true);
+  see("a", 30s, 2, true);
+  stop("failed startup probe, will be restarted", 31s);
+  stop("failed postStart hook", 39s);
+  see("a", 40s, 3, true);
+  EXPECT_EQ(run.deaths.all.at(0).failed_probe, "liveness");
+  EXPECT_EQ(run.deaths.all.at(1).failed_probe, "startup");
+  EXPECT_EQ(run.deaths.all.at(2).failed_probe, "");
 }
 
 TEST_F(TrackedPods, only_a_folder_that_was_not_provisioned_is_one_of_the_host) {

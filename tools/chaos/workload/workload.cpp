@@ -79,6 +79,7 @@ class RunningWorkload final : public Workload {
   Observer observer_;
   Application application_;
   ApiClients clients_;
+  LateWriteTracker late_writes_;
   std::map<std::string, std::string> baseline_;  // the conditions that were unmet before the run
 };
 
@@ -146,6 +147,8 @@ Conditions RunningWorkload::check(Duration since, uint64_t work_done, const std:
     const Reply metrics =
         connections_.send(route, {.target = "/metrics", .timeout = 5s, .stop = stop});
     require_intact_invariants(route, metrics.ok() ? metrics.body : std::string(), conditions);
+    recorder_.with(
+        [&](Run& run) { late_writes_.update(route, metrics.body, recorder_.now(), run); });
   }
   const Reply actors = connections_.send_any(
       {.target = "/apis/shoal.dev/v1alpha1/actors?fieldSelector=status.state!%3Drunning",
@@ -190,9 +193,10 @@ std::vector<std::string> RunningWorkload::record_convergence(Duration limit,
   ApplicationState application;
   for (int extra_waits = 0;; ++extra_waits) {
     Convergence last{.began = recorder_.now()};
+    probes_.begin_wait(limit);
     conditions =
         await_conditions(limit + application_.least_wait(), interrupt, [&]() -> std::string {
-          application = application_.check(last.began, !convergence.overload.empty(), interrupt);
+          application = application_.check(!convergence.overload.empty(), interrupt);
           if (!application.unmet.empty()) return application.unmet.front();
           return recorder_.now() < last.began + application_.least_wait()
                      ? "the application must stay healthy"
@@ -213,12 +217,14 @@ std::vector<std::string> RunningWorkload::record_convergence(Duration limit,
                  (backs_off ? "the faults have put a pod into backoff"
                             : "the machines seem to be overloaded: " + sign));
   }
+  probes_.end_wait(interrupt);
   convergence.checks = conditions.checks;
   convergence.restarts = pods_.take_restarts();
   for (const auto& [subject, sentence] : conditions.unmet)
     convergence.remaining.push_back(sentence);
   convergence.application = application.unmet;
   convergence.crashing = application.crashing;
+  convergence.unasked = application.unasked;
   auto remaining = application.unmet;
   remaining.insert(remaining.end(), convergence.remaining.begin(), convergence.remaining.end());
   if (interrupt.stop_requested()) return remaining;
@@ -249,6 +255,7 @@ void RunningWorkload::fill(Run& run) const {
     run.baseline = own.baseline;
     run.workloads = own.workloads;
     run.deaths = own.deaths;
+    run.late_writes = own.late_writes;
     run.overloads = own.overloads;
   });
 }

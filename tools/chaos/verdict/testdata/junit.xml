@@ -1,12 +1,12 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <testsuites>
-  <testsuite name="shoal chaos all" tests="16" failures="3" errors="1" skipped="2" time="60.000" timestamp="2026-12-26T18:00:00">
+  <testsuite name="shoal chaos all" tests="17" failures="3" errors="1" skipped="3" time="60.000" timestamp="2026-12-26T18:00:00">
     <properties><property name="seed" value="1"/></properties>
     <testcase classname="application.chaos" name="The application recovers">
       <system-out>1 wait</system-out>
     </testcase>
     <testcase classname="application.chaos" name="No container dies without a fault">
-      <skipped message="never exercised: no pod was ready"/>
+      <skipped message="never exercised: no real pod was ready"/>
     </testcase>
     <testcase classname="application.chaos" name="Probe http://web/ gap&#60;2s">
       <failure type="probe-1" message="1 violation">all attempts failed for 2.8 s; the limit is 2.0 s
@@ -34,6 +34,9 @@ create chaos/k9 at n3 got 409 AlreadyExists, but no state from revision 70 to 75
     </testcase>
     <testcase classname="shoal.chaos" name="No lease-bound pod runs twice">
       <skipped message="never exercised: no lease-bound pod was replaced"/>
+    </testcase>
+    <testcase classname="shoal.chaos" name="No deposed controller commits a write">
+      <skipped message="never exercised: no write of a deposed controller reached the log"/>
     </testcase>
     <testcase classname="shoal.chaos" name="Every killed actor returns">
       <system-out>3 kills</system-out>

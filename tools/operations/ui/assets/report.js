@@ -14,7 +14,7 @@ const results = {
   running: ["info", "Running", "busy"],
 };
 
-function runSummary({ result, headline, reasons, run }) {
+function runSummary({ result, headline, reasons, probeDepths, run }) {
   const [tone, title, iconName] = results[result];
   const total = (all, failed) => [
     count(all),
@@ -35,6 +35,12 @@ function runSummary({ result, headline, reasons, run }) {
         "warn",
         "",
         reasons.map((reason) => h("span.line", null, sentence(capitalized(reason)))),
+      ),
+    probeDepths.length > 0 &&
+      notice(
+        "info",
+        "",
+        probeDepths.map((depth) => h("span.line", null, depth)),
       ),
     h(
       "div.card",

@@ -116,12 +116,13 @@ export function applicationTables({ application, timeline, result }, show) {
     return ms === 0 ? h("span.quiet", null, hadEffect ? "Unaffected" : "No effect") : duration(ms);
   };
   const availability = numberTable(
-    ["Probe or workload", "Baseline", "Availability", "Longest gap"],
+    ["Probe or workload", "Baseline", "Availability", "Longest gap", "Unobserved"],
     application.map((row) => [
       row.name,
       row.baseline,
       `${(100 * row.availability).toFixed(2)}%`,
       gap(row.longestGapMs),
+      gap(row.unobservedMs),
     ]),
   );
   const faults = timeline.faults.filter((fault) => !fault.refusal);
