@@ -95,6 +95,7 @@ Result<std::unique_ptr<FreshCluster>> FreshCluster::start(const std::string& nam
   std::unique_ptr<FreshCluster> cluster(new FreshCluster);
   control.say("starting the local cluster " + name);
   SHOAL_TRY(cluster->bring_up(name, installation.nodes));
+  if (control.interrupted()) return interrupted_installation();
   for (const std::string& archive : installation.images) {
     control.say("pushing " + archive);
     const auto pushed = remote::output_of(

@@ -24,8 +24,7 @@ using AnswersHttp =
 std::vector<std::string> target_probes(const TargetObjects& objects, const AnswersHttp& answers);
 std::string target_game_day(const TargetObjects& objects, const std::string& name);
 
-// Reads the target, which is KIND/NAME, and sets `request.target`. Also sets the game day, if the
-// request has none and no preset. An empty namespace means that of the context. bad_request or
+// Reads the target, which is KIND/NAME, and sets `request.target`. An empty namespace means that of the context. bad_request or
 // not_found: there is no such target; conflict: it is not ready.
 Status resolve_target(const std::string& target, const std::string& namespace_,
                       RunRequest& request);

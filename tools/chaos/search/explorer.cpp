@@ -172,9 +172,11 @@ json::Array Explorer::first_kills(const ClusterInventory& cluster) const {
   for (const FaultTemplate& given : scope_.faults) {
     if (!selects_user_pods(given)) continue;
     const auto kill = with_pods_of(json::Members{{"fault", "KillPod"}, {"after", "0s"}}, given);
-    for (const std::string& name : fixed_pod_names(given.select, cluster)) {
+    std::vector<std::string> names = fixed_pod_names(given.select, cluster);
+    if (names.empty() && attacks_target_) names.emplace_back();  // any pod stands for all
+    for (const std::string& name : names) {
       json::Array pattern(1, kill);
-      pattern.front().set("pod", name);
+      if (!name.empty()) pattern.front().set("pod", name);
       if (!std::ranges::count(patterns, json::Value(pattern))) patterns.emplace_back(pattern);
     }
   }

@@ -109,9 +109,12 @@ std::vector<std::string> doubts_about(const Run& run, const std::vector<Verdict>
   // A run that did not complete is expected to have missed properties.
   if (run.end != RunEnd::completed) return reasons;
   if (run.faults.empty()) reasons.push_back("No fault was injected.");
-  if (run.plan.find("derived") && !run.plan.find("explores") &&
-      !std::ranges::count(run.faults, "KillPod", &FaultRecord::type))
-    reasons.push_back("No pod of the target could be killed; --dry-run tells why.");
+  const auto kills_target = [&](const FaultRecord& fault) {
+    return fault.type == "KillPod" && !fault.target.starts_with(run.history.namespace_ + "/");
+  };
+  if (run.plan.find("derived") && std::ranges::none_of(run.faults, kills_target))
+    reasons.push_back(
+        "No pod of the target could be killed; the steps that were left out tell why.");
   for (const Verdict& verdict : verdicts) {
     if (verdict.outcome == Outcome::never_exercised && verdict.expected)
       reasons.push_back(
