@@ -211,6 +211,8 @@ void fields(MaybeConst<Convergence> auto& record, auto&& visit) {
   visit("application", record.application);
   visit("crashing", record.crashing);
   visit("overload", record.overload);
+  visit("clusterWasLate", record.cluster_was_late);
+  visit("applicationWasLate", record.application_was_late);
   visit("unasked", record.unasked);
 }
 

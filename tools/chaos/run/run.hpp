@@ -197,7 +197,8 @@ struct Convergence {
   // Slow machines cannot explain that: a container has ended, or one endpoint returns errors.
   bool crashing = false;
   std::string overload = {};  // the sign of overload because of which the runner waited longer
-  bool unasked = false;       // nothing failed, but the callers did not ask every endpoint in time
+  bool cluster_was_late = false, application_was_late = false;  // for which it did so
+  bool unasked = false;  // nothing failed, but the callers did not ask every endpoint in time
 };
 
 struct Period {

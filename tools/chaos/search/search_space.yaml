@@ -15,6 +15,10 @@ patterns:
      moment: [{beforeWrite: 1}, {beforeWrite: 2}, {beforeWrite: 3}], duration: 6s}
   - {fault: [DropMessages, DelayMessages], actor: proposer, message: Outcomes}
   - {}
+# A write of a controller reaches the log after its shard has moved, and before its successor has done the same work.
+- - {fault: SuspendActor, hosts: deployment, actor: proposer, after: 2s, duration: 3s}
+  - {fault: CutLink, hosts: deployment, after: 4s, duration: 3500ms}
+  - {fault: SlowActor, actor: controllers/deployment/shard-*, count: all, delay: 700ms, after: 4s, duration: 6s}
 # The leader is replaced, and notices that late.
 - - - {fault: DriftClock, node: leader, driftPercent: -90, after: 0s, duration: 4s}
     - {fault: DropMessages, node: leader, actor: raft, message: Tick, after: 300ms, duration: 4s}

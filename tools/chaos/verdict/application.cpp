@@ -128,14 +128,12 @@ Verdict judge_application_recovery(const Run& run) {
     const bool excused = !wait.application.empty() && !wait.remaining.empty() && !wait.crashing &&
                          !sign_of_overload(run, wait).empty();
     // After a wait that overload has extended, one success of a probe was enough.
-    const bool overloaded = excused || !wait.overload.empty();
-    ++(overloaded || wait.unasked ? verdict.unchecked : verdict.checks);
+    const bool overloaded = excused || wait.application_was_late;
+    const bool failed = !wait.application.empty() && !excused && !wait.unasked;
+    ++(!failed && (overloaded || wait.unasked) ? verdict.unchecked : verdict.checks);
+    if (failed) add_finding(verdict, failed_recovery(wait, run));
     if (overloaded) doubt = "a recovery exceeded its limit while the machines were overloaded";
-    if (excused || wait.application.empty()) continue;
-    if (wait.unasked)
-      doubt = wait.application.front();
-    else
-      add_finding(verdict, failed_recovery(wait, run));
+    if (wait.unasked) doubt = "the callers could not ask every endpoint within limits.recovery";
   }
   verdict = concluded(verdict, count_of(verdict.checks, "wait"), "the run did not wait for it");
   if (verdict.outcome == Outcome::violated || run.convergences.empty()) return verdict;

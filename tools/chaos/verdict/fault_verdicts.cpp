@@ -169,7 +169,9 @@ Verdict judge_convergence(const Run& run) {
     });
     waited = wait.ended;
     // A wait that overload has extended has missed its limit, too.
-    const std::string sign = wait.remaining.empty() ? wait.overload : sign_of_overload(run, wait);
+    const std::string sign = !wait.remaining.empty() ? sign_of_overload(run, wait)
+                             : wait.cluster_was_late ? wait.overload
+                                                     : "";
     if (!sign.empty())
       doubt = "a recovery exceeded its limit, but the machines may have been overloaded: " + sign +
               "; repeat the run on idle machines, or raise limits.recovery";

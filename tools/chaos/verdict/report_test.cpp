@@ -312,8 +312,13 @@ TEST_F(Judging, an_application_that_stays_dead_is_a_violation_also_under_overloa
   run.convergences[0].crashing = true;
   EXPECT_EQ(result(), "application-recovers");
   run.convergences = {{11s, 20s, 5}, {.began = 20s, .ended = 60s, .overload = "slow"}};
-  EXPECT_EQ(result(), "inconclusive");
-  EXPECT_EQ(report.verdicts.at(0).outcome, Outcome::inconclusive);
+  for (const bool application : {true, false}) {
+    run.convergences[1].application_was_late = application;
+    run.convergences[1].cluster_was_late = !application;
+    EXPECT_EQ(result(), "inconclusive");
+    EXPECT_EQ(verdict(property::application_recovers).outcome == Outcome::held, !application);
+    EXPECT_EQ(verdict(property::converges).outcome == Outcome::held, application);
+  }
 }
 
 TEST_F(Judging, a_fault_of_a_workload_that_was_never_ready_proves_nothing) {

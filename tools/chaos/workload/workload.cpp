@@ -196,7 +196,7 @@ std::vector<std::string> RunningWorkload::record_convergence(Duration limit,
     probes_.begin_wait(limit);
     conditions =
         await_conditions(limit + application_.least_wait(), interrupt, [&]() -> std::string {
-          application = application_.check(!convergence.overload.empty(), interrupt);
+          application = application_.check(convergence.application_was_late, interrupt);
           if (!application.unmet.empty()) return application.unmet.front();
           return recorder_.now() < last.began + application_.least_wait()
                      ? "the application must stay healthy"
@@ -213,6 +213,8 @@ std::vector<std::string> RunningWorkload::record_convergence(Duration limit,
       break;
     }
     if (!backs_off) convergence.overload = sign;
+    convergence.cluster_was_late |= !conditions.unmet.empty();
+    convergence.application_was_late |= !backs_off && !application.unmet.empty();
     options_.say("waiting longer, because " +
                  (backs_off ? "the faults have put a pod into backoff"
                             : "the machines seem to be overloaded: " + sign));

@@ -10,6 +10,11 @@ steps:
 - {fault: KillProcess, node: leader, process: shoald, duration: 35s}
 # The lease-bound pod is replaced, and must not continue when its node does.
 - {fault: PauseNode, workload: singleton, duration: 15s}
+# A write of a controller reaches the log after its shard has moved. The successor is slow, so only the epoch can refuse that write.
+- parallel:
+  - {fault: SuspendActor, hosts: deployment, actor: proposer, after: 2s, duration: 3s}
+  - {fault: CutLink, hosts: deployment, after: 4s, duration: 3500ms}
+  - {fault: SlowActor, actor: controllers/deployment/shard-*, count: all, delay: 700ms, after: 4s, duration: 6s}
 - {fault: PowerOff, node: leader, duration: 8s}
 - {fault: JumpClock, node: leader, offset: 5m, duration: 2s}
 - {fault: StopProcess, node: leader, process: shoald, after: 3s, duration: 3s}
