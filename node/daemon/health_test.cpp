@@ -158,5 +158,15 @@ TEST(NodeHealth, is_served_and_a_hanging_disk_makes_the_node_unready_but_live) {
   EXPECT_TRUE(node.until("/readyz", ready)) << node.last();
 }
 
+TEST(NodeHealth, no_part_is_absent_before_its_first_check) {
+  OneNode node;
+  ASSERT_TRUE(node.started().ok()) << node.started().message();
+  ASSERT_TRUE(node.until("/apis/shoal.dev/v1alpha1/peers/n1", [](const auto& response) {
+    return response.body.view().find("\"checks\"") != std::string::npos;
+  })) << node.last();
+  for (const std::string part : {"actors", "certificates", "disk", "disk-space"})
+    EXPECT_NE(node.last().find("\"part\":\"" + part + '"'), std::string::npos) << node.last();
+}
+
 }  // namespace
 }  // namespace shoal::daemon

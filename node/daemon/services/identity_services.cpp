@@ -45,6 +45,7 @@ Status add_authentication(Parts& node) {
 }
 
 Status add_certificates(Parts& node) {
+  node.health->expect(cluster::Area::credentials, "certificates", node.clock.mono());
   const std::function<Status()> renew = [&node] {
     const Status renewed = node.certificates->renew();
     node.health->report(cluster::Area::credentials, "certificates", renewed, node.clock.mono());

@@ -142,6 +142,8 @@ class SelfCheckActor final : public Actor<SelfCheckActor, SelfCheckMail> {
 };
 
 Status add_self_check(Parts& node) {
+  for (const char* part : {"actors", "disk", "disk-space"})
+    node.health->expect(cluster::Area::nodes, part, node.clock.mono());
   if (node.syncs)
     node.health->expect(cluster::Area::nodes, cluster::runtime_part, node.clock.mono());
   node.add(
