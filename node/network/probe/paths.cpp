@@ -97,6 +97,47 @@ class Echoes {
   const Fd socket_{socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_ICMP)};
 };
 
+enum class Awaited : uint8_t { handshake, answer };
+
+std::vector<int> connect_to_all(const std::vector<Address>& targets, Duration timeout,
+                                Awaited awaited) {
+  const MonoTime deadline = system_clock().mono() + timeout;
+  std::deque<Fd> sockets;
+  std::vector<int> errors;
+  std::vector<pollfd> waiting;  // the descriptor is -1 once the result is known
+  for (const auto& target : targets) {
+    const int fd =
+        sockets.emplace_back(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)).get();
+    const linger reset_at_close{1, 0};
+    setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset_at_close, sizeof reset_at_close);
+    const auto to = socket_address(target.ip, target.port);
+    const bool began =
+        connect(fd, reinterpret_cast<const sockaddr*>(&to), sizeof to) == 0 || errno == EINPROGRESS;
+    errors.push_back(began ? ETIMEDOUT : errno);
+    waiting.push_back({began ? fd : -1, POLLOUT});
+  }
+  while (std::ranges::any_of(waiting, [](const pollfd& each) { return each.fd >= 0; }) &&
+         TEMP_FAILURE_RETRY(poll(waiting.data(), waiting.size(), milliseconds_until(deadline))) > 0)
+    for (size_t i = 0; i < waiting.size(); ++i) {
+      pollfd& each = waiting[i];
+      if (!each.revents) continue;
+      int error = 0;
+      socklen_t size = sizeof error;
+      if (each.events == POLLOUT)
+        getsockopt(each.fd, SOL_SOCKET, SO_ERROR, &error, &size);
+      else if (char first = 0; recv(each.fd, &first, 1, 0) < 0)
+        error = errno;
+      if (each.events == POLLOUT && !error && awaited == Awaited::answer) {
+        shutdown(each.fd, SHUT_WR);
+        each.events = POLLIN;
+      } else {
+        errors[i] = error;
+        each.fd = -1;
+      }
+    }
+  return errors;
+}
+
 }  // namespace
 
 PathMtus measure_mtus(const PathMtus& expected, uint32_t own_ip, uint32_t interface_mtu) {
@@ -125,59 +166,11 @@ PathMtus measure_mtus(const PathMtus& expected, uint32_t own_ip, uint32_t interf
 }
 
 std::vector<int> try_connections(const std::vector<Address>& targets, Duration timeout) {
-  const MonoTime deadline = system_clock().mono() + timeout;
-  std::deque<Fd> sockets;
-  std::vector<int> errors;
-  for (const auto& target : targets) {
-    const int fd =
-        sockets.emplace_back(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)).get();
-    const linger reset_at_close{1, 0};
-    setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset_at_close, sizeof reset_at_close);
-    const auto to = socket_address(target.ip, target.port);
-    errors.push_back(connect(fd, reinterpret_cast<const sockaddr*>(&to), sizeof to) ? errno : 0);
-  }
-  for (size_t i = 0; i < targets.size(); ++i) {
-    if (errors[i] != EINPROGRESS) continue;
-    errors[i] = ETIMEDOUT;
-    pollfd writable{sockets[i].get(), POLLOUT};
-    socklen_t size = sizeof errors[i];
-    if (TEMP_FAILURE_RETRY(poll(&writable, 1, milliseconds_until(deadline))) > 0)
-      getsockopt(sockets[i].get(), SOL_SOCKET, SO_ERROR, &errors[i], &size);
-  }
-  return errors;
+  return connect_to_all(targets, timeout, Awaited::handshake);
 }
 
 std::vector<int> try_servers(const std::vector<Address>& targets, Duration timeout) {
-  const MonoTime deadline = system_clock().mono() + timeout;
-  std::deque<Fd> sockets;
-  std::vector<int> errors;
-  std::vector<pollfd> waiting;  // the descriptor is -1 once the result is known
-  for (const auto& target : targets) {
-    const int fd =
-        sockets.emplace_back(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)).get();
-    const auto to = socket_address(target.ip, target.port);
-    const bool began =
-        connect(fd, reinterpret_cast<const sockaddr*>(&to), sizeof to) == 0 || errno == EINPROGRESS;
-    errors.push_back(began ? ETIMEDOUT : errno);
-    waiting.push_back({began ? fd : -1, POLLOUT});
-  }
-  while (std::ranges::any_of(waiting, [](const pollfd& each) { return each.fd >= 0; }) &&
-         TEMP_FAILURE_RETRY(poll(waiting.data(), waiting.size(), milliseconds_until(deadline))) > 0)
-    for (size_t i = 0; i < waiting.size(); ++i) {
-      pollfd& each = waiting[i];
-      if (!each.revents) continue;
-      int error = 0;
-      socklen_t size = sizeof error;
-      if (each.events == POLLOUT) getsockopt(each.fd, SOL_SOCKET, SO_ERROR, &error, &size);
-      if (each.events == POLLOUT && !error) {
-        shutdown(each.fd, SHUT_WR);
-        each.events = POLLIN;
-      } else {
-        errors[i] = error;
-        each.fd = -1;
-      }
-    }
-  return errors;
+  return connect_to_all(targets, timeout, Awaited::answer);
 }
 
 }  // namespace shoal::network

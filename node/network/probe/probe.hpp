@@ -17,8 +17,9 @@ PathMtus measure_mtus(const PathMtus& expected, uint32_t own_ip, uint32_t interf
 // Tries to open TCP connections, all at once, and closes them. Returns 0 or an errno for each one:
 // ECONNREFUSED means that the machine has answered.
 std::vector<int> try_connections(const std::vector<Address>& targets, Duration timeout);
-// Like try_connections(), but also waits until each server has closed its side. The kernel accepts
-// connections for a program that hangs, but only the program closes them.
+// Like try_connections(), but also waits until each server has sent data or closed its side. The
+// kernel accepts connections for a program that hangs, but only the program closes them. A reset is
+// an error, because a firewall or the death of the program causes one too.
 std::vector<int> try_servers(const std::vector<Address>& targets, Duration timeout);
 
 // ProbePod is a pod without a process: a network namespace that is connected to its node like that
