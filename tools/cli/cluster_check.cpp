@@ -68,7 +68,9 @@ class ClusterCheck {
       note_failure(Area::nodes, nodes);
       if (nodes.code() == Code::unavailable && session_.switch_to_leader(arguments).ok())
         note_failure(Area::nodes, check_nodes());
-      note_failure(Area::address, check_reachability());
+      const Status tested = check_reachability();
+      for (const Area area : {Area::nodes, Area::address, Area::ingress})
+        note_failure(area, tested);
       note_failure(Area::storage, check_storage());
     }
     verdict_.add_missing_areas("It cannot be checked until the nodes work.");

@@ -109,9 +109,7 @@ void judge_peers(const std::vector<client::Peer>& peers, Verdict& verdict) {
                            : "Test pods on " + nodes_text(count) + " reach each other and DNS.");
   else
     verdict.add(Area::network, unused, "The nodes do not manage the network of pods.");
-  if (const size_t count = count_with_part(peers, cluster::proxy_part))
-    verdict.add(Area::ingress, ok, "HAProxy answers on " + nodes_text(count) + ".");
-  else
+  if (count_with_part(peers, cluster::proxy_part) == 0)
     verdict.add(Area::ingress, unused, "No node serves Ingresses.");
   verdict.add(Area::credentials, ok,
               fmt::format("No certificate needs your action within {} days.",
@@ -159,6 +157,8 @@ std::vector<Endpoint> endpoints_of(const std::vector<client::Peer>& peers,
 void judge_reachability(const Reachability& seen, const std::vector<client::Peer>& peers,
                         Verdict& verdict) {
   judge_api_address(seen, peers, verdict);
+  if (const size_t count = count_with_part(peers, cluster::proxy_part))
+    verdict.add(Area::ingress, ok, "HAProxy answers on " + nodes_text(count) + ".");
   if (seen.open.empty()) {
     if (verdict.state_of(Area::ingress) == ok)
       verdict.add(Area::ingress, ok,

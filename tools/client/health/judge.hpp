@@ -33,6 +33,7 @@ struct Endpoint {
 std::vector<Endpoint> endpoints_of(const std::vector<client::Peer>& peers,
                                    const Reachability& seen);
 
+// Only this function can find the Ingress `ok`, because that needs the test of its ports.
 void judge_reachability(const Reachability& seen, const std::vector<client::Peer>& peers,
                         Verdict& verdict);
 

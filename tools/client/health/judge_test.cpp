@@ -67,6 +67,13 @@ TEST_F(Judging, silence_is_not_health) {
   EXPECT_FALSE(empty.is_healthy());
 }
 
+TEST_F(Judging, the_ingress_is_unknown_until_the_client_has_tested_its_ports) {
+  Verdict verdict;
+  judge_peers(peers, verdict);
+  verdict.add_missing_areas("no leader");
+  EXPECT_EQ(verdict.state_of(Area::ingress), unknown);
+}
+
 TEST_F(Judging, a_port_fails_if_it_is_closed_only_at_some_addresses) {
   seen.open.erase("api:443");
   EXPECT_EQ(summary(), "The cluster has problems: ingress.");
