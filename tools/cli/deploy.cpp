@@ -12,6 +12,7 @@
 #include "tools/cli/command.hpp"
 #include "tools/cli/push.hpp"
 #include "tools/cli/why.hpp"
+#include "tools/client/health/judge.hpp"
 #include "tools/client/poll.hpp"
 #include "tools/operations/deploy/steps.hpp"
 
@@ -144,35 +145,46 @@ void print_deployed(const Arguments& arguments, const Application& application,
         "\n");
 }
 
-// The application can answer through one node while its pods reach no other node. Other problems of
-// the cluster are only shown, because a deployment must work while a node is down.
-Status check_pod_network(const Arguments& arguments, const deploy::ClusterApi& api,
-                         const Application& application) {
-  constexpr Duration patience = 30s;
-  Result<ClusterReport> report = ClusterReport();
-  client::poll_until(patience, 500ms, [&] {
-    report = check_cluster(arguments);
-    return !report.ok() || !report->verdict.is_pending(cluster::Area::network);
-  });
-  if (!report.ok()) {
-    say("note: the state of the cluster is unknown: " + report.status().message());
-    return {};
-  }
-  const health::Verdict& verdict = report->verdict;
-  say(verdict.is_healthy() ? verdict.summary() + " `shoal status` has the details."
-                           : verdict.to_text());
-  const auto isolated = verdict.isolated_nodes();
-  if (isolated.empty()) return {};
+Result<std::set<std::string>> nodes_of_pods(const deploy::ClusterApi& api,
+                                            const Application& application) {
   SHOAL_ASSIGN(const auto pods,
                deploy::get_object(
                    api, fmt::format("/api/v1/namespaces/{}/pods?labelSelector={}%3D{}",
                                     application.namespace_, deploy::name_label, application.name)));
+  std::set<std::string> nodes;
   for (const auto& pod : json::list_at(pods, "items"))
-    if (const auto node = json::text_at(pod, {"spec", "nodeName"}); isolated.contains(node))
-      return {Code::unavailable,
-              "the pods on " + node +
-                  " cannot reach other nodes. The objects stay; follow the advice above"};
-  return {};
+    if (json::text_at(pod, {"metadata", "deletionTimestamp"}).empty())
+      nodes.insert(json::text_at(pod, {"spec", "nodeName"}));
+  return nodes;
+}
+
+// The application can answer through one node while its pods reach no other node. Other problems of
+// the cluster are only shown, because a deployment must work while a node is down.
+Status check_network_of_pods(const Arguments& arguments, const deploy::ClusterApi& api,
+                             const Application& application) {
+  constexpr Duration patience = 30s;
+  SHOAL_ASSIGN(const auto nodes, nodes_of_pods(api, application));
+  Result<ClusterReport> report = ClusterReport();
+  Status network;
+  client::poll_until(patience, 500ms, [&] {
+    report = check_cluster(arguments);
+    network = report.status();
+    if (!report.ok()) return network.code() == Code::forbidden;
+    for (const client::Peer& peer : report->peers)
+      if (network.ok() && nodes.contains(peer.name)) network = health::check_pod_network(peer);
+    return !report->verdict.is_pending(cluster::Area::network);
+  });
+  if (network.code() == Code::forbidden) {
+    say("note: the state of the cluster is unknown: " + network.message());
+    return {};
+  }
+  if (report.ok())
+    say(report->verdict.is_healthy()
+            ? report->verdict.summary() + " `shoal status` has the details."
+            : report->verdict.to_text());
+  if (network.ok()) return {};
+  return {Code::unavailable, "the check of the cluster has failed: " + network.message() +
+                                 ". The objects stay. See `shoal status`, or use --skip-checks"};
 }
 
 Status run_deploy(const Arguments& arguments) {
@@ -196,7 +208,7 @@ Status run_deploy(const Arguments& arguments) {
   if (const Status rollout = deploy::await_rollout(api, application, deadline); !rollout.ok())
     return with_diagnosis(rollout, session, application);
   // Before the URL, which would only time out if the Ingress could not reach the pods.
-  SHOAL_TRY(check_pod_network(arguments, api, application));
+  if (!arguments.has("skip-checks")) SHOAL_TRY(check_network_of_pods(arguments, api, application));
   std::optional<deploy::Reached> reached;
   if (!application.host.empty()) {
     say("Waiting for " + application.url());
@@ -216,7 +228,7 @@ Command deploy_command() {
       "The command pushes the archive to the namespace (see `shoal push`), applies a Deployment,\n"
       "a Service and an Ingress, waits until the URL answers, and prints it. The certificate\n"
       "comes from ACME if the cluster is set up for it, and else from the cluster's authority.\n"
-      "It also runs the checks of `shoal status`, and fails if its pods reach no other node.\n"
+      "It also runs the checks of `shoal status`, and fails unless its pods' network works.\n"
       "Words after -- are the arguments of the image's program.\n\n"
       "Repeat the command to roll out a new version; the old pods serve until the new ones are\n"
       "ready. The objects are ordinary ones, so kubectl can change or delete them.\n"
@@ -238,6 +250,7 @@ Command deploy_command() {
            {"no-tls", "", "serve plain HTTP"},
            image_name_option(),
            {"timeout", "TIME", "how long to wait for the pods and the URL", "5m"},
+           {"skip-checks", "", "do not run the checks of `shoal status`"},
            {"dry-run", "", "print the objects, and change nothing"}}),
       run_deploy};
 }

@@ -10,7 +10,8 @@ Result<json::Array> live_objects(const Kubeconfig& kubeconfig, const std::string
                                  Duration timeout) {
   const Reply reply =
       send_once(kubeconfig, {.target = "/apis/shoal.dev/v1alpha1/" + resource, .timeout = timeout});
-  if (!reply.ok()) return Status(Code::unavailable, reply.failure());
+  if (!reply.ok())
+    return Status(reply.status == 403 ? Code::forbidden : Code::unavailable, reply.failure());
   auto list = json::parse(reply.body, {.size_max_bytes = http::response_bytes_max});
   json::Value* items = list.ok() ? list->find("items") : nullptr;
   if (items && items->is_array()) return std::move(items->elements());

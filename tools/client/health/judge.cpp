@@ -136,6 +136,22 @@ void judge_nodes(const std::vector<core::Node>& nodes, const std::vector<client:
               "The leader has a quorum, and all parts of " + nodes_text(peers.size()) + " work.");
 }
 
+Status check_pod_network(const client::Peer& peer) {
+  const auto failure = [&](const char* text) {
+    return Status(Code::unavailable, "the pods on " + peer.name + " " + text);
+  };
+  CheckState worst = peer.connected && !peer.checks.empty() ? ok : unknown;
+  for (const cluster::Check& check : peer.checks) {
+    if (check.area != Area::network) continue;
+    if (check.part == cluster::pod_isolation_part && check.state == failed)
+      return failure("cannot reach other nodes");
+    if (check.part != cluster::pod_connections_part || check.state != failed)
+      worst = std::max(worst, check.state);
+  }
+  if (worst <= warning) return {};
+  return failure(worst == failed ? "have a broken network" : "have an untested network");
+}
+
 std::vector<Endpoint> endpoints_of(const std::vector<client::Peer>& peers,
                                    const Reachability& seen) {
   std::vector<Endpoint> endpoints;

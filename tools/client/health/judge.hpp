@@ -14,6 +14,10 @@ void judge_peers(const std::vector<client::Peer>& peers, Verdict& verdict);
 void judge_nodes(const std::vector<core::Node>& nodes, const std::vector<client::Peer>& peers,
                  Verdict& verdict);
 
+// Succeeds if the network of pods was seen to work on this member, or if it manages none. Failed
+// connections to only some nodes do not count, because those nodes may be down.
+Status check_pod_network(const client::Peer& peer);
+
 // The results of a client's own connections.
 struct Reachability {
   std::set<std::string> open;  // those of endpoints_of() that have answered

@@ -74,6 +74,22 @@ TEST_F(Judging, the_ingress_is_unknown_until_the_client_has_tested_its_ports) {
   EXPECT_EQ(verdict.state_of(Area::ingress), unknown);
 }
 
+TEST_F(Judging, a_deployment_needs_a_tested_network_but_not_all_other_nodes) {
+  client::Peer& peer = peers[0];
+  for (const CheckState state : {ok, failed, pending, unknown}) {
+    peer.checks[1].state = state;
+    EXPECT_EQ(check_pod_network(peer).ok(), state == ok || state == failed) << int(state);
+  }
+  for (const char* part : {cluster::pod_isolation_part, "routes"}) {
+    peer.checks[1] = {Area::network, failed, part};
+    EXPECT_FALSE(check_pod_network(peer).ok()) << part;
+  }
+  peer.checks.resize(1);
+  EXPECT_TRUE(check_pod_network(peer).ok()) << "the node manages no network";
+  peer.checks.clear();
+  EXPECT_FALSE(check_pod_network(peer).ok());
+}
+
 TEST_F(Judging, a_port_fails_if_it_is_closed_only_at_some_addresses) {
   seen.open.erase("api:443");
   EXPECT_EQ(summary(), "The cluster has problems: ingress.");
