@@ -9,7 +9,9 @@
 
 #include "actors/cluster/rules/member.hpp"
 #include "schema/base/files.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
+#include "tools/machines/install/creation_steps.hpp"
 #include "tools/machines/install/rules/machine_facts.hpp"
 
 namespace shoal::install {
@@ -130,6 +132,22 @@ TEST_F(CreationTest, only_a_cluster_whose_network_has_never_worked_switches_to_t
   set_cluster("aLeader bWorker");
   write("status", status);
   EXPECT_EQ(create("ab"), "b= revoke done") << error;
+}
+
+TEST_F(CreationTest, the_workstation_must_reach_the_api_address_but_a_node_need_not) {
+  using enum health::CheckState;
+  health::Verdict of_node;
+  for (size_t i = 0; i < std::size(cluster::area_names); ++i) of_node.add(health::Area(i), ok, "");
+  of_node.add(health::Area::address, failed, "does not serve this machine");
+  write("status", json::print(json::Members{{"verdict", of_node.to_json()}}));
+  const auto first = remote::Machine::connect("a", {});
+  ASSERT_TRUE(first.ok()) << first.status().message();
+  for (const auto of_workstation : {ok, unknown, failed}) {
+    CreatedCluster created;
+    created.verdict.add(health::Area::address, of_workstation, "");
+    EXPECT_EQ(check_created(**first, created).ok(), of_workstation == ok);
+    EXPECT_EQ(created.verdict.is_healthy(), of_workstation == ok);
+  }
 }
 
 TEST_F(CreationTest, only_new_machines_get_a_token) {

@@ -21,6 +21,14 @@ struct ReportedStatus {
   health::Verdict verdict;  // empty if the nodes have an older version
 };
 
+// A machine's own DNS need not know the name of the API. The workstation tests that name.
+health::Verdict excuse_unreached_address(health::Verdict verdict) {
+  for (auto& [node, check] : verdict.findings)
+    if (node.empty() && check.area == Area::address && check.state >= CheckState::unknown)
+      check.state = CheckState::warning;
+  return verdict;
+}
+
 // Returns the first status whose verdict is final, or else the last one.
 Result<ReportedStatus> await_status(remote::Machine& first,
                                     const std::function<bool(const health::Verdict&)>& is_final) {
@@ -34,8 +42,9 @@ Result<ReportedStatus> await_status(remote::Machine& first,
                           (finished.ok() ? finished->complaint() : finished.status().message()));
       return false;
     }
-    status = ReportedStatus{json::list_at(tree, "nodes").size(),
-                            health::Verdict::from_json(json::at(tree, "verdict"))};
+    status = ReportedStatus{
+        json::list_at(tree, "nodes").size(),
+        excuse_unreached_address(health::Verdict::from_json(json::at(tree, "verdict")))};
     return is_final(status->verdict);
   });
   return status;
@@ -47,9 +56,7 @@ bool own_parts_work(const health::Verdict& verdict, const std::vector<CreatedNod
     if (check.area == Area::storage || check.area == Area::backups ||
         check.area == Area::credentials)
       return false;
-    // A machine's own DNS need not know the name of the API. The workstation tests that name.
-    if (node.empty()) return check.area != Area::address && check.state > CheckState::warning;
-    return std::ranges::count(nodes, node, &CreatedNode::name) > 0 &&
+    return (node.empty() || std::ranges::count(nodes, node, &CreatedNode::name) > 0) &&
            check.state > CheckState::warning;
   });
 }
@@ -90,14 +97,12 @@ Status choose_tunnel(const Machines& machines, const CreatedCluster& cluster,
 }
 
 Status check_created(remote::Machine& first, CreatedCluster& cluster) {
-  const bool address_fails = cluster.verdict.state() == CheckState::failed;
   SHOAL_ASSIGN(const auto status, await_status(first, [&](const health::Verdict& verdict) {
-                 return own_parts_work(verdict, cluster.nodes) &&
-                        !verdict.is_pending(Area::address);
+                 return own_parts_work(verdict, cluster.nodes);
                }));
   std::ranges::copy(status.verdict.findings, std::back_inserter(cluster.verdict.findings));
   cluster.verdict.add_missing_areas("The nodes are too old to check it. See `shoal upgrade`.");
-  if (own_parts_work(status.verdict, cluster.nodes) && !address_fails) return {};
+  if (own_parts_work(cluster.verdict, cluster.nodes)) return {};
   return {Code::unavailable, "the nodes run, but not all checks have passed:\n" +
                                  cluster.verdict.to_text() +
                                  "--skip-checks would ignore these problems"};

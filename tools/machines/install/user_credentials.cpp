@@ -39,7 +39,7 @@ Result<std::string> working_kubeconfig(remote::Machine& first, const CreateReque
       fmt::format("warning: the cluster runs, but this machine cannot reach its API at {}:{} ({}). "
                   "Check the DNS name, the routes and the firewalls on the way",
                   access.host, access.port, tried.message()));
-  // The DNS record of a name may be made later.
+  // The DNS record of a name may only be missing.
   const bool address_fails = reaches_node && parse_ipv4(request.api_host);
   verdict.add(health::Area::address,
               address_fails ? health::CheckState::failed : health::CheckState::unknown,
