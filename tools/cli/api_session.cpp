@@ -16,11 +16,16 @@ constexpr int pages_max = 2000;
 
 Result<ApiSession> ApiSession::open(const Arguments& arguments) {
   SHOAL_ASSIGN(const auto cluster, ClusterAccess::find(arguments));
-  SHOAL_ASSIGN(const auto call, cluster.api());
-  SHOAL_ASSIGN(const auto access, client::access_of(call.text, call.context));
+  SHOAL_ASSIGN(const auto kubeconfig, cluster.api());
+  SHOAL_ASSIGN(auto session, open(kubeconfig));
+  if (!arguments.get("namespace").empty()) session.namespace_ = arguments.get("namespace");
+  return session;
+}
+
+Result<ApiSession> ApiSession::open(const client::Kubeconfig& kubeconfig) {
+  SHOAL_ASSIGN(const auto access, client::access_of(kubeconfig.text, kubeconfig.context));
   ApiSession session(access);
-  session.namespace_ =
-      arguments.get("namespace").empty() ? access.namespace_ : arguments.get("namespace");
+  session.namespace_ = access.namespace_;
   return session;
 }
 

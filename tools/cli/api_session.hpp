@@ -19,6 +19,7 @@ class ApiSession {
  public:
   // Finds the cluster with ClusterAccess.
   static Result<ApiSession> open(const Arguments& arguments);
+  static Result<ApiSession> open(const client::Kubeconfig& kubeconfig);
 
   // --namespace, or that of the context, or "default".
   const std::string& current_namespace() const { return namespace_; }

@@ -143,17 +143,12 @@ class ClusterCheck {
   Status check_storage() {
     SHOAL_ASSIGN(report_.storage, read_storage(getter_of(session_)));
     const replicated::PoolOverview& pool = *report_.storage;
-    if (pool.json.is_null())
-      verdict_.add(Area::storage, CheckState::unused, "Replicated volumes are not enabled.");
-    else if (pool.healthy)
-      verdict_.add(Area::storage, CheckState::ok, pool.line);
-    else if (json::text_at(pool.json, "state") == "Healthy")  // but a volume is nearly full
-      verdict_.add(Area::storage, CheckState::warning, pool.line + ".");
+    if (pool.state == CheckState::unused)
+      verdict_.add(Area::storage, pool.state, "Replicated volumes are not enabled.");
+    else if (pool.state <= CheckState::warning)
+      verdict_.add(Area::storage, pool.state, pool.line + (pool.healthy ? "" : "."));
     else
-      verdict_.add(
-          Area::storage,
-          json::text_at(pool.json, "state") == "Unknown" ? CheckState::unknown : CheckState::failed,
-          pool.line + ". See `shoal storage status`.");
+      verdict_.add(Area::storage, pool.state, pool.line + ". See `shoal storage status`.");
     return {};
   }
 
@@ -206,7 +201,7 @@ Result<ClusterReport> check_cluster(const Arguments& arguments) {
   SHOAL_ASSIGN(const auto kubeconfig, cluster.api());
   ClusterReport report;
   SHOAL_ASSIGN(report.peers, client::list_peers(kubeconfig));
-  SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
+  SHOAL_ASSIGN(auto session, ApiSession::open(kubeconfig));
   session.set_timeout(check_request_timeout);
   ClusterCheck(cluster, session, report).run(arguments);
   return report;

@@ -251,6 +251,11 @@ PoolOverview pool_overview(const objects::View& view, int64_t now_s) {
     now.state = "Degraded";
   }
   PoolOverview overview{now.is_healthy() && warnings.empty(), now.text + faults + warnings};
+  using enum cluster::CheckState;
+  if (now.is_healthy())
+    overview.state = warnings.empty() ? ok : warning;
+  else
+    overview.state = now.state == "Unknown" ? unknown : failed;
   if (lost > 0)
     overview.line += fmt::format("; LOST volumes: {} (see `shoal volume restore --all`)", lost);
   const int64_t reserved = view.derived<Space>()->reserved_bytes;

@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "actors/cluster/rules/check.hpp"
 #include "actors/controllers/replicated/space.hpp"
 #include "schema/base/json/value.hpp"
 #include "storage/objects/view.hpp"
@@ -42,6 +43,7 @@ struct PoolOverview {
   std::string line;
   std::string tables;
   json::Value json;
+  cluster::CheckState state = cluster::CheckState::unused;  // for the verdict of `shoal status`
 };
 PoolOverview pool_overview(const objects::View& view, int64_t now_s);
 

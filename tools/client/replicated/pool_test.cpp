@@ -13,7 +13,9 @@ std::string ask_storage(const objects::View& view, const std::vector<std::string
   const PoolOverview overview = pool_overview(view, std::stol(words.at(0)));
   std::string text = overview.line + "\n" + (words.size() > 1 ? overview.tables : "");
   for (size_t gap; (gap = text.find("\n\n")) != text.npos;) text.erase(gap, 1);
-  return text + (overview.healthy ? "" : "exit code 1\n");
+  if (overview.healthy) return text;
+  const std::string verdict(cluster::check_state_names[size_t(overview.state)]);
+  return text + "exit code 1; in the verdict: " + verdict + "\n";
 }
 
 TEST(PoolOverview, matches_the_stories) {
