@@ -180,13 +180,13 @@ class BackupSync final : public node::Sync {
   }
 
   void start_saving(const Round& round) {
-    saving_.start(
-        setup_.program,
-        {Task::Step::save, setup_.data_dir,
-         backup_of(setup_.cluster, round.epoch(), self(), round.now_s), round.stored.key->data,
-         free_bytes_min(setup_, backup_folder(setup_.data_dir), report_.backups),
-         free_bytes_min(setup_, setup_.data_dir, report_.backups)},
-        round.now);
+    Backup backup = backup_of(setup_.cluster, round.epoch(), self(), round.now_s);
+    backup.revision = round.view.revision().value;
+    saving_.start(setup_.program,
+                  {Task::Step::save, setup_.data_dir, backup, round.stored.key->data,
+                   free_bytes_min(setup_, backup_folder(setup_.data_dir), report_.backups),
+                   free_bytes_min(setup_, setup_.data_dir, report_.backups)},
+                  round.now);
     serving_request_ = round.request();
   }
 

@@ -93,11 +93,11 @@ std::vector<std::string> warnings_of(const Overview& overview) {
 
 void follow_upload(const Overview& overview, const std::vector<std::string>& nodes,
                    Progress& progress) {
-  const int64_t since_s = std::ranges::min(progress.saved, {}, &Backup::taken_s).taken_s;
+  const auto oldest = std::ranges::min(progress.saved, {}, &Backup::rank).rank();
   // An earlier upload from a node whose clock was ahead is not the requested one.
   const int64_t until_s = std::ranges::max(progress.saved, {}, &Backup::taken_s).taken_s;
   const auto uploaded = last_upload(overview, until_s);
-  if (uploaded && uploaded->taken_s >= since_s) progress.uploaded = uploaded;
+  if (uploaded && uploaded->rank() >= oldest) progress.uploaded = uploaded;
   std::string error;
   for (const auto& node : nodes) {
     const Report& report = overview.reports.at(node);
@@ -274,7 +274,7 @@ Result<Backup> choose_backup(Backups backups, int64_t now_s) {
 
 std::optional<Backup> newer_untried(Backups backups, const Backup& chosen) {
   sort_backups(backups, end_of_time_s);
-  if (backups.empty() || backups[0].tried || backups[0].taken_s <= chosen.taken_s)
+  if (backups.empty() || backups[0].tried || backups[0].rank() <= chosen.rank())
     return std::nullopt;
   return backups[0];
 }

@@ -33,6 +33,13 @@ TEST(BackupSummary, shows_the_age_and_each_problem) {
             "Warning: backup on b: no room\n");
 }
 
+TEST(BackupChoice, takes_the_newest_state_even_if_its_time_is_earlier) {
+  Backups backups{saved_at(900, "a"), saved_at(100, "a")};
+  backups[0].revision = 9;
+  backups[1].revision = 10;
+  EXPECT_EQ(*choose_backup(backups, 1000), backups[1]);
+}
+
 TEST(BackupProgress, waits_for_each_node_and_succeeds_if_one_does) {
   Overview overview = two_nodes();
   EXPECT_EQ(progress_of(overview, "r", {"a", "c"}).waiting_for, "the backup on c");

@@ -36,6 +36,7 @@ std::string Backup::series() const {
 std::string Backup::name() const {
   std::string stamp = api::Time::from_unix_s(taken_s).to_string();
   std::erase_if(stamp, [](char c) { return c == '-' || c == ':'; });
+  if (revision != 0) stamp += fmt::format("r{}", revision);
   return fmt::format("{}{}-{}.{}", series(), stamp, node, tried ? "shoal" : "untried");
 }
 
@@ -48,13 +49,14 @@ std::optional<Backup> parse_backup(std::string_view name, uint64_t bytes) {
   const std::string_view stem = name.substr(0, name.rfind('.'));
   const auto parts = split_at(stem, '-');
   if (parts.size() < 5 || !std::ranges::all_of(name, is_name_character)) return std::nullopt;
-  const auto taken_s = parse_stamp(parts[3]);
+  const auto taken_s = parse_stamp(parts[3].substr(0, parts[3].find('r')));
   if (!taken_s) return std::nullopt;
   uint64_t epoch = 0;
   std::from_chars(parts[2].data(), parts[2].data() + parts[2].size(), epoch);
   Backup backup = backup_of(parts[1], epoch, stem.substr(parts[4].data() - stem.data()), *taken_s);
   backup.tried = name.ends_with(".shoal");
   backup.bytes = bytes;
+  backup.revision = parse_integer<uint64_t>(split_at(parts[3], 'r').back()).value_or(0);
   return backup.name() == name ? std::optional(backup) : std::nullopt;
 }
 
@@ -64,8 +66,8 @@ bool is_from_the_future(const Backup& backup, int64_t now_s) {
 
 void sort_backups(Backups& backups, int64_t now_s) {
   std::ranges::sort(backups, {}, [&](const Backup& backup) {
-    return std::tuple(is_from_the_future(backup, now_s), -backup.taken_s, !backup.tried,
-                      std::string_view(backup.node));
+    return std::tuple(is_from_the_future(backup, now_s), UINT64_MAX - backup.revision,
+                      -backup.taken_s, !backup.tried, std::string_view(backup.node));
   });
 }
 

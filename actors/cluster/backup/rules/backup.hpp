@@ -1,6 +1,7 @@
 #pragma once
 // Backup describes one file in a node's folder or in a bucket. Its name contains all fields except
-// the size, so no catalog is needed: shoal-CLUSTER-EPOCH-20260102T030405Z-NODE.shoal. Pure.
+// the size, so no catalog is needed: shoal-CLUSTER-EPOCH-20260102T030405ZrREVISION-NODE.shoal.
+// Pure.
 
 #include <optional>
 #include <string>
@@ -17,7 +18,11 @@ struct Backup {
   std::string node;
   bool tried = true;  // a trial restore has succeeded; otherwise the name ends in .untried
   uint64_t bytes = 0;
+  // Of the state when the backup began. Unlike a clock, it never goes back. 0: the name lacks it.
+  uint64_t revision = 0;
 
+  // A greater rank means a newer state.
+  std::pair<uint64_t, int64_t> rank() const { return {revision, taken_s}; }
   std::string name() const;
   // The beginning of the names of all backups of this cluster and epoch.
   std::string series() const;
@@ -32,7 +37,7 @@ std::optional<Backup> parse_backup(std::string_view name, uint64_t bytes);
 
 // Whether a clock was wrong when the backup was made, or is wrong now.
 bool is_from_the_future(const Backup& backup, int64_t now_s);
-// Sorts the newest first, and those from the future last.
+// Sorts the highest rank first, and those from the future last.
 void sort_backups(Backups& backups, int64_t now_s);
 
 }  // namespace shoal::backup

@@ -50,7 +50,7 @@ std::optional<Backup> newest_good(const Backups& backups, int64_t now_s) {
   std::optional<Backup> newest;
   for (const auto& backup : backups)
     if (backup.tried && !is_from_the_future(backup, now_s) &&
-        (!newest || backup.taken_s > newest->taken_s))
+        (!newest || backup.rank() > newest->rank()))
       newest = backup;
   return newest;
 }

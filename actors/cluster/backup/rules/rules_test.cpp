@@ -70,6 +70,16 @@ TEST(BackupNames, are_parsed_only_in_their_exact_form) {
     EXPECT_FALSE(parse_backup(other, 1)) << other;
 }
 
+TEST(BackupNames, order_by_revision_after_a_clock_was_set_back) {
+  Backup earlier = at(noon), later = at(noon - day);
+  earlier.revision = 9;
+  later.revision = 10;
+  EXPECT_EQ(later.name(), "shoal-0d089c44-1-20241003T120000Zr10-a.shoal");
+  EXPECT_EQ(parse_backup(later.name(), 100), later);
+  EXPECT_EQ(newest_good(Backups{earlier, later}, noon), later);
+  EXPECT_EQ(expired_backups({earlier, later}, {1, 0}, noon), Backups{earlier});
+}
+
 TEST(BackupReports, survive_printing) {
   const Report report{{at(noon), at(0, "a", false)}, "full", "r1", "s3://b/", at(noon), "down"};
   const Reports parsed =

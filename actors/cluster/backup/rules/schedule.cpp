@@ -90,7 +90,7 @@ std::optional<Backup> backup_to_upload(const std::string& self, uint64_t epoch,
   const Backup& newest = own.backups.front();
   if (newest.epoch != std::max<uint64_t>(epoch, 1)) return std::nullopt;
   const auto there = newest_upload(reports, bucket, now_s);
-  return there && there->taken_s >= newest.taken_s ? std::nullopt : std::optional(newest);
+  return there && there->rank() >= newest.rank() ? std::nullopt : std::optional(newest);
 }
 
 }  // namespace shoal::backup
