@@ -75,6 +75,16 @@ class Certificates(FalseClocks):
         with self.assertRaisesRegex(group.api.Refused, "certificate has expired.*`shoal kubeconfig`"):
             self.own_link("n1").get(PODS)
 
+    def test_an_expired_token_is_explained(self):
+        account = "/api/v1/namespaces/default/serviceaccounts/default"
+        self.until("the account exists", lambda: self.client.get(account))
+        token = self.client.call("POST", f"{account}/token", {"spec": {"expirationSeconds": 600}})["status"]["token"]
+        self.set_clock("n1", DAY_S)
+        node, tls = self.nodes["n1"], ssl.create_default_context()
+        tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
+        with self.assertRaisesRegex(group.api.Refused, "Unauthorized.*the token has expired at"):
+            group.api.Api(f"https://{node.host}:{node.api_port}", tls, token=token).get(PODS)
+
 
 class Comparison(FalseClocks):
     def problem_of(self, name, at):

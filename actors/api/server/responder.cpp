@@ -15,7 +15,10 @@
 #include "actors/api/server/unstored.hpp"
 #include "actors/api/streams/websocket_reads.hpp"
 #include "actors/net/http/forwarding_exchange.hpp"
+#include "actors/net/tls/jwt.hpp"
+#include "actors/runtime/services/skewed_clock.hpp"
 #include "schema/actor/trace.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 
 namespace shoal::api {
@@ -39,14 +42,27 @@ std::string failure_of(const http::Request& request) {
          (attempted.empty() ? "no credentials provided" : "attempted: " + attempted);
 }
 
+// Returns an empty text if there is nothing to explain. The claims of a token need no verification
+// here, because its holder learns only what it says itself.
+std::string explain_refusal(const http::Request& request, WallTime now) {
+  const std::string claims =
+      tls::unverified_claims(bearer_token(request.headers.find("authorization")));
+  const int64_t end_s = json::integer_at(json::parse_or_null(claims), "exp");
+  if (end_s > 0 && end_s <= unix_seconds(now))
+    return "the token has expired at " + Time::from_unix_s(end_s).to_string() +
+           ". Get a new one from its issuer, or ask your administrator";
+  if (request.peer_error.empty()) return "";
+  return request.peer_error +
+         ". To get a new kubeconfig, run `shoal kubeconfig` on a node, or ask your administrator";
+}
+
 // When discovery fails, kubectl drops the message of the error, but it prints warnings.
 Answer answer_to_stranger(const Status& status, const http::Request& request,
-                          const ResponseFormat& format) {
-  if (status.code() != Code::unauthorized || request.peer_error.empty())
-    return status_answer(status, format);
-  const std::string why = "the client's credentials were refused: " + request.peer_error +
-                          ". To get a new kubeconfig, run `shoal kubeconfig` on a node, or ask "
-                          "your administrator";
+                          const ResponseFormat& format, const ApiSetup& setup) {
+  const Clock& clock = setup.token_clock ? *setup.token_clock : true_clock_of(*setup.clock);
+  const std::string cause = explain_refusal(request, clock.wall());
+  if (status.code() != Code::unauthorized || cause.empty()) return status_answer(status, format);
+  const std::string why = "the client's credentials were refused: " + cause;
   Answer answer = status_answer({Code::unauthorized, "Unauthorized: " + why}, format);
   answer.warnings.push_back(why);
   return answer;
@@ -99,7 +115,8 @@ void ApiResponder::handle_from(Authentication who, const http::Request& request,
         call, request, {print(call.trace), who.status.ok() ? "" : failure_of(request)},
         std::move(exchange));
   if (!who.status.ok())
-    return respond(*exchange, answer_to_stranger(who.status, request, call.response_format));
+    return respond(*exchange,
+                   answer_to_stranger(who.status, request, call.response_format, *setup_));
   if (!call.kind || is_connect(call) || is_controller_session(call.target))
     call.request = std::make_shared<http::Request>(request);
   if (call.upgrades) exchange = streams::read_over_websocket(call, request, std::move(exchange));
