@@ -188,6 +188,7 @@ struct ContainerMail $Mail.mailbox {
     devicesPrepared @5 :DevicesPrepared;  # The device plugins have answered before a start.
     launched @6 :Launched;  # The attempt to start the container has ended.
     workDue @7 :Void;  # A hook or a stop must go on at this time.
+    serversAnswered @8 :ServersAnswered;  # The remote volumes with a subPath can be accessed.
   }
 }
 
@@ -202,6 +203,10 @@ struct LaunchHandle $Mail.handle("std::shared_ptr<const agent::Launch>") { id @0
 struct DevicesPrepared {
   launch @0 :LaunchHandle;  # Identifies the order.
   status @1 :Mail.Status;  # The error of a plugin.
+}
+
+struct ServersAnswered {
+  launch @0 :LaunchHandle;  # Identifies the order.
 }
 
 struct Launched {

@@ -23,7 +23,7 @@ using Page = api::KubeletRequest::Page;
 constexpr Duration reuse_for = 1s, measure_timeout = 5s;
 // Measuring a volume can take long. A request then gets the previous figures.
 constexpr Duration reuse_volumes_for = 60s, volumes_wait_max = 1s;
-// One volume that hangs stops the measuring of all. Figures of this age are then left out.
+// The figures of a pod whose volume hangs are left out at this age.
 constexpr Duration volumes_age_max = 5min;
 // For one node. Readers of statistics can fill it until a measurement ends.
 constexpr size_t waiting_requests_max = 64;
@@ -108,16 +108,15 @@ CgroupCounters read_cgroup(const shim::CgroupLayout& layout, const std::string& 
 }
 
 struct VolumePlace {
-  Uid pod;
   std::string name, claim, path;
+  bool may_hang = false;  // it may be on another disk than the node's own
 };
 
-// As with the kubelet, host paths are not measured. Nor is NFS, because a server that is down would
-// stop the measuring of all volumes.
-std::vector<VolumePlace> volume_places(const agent::AgentSetup& setup) {
+// Host paths and NFS are not measured.
+std::map<Uid, std::vector<VolumePlace>> volume_places(const agent::AgentSetup& setup) {
   const objects::View view = setup.view();
   auto drivers = setup.drivers ? setup.drivers->all() : std::map<Uid, plugins::PodRequest>();
-  std::vector<VolumePlace> places;
+  std::map<Uid, std::vector<VolumePlace>> places;
   for (const auto& [pod, uid] : active_pods(setup)) {
     const auto prepared = drivers[uid].answer.prepared;
     for (const core::Volume& volume : pod->spec.volumes) {
@@ -131,8 +130,9 @@ std::vector<VolumePlace> volume_places(const agent::AgentSetup& setup) {
         continue;
       if (volume.hostPath || volume.nfs || plan.kind == agent::VolumePlan::Kind::host_path)
         continue;
-      places.push_back({pod->metadata.uid, volume.name, claim,
-                        volume_path(plan, agent::pod_folder(setup.pods_dir, uid))});
+      places[pod->metadata.uid].push_back(
+          {volume.name, claim, volume_path(plan, agent::pod_folder(setup.pods_dir, uid)),
+           !plan.host_path.empty()});
     }
   }
   return places;
@@ -224,29 +224,43 @@ void KubeletActor::on(const CgroupsMeasured& m) {
 
 void KubeletActor::measure_volumes(const agent::AgentSetup& setup, Measurements& node,
                                    const ReadPage& request) {
-  const bool outdated = node.volumes_read && context().now() - *node.volumes_read > volumes_age_max;
-  if (outdated && node.measuring_volumes) node.volumes.clear();
-  const bool fresh = node.volumes_read && context().now() - *node.volumes_read < reuse_volumes_for;
-  if (!setup.machine || fresh || std::exchange(node.measuring_volumes, true))
+  const MonoTime now = context().now();
+  if (!setup.machine || (node.volumes_begun && now - *node.volumes_begun < reuse_volumes_for))
     return continue_with_volumes(node, request);
+  end_wait_for_volumes(node);
+  node.volumes_begun = now;
+  const auto places = volume_places(setup);
+  const WallTime time = context().wall();
+  std::erase_if(node.volumes, [&](const auto& each) {
+    const auto& [pod, volumes] = each;
+    return !places.contains(pod) || volumes.empty() || time - volumes[0].time > volumes_age_max;
+  });
+  for (const auto& of_pod : places) {
+    const auto& [pod, volumes] = of_pod;
+    if (!node.measuring.insert(pod).second) continue;
+    // The other pods share one thread, so that a measurement causes no burst of them.
+    const bool may_hang = std::ranges::any_of(volumes, &VolumePlace::may_hang);
+    setup.volume_calls->post(
+        may_hang ? pod : "", pod, [self = incarnation(), node_name = setup.node, of_pod, time] {
+          std::vector<VolumeStats> all;
+          for (const VolumePlace& place : of_pod.second)
+            if (const auto usage = agent::measure_volume(place.path))
+              all.push_back({place.name, place.claim, time, *usage});
+          self.send(VolumesMeasured{node_name, {{of_pod.first, std::move(all)}}});
+        });
+  }
+  if (node.measuring.empty()) return continue_with_volumes(node, request);
   node.waiting_for_volumes = request;
   send_later(volumes_wait_max, VolumesOverdue{setup.node});
-  setup.measuring_volumes->post([self = incarnation(), node_name = setup.node,
-                                 places = volume_places(setup), time = context().wall()] {
-    VolumesOfPods all;
-    for (const auto& [pod, name, claim, path] : places)
-      if (const auto usage = agent::measure_volume(path))
-        all[pod].push_back({name, claim, time, *usage});
-    self.send(VolumesMeasured{node_name, std::move(all)});
-  });
 }
 
 void KubeletActor::on(const VolumesMeasured& m) {
   Measurements& node = nodes_.at(m.node);
-  node.volumes = m.volumes;
-  node.volumes_read = context().now();
-  node.measuring_volumes = false;
-  end_wait_for_volumes(node);
+  for (const auto& [pod, volumes] : m.volumes) {
+    node.volumes[pod] = volumes;
+    node.measuring.erase(pod);
+  }
+  if (node.measuring.empty()) end_wait_for_volumes(node);
 }
 
 void KubeletActor::end_wait_for_volumes(Measurements& node) {

@@ -27,11 +27,11 @@ class KubeletActor final : public Actor<KubeletActor, KubeletMail> {
  private:
   struct Measurements {
     NodeStats last, next;
-    size_t missing_parts = 0;       // of `next`
-    std::vector<ReadPage> waiting;  // for `next`
-    VolumesOfPods volumes;          // as last measured
-    std::optional<MonoTime> volumes_read;
-    bool measuring_volumes = false;
+    size_t missing_parts = 0;               // of `next`
+    std::vector<ReadPage> waiting;          // for `next`
+    VolumesOfPods volumes;                  // as last measured
+    std::optional<MonoTime> volumes_begun;  // when the last measurement of volumes began
+    std::set<Uid> measuring;  // the pods whose volumes have not answered since it or an earlier one
     std::optional<ReadPage> waiting_for_volumes;  // the request that began that measurement
   };
   void measure_machine(const agent::AgentSetup& setup, Measurements& node);

@@ -101,10 +101,13 @@ struct AgentSetup {
   // executors: counting files can take minutes, and must delay neither volumes nor measurements.
   std::shared_ptr<const Machine> machine;
   std::shared_ptr<Executor> measuring, counting_files;
-  std::shared_ptr<Executor> measuring_volumes;  // only for statistics; a volume may hang
-  std::shared_ptr<NodeShutdown> shutdown;       // required with `machine`
-  std::shared_ptr<Executor> generating_keys;    // for certificates of pods; null: they get none
-  std::shared_ptr<StaticPods> static_pods;      // null for simulated nodes
+  // Runs the calls that a volume can block for ever. It has a thread for each key or group that
+  // waits, so a dead server holds only the places of its own pods. Required with `machine`.
+  std::shared_ptr<BlockingPool> volume_pool;
+  std::shared_ptr<GroupedExecutor> volume_calls;  // in volume_pool
+  std::shared_ptr<NodeShutdown> shutdown;         // required with `machine`
+  std::shared_ptr<Executor> generating_keys;      // for certificates of pods; null: they get none
+  std::shared_ptr<StaticPods> static_pods;        // null for simulated nodes
 
   NodeFacts facts;
   // An absolute path; volumes and logs are in <pods_dir>/<uid>/{volumes,logs}.

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <filesystem>
-#include "schema/actor/blocking.hpp"
 
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/parts/agent_metrics.hpp"
@@ -75,7 +74,7 @@ void ContainerActor::on(const StartAttempt& m) {
 }
 
 void ContainerActor::prepare_devices() {
-  if (!state_->start->prepare_devices) return launch();
+  if (!state_->start->prepare_devices) return await_servers();
   const auto prepared =
       reply_as(DevicesPrepared{state_->start->launch}, 2 * plugins::device_call_timeout);
   setup().drivers->before_start({container_->pod->uid, container_->name, prepared});
@@ -83,6 +82,24 @@ void ContainerActor::prepare_devices() {
 
 void ContainerActor::on(const DevicesPrepared& m) {
   if (!m.status.ok()) return on(Launched{m.launch, StartStep::devices, m.status});
+  if (state_->start && state_->start->launch == m.launch) await_servers();
+}
+
+// The threads of `files` must not hang, because they also renew the tokens of all pods. A pod whose
+// server is dead holds one thread of its own instead, however many containers it has.
+void ContainerActor::await_servers() {
+  const LaunchPtr planned = state_->start->launch;
+  const auto remote = remote_volumes_with_sub_paths(planned->spec, planned->volumes);
+  if (remote.empty() || !setup().volume_calls) return launch();
+  const std::string place = "sub-paths/" + container_->pod->uid;
+  setup().volume_calls->post(place, place, [remote, planned, self = incarnation()] {
+    std::error_code ignored;  // this only waits until the servers answer
+    for (const std::string& path : remote) (void)std::filesystem::space(path, ignored);
+    self.send(ServersAnswered{planned});
+  });
+}
+
+void ContainerActor::on(const ServersAnswered& m) {
   if (state_->start && state_->start->launch == m.launch) launch();
 }
 
@@ -103,20 +120,7 @@ void ContainerActor::launch() {
     ask(ref, runtime::StartContainer{uid, std::move(spec),
                                      self.reply_as(Launched{planned, StartStep::run})});
   };
-  const auto post = [=, files = setup().files, namespace_ = container_->pod->namespace_] {
-    files->post(namespace_, uid, start);
-  };
-  const auto remote = remote_volumes_with_sub_paths(planned->spec, planned->volumes);
-  if (remote.empty()) return post();
-  // The threads of `files` must not hang, because they also renew the tokens of all pods.
-  // With the key, a pod whose server is dead holds one thread, however many containers it has.
-  const BlockingCall call{"remote-volumes", "remote-volumes/" + uid};
-  const Status posted = setup().pool->post(call, [remote, post] {
-    std::error_code ignored;  // this only waits until the servers answer
-    for (const std::string& path : remote) (void)std::filesystem::space(path, ignored);
-    post();
-  });
-  if (!posted.ok()) on(Launched{planned, StartStep::mounts, posted});
+  setup().files->post(container_->pod->namespace_, uid, start);
 }
 
 void ContainerActor::on(const Launched& m) {

@@ -60,6 +60,7 @@ class ContainerActor final : public Actor<ContainerActor, ContainerMail>, public
   void on(const HookAnswered& m);
   void on(const StopRefused& m);
   void on(const DevicesPrepared& m);
+  void on(const ServersAnswered& m);
   void on(const Launched& m);
   void on(const WorkDue&) { do_due_work(); }
 
@@ -68,6 +69,7 @@ class ContainerActor final : public Actor<ContainerActor, ContainerMail>, public
   using LaunchPtr = std::shared_ptr<const Launch>;
 
   void prepare_devices();
+  void await_servers();
   void launch();
   std::unique_ptr<HookRun> plan_run(std::shared_ptr<const Hook> hook, uint32_t attempt,
                                     Duration timeout);

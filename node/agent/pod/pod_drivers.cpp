@@ -48,7 +48,7 @@ Status PodDrivers::plan_claim(const core::Pod& pod, const core::Volume& volume,
   plan.kind = VolumePlan::Kind::host_path;
   plan.host_path = published.path;
   plan.read_only = published.read_only;
-  plan.remote = published.nfs;
+  plan.remote = true;
   return {};
 }
 

@@ -150,9 +150,11 @@ Status manage_resources(const options::Options& options, agent::AgentSetup& setu
   machine.pods_limits.pids_limit = pids - reserved.pids;
   setup.machine = std::make_shared<const agent::Machine>(std::move(machine));
   setup.measuring = make_serial_executor(*setup.pool, "measuring");
-  // One thread each. A pod with very many files delays the figures of all pods.
+  // It has one thread. A pod with very many files delays the figures of all pods.
   setup.counting_files = make_serial_executor(*setup.pool, "counting-files");
-  setup.measuring_volumes = make_serial_executor(*setup.pool, "measuring-volumes");
+  // Threads start on demand, and a kind gets a third. A node has too few pods to fill that.
+  setup.volume_pool = make_blocking_pool(3 * agent::pods_per_node_max);
+  setup.volume_calls = make_grouped_executor(*setup.volume_pool, "volume-calls");
   setup.shutdown = std::make_shared<agent::NodeShutdown>();
   return {};
 }

@@ -77,7 +77,7 @@ node::SyncSpec drivers_of(const agent::AgentSetup& agent, const options::Options
                           const Clock& clock) {
   const std::string& folder = options.containers.kubelet_dir;
   return plugins::driver_sync({agent.node, folder, agent.drivers, agent.writer, agent.tokens,
-                               &clock, agent.runtime.ref, agent.pool});
+                               &clock, agent.runtime.ref, agent.volume_pool.get()});
 }
 
 doctor::Findings ingress_findings(const std::vector<std::string>& port_errors,
