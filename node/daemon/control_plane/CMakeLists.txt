@@ -3,4 +3,5 @@
 shoal_module(control_plane
              LINKS node_writes aggregator base metrics actor objects replica store cluster bootstrap controllers usage controller_runner
                controller_table scheduler_runner supervision
+             TEST_LINKS yaml walk
              MESSAGES control_plane.capnp)

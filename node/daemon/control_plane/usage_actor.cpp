@@ -12,8 +12,10 @@ namespace {
 constexpr Duration measure_every = 5s;
 constexpr size_t rounds_max = 4;
 constexpr Duration ask_every = 15s, adapter_timeout = 10s, readings_age_max = 60s;
-// An adapter that hangs can fill the places, each for adapter_timeout. The oldest query is next.
+// An adapter that hangs, or the slow queries of one namespace, could fill the places. So a query
+// counts only until it is overdue. The oldest query is next.
 constexpr size_t queries_inflight_max = 16, queries_per_namespace_max = 256;
+constexpr Duration query_overdue = 500ms;
 
 // The manifests of adapters grant access to this account.
 api::Caller autoscaler_account() {
@@ -87,14 +89,17 @@ void UsageActor::ask_adapters() {
     const std::string path = queue_.extract(queue_.begin()).mapped();
     queries_.at(path).due = context().now() + ask_every;
     ++queries_inflight_;
-    const auto done = [this, path](const Result<std::string>& body) {
+    const auto free_place = reply_here<Done>(query_overdue, [this](const Result<Done>&) {
       --queries_inflight_;
+      ask_adapters();
+    });
+    const auto done = [this, path, free_place](const Result<std::string>& body) {
       if (const auto found = queries_.find(path); found != queries_.end()) {
         found->second.answered = context().now();
         found->second.readings =
             body.ok() ? controllers::read_adapter_response(*body) : body.status();
       }
-      ask_adapters();
+      free_place.answer(Done{});
     };
     // If this fails, the reply is destroyed and reports the error.
     (void)setup_->api_services.send(aggregator::ReadPath{
