@@ -317,8 +317,11 @@ Dispatch next_backup(const Situation& situation, std::vector<std::string> images
   return next;
 }
 
-Dispatch next_restore(const Situation& situation) {
-  const auto sources = sources_of_node(situation.view, situation.node, true);
+Dispatch next_restore(const Situation& situation, const Busy& busy) {
+  auto sources = sources_of_node(situation.view, situation.node, true);
+  std::erase_if(sources, [&](const Source& each) {
+    return std::ranges::count(busy.volumes, each.volume->metadata.name) > 0;
+  });
   if (sources.empty()) return {};
   const Source& source = sources.front();
   if (!source.claim->metadata.deletionTimestamp.is_zero() ||

@@ -28,7 +28,7 @@ struct Dispatch {
 // `images` are the marks of those that the node has. `salt` is for a new repository.
 Dispatch next_backup(const Situation& situation, std::vector<std::string> images,
                      const std::string& salt, const Busy& busy = {});
-Dispatch next_restore(const Situation& situation);
+Dispatch next_restore(const Situation& situation, const Busy& busy = {});
 Order order_for(const Situation& situation, const Repository& repository);
 
 // Whether the node has a volume to save, or one to restore. Also works with the view of a worker.

@@ -102,6 +102,14 @@ TEST_F(VolumeDispatch, a_restore_only_reads_and_stays_in_its_namespace) {
   EXPECT_FALSE(may("w2", ticket, "GET"));
 }
 
+TEST_F(VolumeDispatch, a_restore_in_progress_does_not_hide_the_next_one) {
+  const std::string annotation =
+      "shoal.dev/restore: " + order_of("w1").value().ticket.repository + " 0";
+  for (const char* name : {"first", "second"}) put_volume("default", name, "w3", annotation);
+  EXPECT_EQ(next_restore(at("w3"), {{"first"}}).order.value().ticket.volume, "second");
+  EXPECT_FALSE(next_restore(at("w3"), {{"first", "second"}}).order);
+}
+
 TEST_F(VolumeDispatch, a_result_counts_once_and_a_failed_check_is_repeated) {
   int64_t now_s = noon_s;
   const std::tuple<int64_t, int64_t, const char*> attempts[] = {

@@ -67,7 +67,7 @@ Result<std::string> Broker::answer(const std::string& node, std::string_view tex
 
 Result<std::string> Broker::next_order(const Situation& situation, bool restores,
                                        const Busy& busy) {
-  Dispatch next = restores ? next_restore(situation)
+  Dispatch next = restores ? next_restore(situation, busy)
                            : next_backup(situation,
                                          situation.is_self ? held_images(situation.view)
                                                            : std::vector<std::string>(),
@@ -76,7 +76,8 @@ Result<std::string> Broker::next_order(const Situation& situation, bool restores
   if (next.write) writes.push_back(std::move(*next.write));
   const Status written = write(situation.view, std::move(writes));
   if (!next.order) SHOAL_TRY(written);
-  if (!next.order && restores && situation.is_self) next.order = next_image_restore(situation);
+  if (!next.order && restores && situation.is_self && std::ranges::count(busy.volumes, "") == 0)
+    next.order = next_image_restore(situation);
   if (!next.order) return std::string();
   const Repository repository =
       find_repository(situation.view, next.order->ticket.repository).value();

@@ -23,6 +23,10 @@ constexpr Duration ask_for_orders_every = 1s, report_activity_every = 3s;
 // runs before its job, and holds no place. It takes large volumes in two namespaces, or a bucket or
 // storage pool that hangs, to fill the places.
 constexpr int saving_jobs_max = 3, saving_jobs_of_namespace_max = 2;
+// Only administrators and lost images cause restores. Those of replicated volumes have their own
+// places, because all of them wait while the storage pool hangs. The others share the staging
+// folder and the free space of the node's disk, so they run one at a time.
+constexpr int replicated_restores_max = 2, local_restores_max = 1;
 
 // No volume can have this name.
 std::string work_folder(const std::string& parent) {
@@ -193,12 +197,10 @@ class OrderSync final : public node::Sync {
   bool in_progress() const override { return !runs_.empty() || next_.is_open() || run_has_ended_; }
 
   Status run(const objects::View& view, bool) override {
-    if (run_has_ended_ && !clean()) return {};
+    if (restores_ && run_has_ended_ && begun_restores(false) == 0 && !clean()) return {};
     Status first = take_order(view);
     for (OrderRun& each : runs_) {
-      if (each.step() == OrderRun::Step::waiting && has_place() &&
-          has_place(each.order().namespace_))
-        each.start_job();
+      if (each.step() == OrderRun::Step::waiting && may_start(each.order())) each.start_job();
       if (const Status status = each.advance(view); first.ok()) first = status;
     }
     run_has_ended_ =
@@ -211,9 +213,21 @@ class OrderSync final : public node::Sync {
   bool clean() const {
     const MonoTime end = setup_.clock->mono() + cleaning_time;
     const auto pause = [&] { return setup_.clock->mono() >= end; };
-    return !restores_ ||
-           (agent::remove_tree(staging_folder(work_folder(setup_.volumes_dir)), pause) &&
-            agent::remove_tree(staging_folder(work_folder(setup_.data_dir)), pause));
+    return agent::remove_tree(staging_folder(work_folder(setup_.volumes_dir)), pause) &&
+           agent::remove_tree(staging_folder(work_folder(setup_.data_dir)), pause);
+  }
+
+  // A restore keeps its place until it leaves runs_, because clean() must run before the next one.
+  int begun_restores(bool replicated) const {
+    return std::ranges::count_if(runs_, [&](const OrderRun& each) {
+      return each.step() > OrderRun::Step::waiting && each.order().is_replicated == replicated;
+    });
+  }
+
+  bool may_start(const Order& order) const {
+    if (!restores_) return has_place() && has_place(order.namespace_);
+    return begun_restores(order.is_replicated) <
+           (order.is_replicated ? replicated_restores_max : local_restores_max);
   }
 
   bool has_place() const {
@@ -240,9 +254,7 @@ class OrderSync final : public node::Sync {
   }
 
   Status take_order(const objects::View& view) {
-    // Restores share the staging folder and the free space, so there is one at a time. Only
-    // administrators and lost images cause them, and they run no command.
-    const bool has_room = restores_ ? runs_.empty() : has_place();
+    const bool has_room = restores_ || has_place();
     if (has_room && next_.has_rested(run_has_ended_ ? Duration() : ask_for_orders_every) &&
         (!setup_.is_worker || has_volume_work(view, setup_.node, restores_)))
       next_.ask_broker({.restores = restores_},
