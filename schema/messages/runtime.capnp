@@ -192,6 +192,9 @@ struct RunCommand {
   command @1 :List(Text) $Mail.secret;  # The program and its arguments.
   timeout @2 :Mail.Duration;  # The command is killed after this time.
   reply @3 :Mail.Reply(State.ExecResult);  # Answered when it has ended.
+  replaces @4 :Bool;
+  # Kills the pod's previous command that had this flag. With an empty `command`, it does only that.
+  # A runtime without images ignores the flag.
 }
 
 struct PrepareStream {

@@ -1,6 +1,6 @@
 # Real containers on a local cluster with containerd. Needs root.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-foreach(topic certificates device_plugins drivers worker fields full_disk images kills monitoring node_contract nodes pressure)
+foreach(topic backups certificates device_plugins drivers worker fields full_disk images kills monitoring node_contract nodes pressure)
   add_test(NAME container_${topic} COMMAND ${Python3_EXECUTABLE} -B ${topic}_test.py $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(container_${topic} PROPERTIES TIMEOUT 1200)
@@ -22,7 +22,7 @@ add_test(NAME upstream_drivers CONFIGURATIONS Clients
 set_tests_properties(upstream_drivers PROPERTIES FIXTURES_REQUIRED upstream_drivers TIMEOUT 1200
                      ENVIRONMENT PROGRAMS=${CMAKE_CURRENT_BINARY_DIR})
 
-shoal_long_tests(container_certificates container_device_plugins container_drivers container_fields container_full_disk
+shoal_long_tests(container_backups container_certificates container_device_plugins container_drivers container_fields container_full_disk
                  container_images container_kills container_monitoring container_node_contract container_nodes
                  container_pressure container_streams)
 shoal_sample_test(container_fields COMMAND ${Python3_EXECUTABLE} -B fields_test.py $<TARGET_FILE:shoal>

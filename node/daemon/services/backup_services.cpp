@@ -49,7 +49,8 @@ void run_backup_command(const Parts& node, const backup::PodCommand& command,
   const runtime::ContainerKey container{command.pod_uid, command.container,
                                         uint32_t(command.restarts)};
   ask(node.agents->own_setup().runtime.ref,
-      runtime::RunCommand{container, command.words, backup_command_timeout, ran});
+      runtime::RunCommand{container, command.words, backup_command_timeout, ran,
+                          /*replaces=*/true});
 }
 
 void ask_upstream_broker(const Parts& node, const std::string& question,

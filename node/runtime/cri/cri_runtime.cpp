@@ -10,7 +10,7 @@ namespace {
 // Each kind of work has a limit of its own. A call that waits costs a socket, but no thread.
 //
 // A pod decides how long its commands, stops and pulls take, so each pod has its own places. A
-// container may run two probes, a hook and the command of a backup at the same time.
+// container may run its probes and a hook at the same time.
 constexpr size_t calls_of_pod_max = 4 * containers_per_pod_max, pulls_of_pod_max = 4;
 // These limits smooth the load on containerd. Any pod whose shim, mount or registry hangs could
 // fill them, so a call counts only until it is overdue.
@@ -100,6 +100,7 @@ class CriDriver final : public Driver {
   }
 
   void on(const RunCommand& m) {
+    if (m.replaces) return calls_.start(replace_command(m));
     run(pod_execs_.run(m.key.pod_uid, {}, pods_.exec_sync(m.key, m.command, m.timeout)), m.reply);
   }
 
@@ -126,6 +127,7 @@ class CriDriver final : public Driver {
   void stop() {
     calls_.cancel();
     image_tasks_.clear();
+    replaceable_commands_.clear();
     monitor_.stop();
   }
 
@@ -164,6 +166,15 @@ class CriDriver final : public Driver {
         if (each.state == ContainerState::running)
           monitor_.watch({pod.uid, each.name, each.attempt}, cri::Pods::own_id(each.id));
     co_return std::move(all);
+  }
+
+  // containerd kills a command whose call is cancelled.
+  Task<> replace_command(RunCommand m) {
+    replaceable_commands_.erase(m.key.pod_uid);
+    std::erase_if(replaceable_commands_, [](const auto& each) { return each.second.empty(); });
+    if (m.command.empty()) co_return;
+    TaskGroup& of_pod = replaceable_commands_.try_emplace(m.key.pod_uid, loop_).first->second;
+    answer_with(of_pod, pods_.exec_sync(m.key, m.command, m.timeout), m.reply);
   }
 
   Task<> start_image_task(EnsureImage m) {
@@ -221,7 +232,8 @@ class CriDriver final : public Driver {
   OwnerLimiter pod_stops_{loop_, calls_of_pod_max}, pod_execs_{loop_, calls_of_pod_max};
   OwnerLimiter pod_pulls_{loop_, pulls_of_pod_max}, namespace_loads_{loop_, loads_of_namespace_max};
   bool has_sandbox_image_ = false;
-  std::map<Uid, TaskGroup> image_tasks_;  // the removal of a pod's sandbox cancels them
+  std::map<Uid, TaskGroup> image_tasks_;           // the removal of a pod's sandbox cancels them
+  std::map<Uid, TaskGroup> replaceable_commands_;  // each has at most one task
   TaskGroup calls_{loop_};
 };
 

@@ -122,6 +122,8 @@ class OrderRun {
   Status advance(const objects::View& view) {
     if (step_ != Step::reporting && !confirm_order(view)) {
       log_info("volume_copy_stopped", {{"volume", order_.ticket.volume}});
+      order_.command.words.clear();
+      if (step_ == Step::command) setup_.run_command(order_.command, [](const auto&) {});
       step_ = Step::ended;
       return {};
     }

@@ -21,6 +21,7 @@ struct OrderSetup {
   // Returns the bytes that must stay free on a disk of this size.
   std::function<uint64_t(uint64_t disk_bytes)> reserve;
   std::function<void(const std::string& question, Answered)> ask_broker;
+  // First kills the pod's previous command. Without words, it does only that.
   std::function<void(const PodCommand&, Answered)> run_command;
 };
 
