@@ -23,11 +23,12 @@ std::string result_of(const RolloutSet& set) {
 }
 
 // The condition outlasts a change of the template, so it may be about another ReplicaSet.
-bool has_timed_out(const apps::Deployment& deployment, const apps::ReplicaSet& set) {
+bool has_timed_out(const Rollout& rollout) {
+  const apps::Deployment& deployment = *rollout.deployment;
   return deployment.status.observedGeneration >= deployment.metadata.generation &&
          std::ranges::any_of(deployment.status.conditions, [&](const auto& condition) {
            return condition.reason == "ProgressDeadlineExceeded" &&
-                  condition.message.find('"' + set.metadata.name + '"') != std::string::npos;
+                  condition.message == timeout_message(rollout);
          });
 }
 
@@ -76,7 +77,7 @@ std::optional<std::string> rollback_cause(const objects::View& view, const Rollo
   const auto& deployment = *rollout.deployment;
   const auto* current = rollout.current_set();
   if (!rolls_back(deployment) || deployment.spec.paused || is_terminating(deployment.metadata) ||
-      !current || result_of(*current) == "Restored" || !has_timed_out(deployment, current->next))
+      !current || result_of(*current) == "Restored" || !has_timed_out(rollout))
     return std::nullopt;
   for (const auto& condition : current->next.status.conditions)
     if (condition.type == "ReplicaFailure") return condition.message;

@@ -12,6 +12,10 @@ inline constexpr std::string_view result_annotation = "shoal.dev/rollout-result"
 // On a Deployment: the reason for its last rollback.
 inline constexpr std::string_view last_rollback_annotation = "shoal.dev/last-rollback";
 
+// Returns the message of the condition ProgressDeadlineExceeded. The condition has no other field
+// that names its ReplicaSet.
+std::string timeout_message(const Rollout& rollout);
+
 // Marks the current ReplicaSet as a good revision if its rollout is complete.
 void note_completion(Rollout& rollout, const apps::DeploymentStatus& status);
 

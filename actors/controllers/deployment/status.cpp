@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "actors/controllers/deployment/rollback.hpp"
 #include "actors/controllers/deployment/rollout.hpp"
 
 namespace shoal::controllers {
@@ -129,8 +130,8 @@ void set_progressing(const Rollout& rollout, const Inputs& inputs, DeploymentSta
         make("Progressing", "True", "ReplicaSetUpdated", says(rollout, "is progressing."), now),
         true);
   } else if (is_timed_out(deployment, status, inputs)) {
-    set(status, make("Progressing", "False", "ProgressDeadlineExceeded",
-                     says(rollout, "has timed out progressing."), now));
+    set(status,
+        make("Progressing", "False", "ProgressDeadlineExceeded", timeout_message(rollout), now));
   }
 }
 
@@ -164,6 +165,10 @@ void set_failure(const Rollout& rollout, DeploymentStatus& status) {
 }
 
 }  // namespace
+
+std::string timeout_message(const Rollout& rollout) {
+  return says(rollout, "has timed out progressing.");
+}
 
 DeploymentStatus status_of(const Rollout& rollout, bool rolled, const Inputs& inputs) {
   const WallTime now = inputs.now;

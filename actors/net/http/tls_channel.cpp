@@ -8,6 +8,7 @@
 
 #include <cstring>
 
+#include "actors/net/http/failure_texts.hpp"
 #include "actors/net/tls/openssl_types.hpp"
 
 namespace shoal::http {
@@ -315,7 +316,7 @@ Status TlsChannel::Impl::judge_server() const {
   int named = is_ip(name) ? X509_check_ip_asc(leaf, name.c_str(), 0)
                           : X509_check_host(leaf, name.c_str(), name.size(), 0, nullptr);
   if (named == 1) return Status();
-  return Status(Code::unauthorized, "the server's certificate is not for " + name);
+  return Status(Code::unauthorized, wrong_server_name_text + name);
 }
 
 void TlsChannel::Impl::judge_client() {

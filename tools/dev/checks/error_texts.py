@@ -16,7 +16,6 @@ ALLOWED = {
         "actors/api/rest/apply_call.cpp",
         "actors/api/rest/patch_body.cpp",
         "actors/api/writes/admission/policy_input.cpp",
-        "actors/controllers/deployment/rollback.cpp",
         "schema/custom/validate.cpp",
         "schema/kinds/apiextensions/definition_rules.cpp",
         "schema/kinds/apps/stateful_set_behaviour.cpp",

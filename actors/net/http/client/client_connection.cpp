@@ -6,6 +6,7 @@
 #include <boost/asio/write.hpp>
 
 #include "actors/net/http/client/name_lookup.hpp"
+#include "actors/net/http/failure_texts.hpp"
 
 namespace shoal::http {
 namespace asio = boost::asio;
@@ -71,7 +72,7 @@ void SocketClient::open(const std::string& host, uint16_t port) {
         const auto self = shared_from_this();  // not captured, because it owns the lookup
         self->lookup_.reset();
         if (found.ok()) return self->connect(*found, port);
-        self->end(Status(Code::unavailable, "resolve: " + found.status().message()));
+        self->end(Status(Code::unavailable, lookup_failed_text + found.status().message()));
       });
 }
 
@@ -79,12 +80,12 @@ void SocketClient::connect(const std::vector<std::string>& addresses, uint16_t p
   std::vector<tcp::endpoint> endpoints;
   for (const auto& address : addresses)
     endpoints.emplace_back(asio::ip::make_address(address), port);
-  asio::async_connect(socket_, endpoints,
-                      [self = shared_from_this()](error_code error, const tcp::endpoint&) {
-                        if (self->closed_) return;
-                        if (error) return self->fail("connect", error);
-                        self->on_connected();
-                      });
+  asio::async_connect(
+      socket_, endpoints, [self = shared_from_this()](error_code error, const tcp::endpoint&) {
+        if (self->closed_) return;
+        if (error) return self->end({Code::unavailable, connect_failed_text + error.message()});
+        self->on_connected();
+      });
 }
 
 void SocketClient::on_connected() {
@@ -128,6 +129,7 @@ void SocketClient::on_readable() {
   error_code error;
   size_t size = socket_.read_some(asio::buffer(buffer), error);
   if (error == asio::error::would_block) return wait_readable();
+  if (error == asio::error::eof) return end({Code::unavailable, server_closed_text});
   if (error) return fail("read", error);
   take({buffer.data(), size});
   if (!closed_) wait_readable();
@@ -146,7 +148,7 @@ void SocketClient::take(std::string_view bytes) {
   if (status.ok() && channel_->established() && !open_) opened();
   if (!closed_) on_bytes(plain);
   if (!status.ok()) return end(status);
-  if (channel_->ended()) end(Status(Code::unavailable, "the server closed the connection"));
+  if (channel_->ended()) end(Status(Code::unavailable, server_closed_text));
 }
 
 void SocketClient::send(std::string_view bytes) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/net/http/failure_texts.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 
@@ -58,7 +59,7 @@ std::string explain(const Status& failure, const Destination& destination) {
   const std::string& why = failure.message();
   if (failure.code() == Code::timeout) return "context deadline exceeded";
   if (failure.code() == Code::unauthorized) {
-    if (why.starts_with("the server's certificate is not for"))
+    if (why.starts_with(http::wrong_server_name_text))
       return "tls: failed to verify certificate: x509: certificate is not valid for " +
              destination.server_name;
     return "tls: failed to verify certificate: x509: certificate signed by unknown authority";
@@ -66,11 +67,11 @@ std::string explain(const Status& failure, const Destination& destination) {
   const bool ipv6 = destination.host.find(':') != std::string::npos;
   const std::string address = (ipv6 ? "[" + destination.host + "]" : destination.host) + ":" +
                               std::to_string(destination.port);
-  if (const auto reason = after(why, "connect: "); !reason.empty())
+  if (const auto reason = after(why, http::connect_failed_text); !reason.empty())
     return "dial tcp " + address + ": connect: " + reason;
-  if (why.starts_with("resolve: "))
+  if (why.starts_with(http::lookup_failed_text))
     return "dial tcp: lookup " + destination.host + ": no such host";
-  if (why == "the server closed the connection" || why == "read: End of file") return "EOF";
+  if (why == http::server_closed_text) return "EOF";
   return why;
 }
 
