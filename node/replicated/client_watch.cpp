@@ -1,7 +1,5 @@
 #include "node/replicated/client_watch.hpp"
 
-#include <fcntl.h>
-
 #include <ctime>
 
 #include "node/replicated/step.hpp"
@@ -12,14 +10,6 @@ namespace {
 
 constexpr Duration client_sample_every = 1s;
 constexpr int hung_samples_max = 15;
-
-// Returns 0 if no process holds the lock.
-pid_t lock_holder(const std::string& path) {
-  const Fd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  struct flock lock{.l_type = F_WRLCK};
-  const bool is_held = file && fcntl(file.get(), F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
-  return is_held ? lock.l_pid : 0;
-}
 
 std::optional<int64_t> cpu_ns_of(pid_t pid) {
   clockid_t clock{};
@@ -42,9 +32,10 @@ bool ClientWatch::hangs(const std::string& folder, MonoTime now) {
   if (now >= sample_at_) {
     sample_at_ = now + client_sample_every;
     // Ceph's timers wake qemu-nbd twice a second, even while the pool is down. nbdfuse has none.
-    const auto before = std::exchange(cpu_ns_, cpu_ns_of(lock_holder(folder + "/qemu-nbd.lock")));
-    const bool is_hung =
-        (cpu_ns_ && cpu_ns_ == before) || is_suspended(lock_holder(folder + "/nbdfuse.lock"));
+    const auto before =
+        std::exchange(cpu_ns_, cpu_ns_of(lock_holder(folder + "/qemu-nbd").value_or(0)));
+    const bool is_hung = (cpu_ns_ && cpu_ns_ == before) ||
+                         is_suspended(lock_holder(folder + "/nbdfuse").value_or(0));
     hung_samples_ = is_hung ? hung_samples_ + 1 : 0;
   }
   return hung_samples_ >= hung_samples_max;

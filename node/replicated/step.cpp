@@ -89,14 +89,19 @@ Result<json::Value> request_of(const objects::View& view, const StoragePool& poo
   return json::Value(std::move(fields));
 }
 
+std::optional<pid_t> lock_holder(const std::string& path) {
+  const Fd file(open((path + ".lock").c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file && errno == ENOENT) return std::nullopt;
+  struct flock lock{.l_type = F_WRLCK};
+  if (!file || fcntl(file.get(), F_GETLK, &lock) != 0) return 0;
+  return lock.l_type == F_UNLCK ? std::nullopt : std::optional(lock.l_pid);
+}
+
 bool check_daemon(const std::string& path) {
   const std::string log = path + ".log";
   if (struct stat facts{}; stat(log.c_str(), &facts) == 0 && facts.st_size > daemon_log_bytes_max)
     std::ignore = truncate(log.c_str(), 0);
-  const Fd file(open((path + ".lock").c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file) return errno != ENOENT;
-  struct flock lock{.l_type = F_WRLCK};
-  return fcntl(file.get(), F_GETLK, &lock) != 0 || lock.l_type != F_UNLCK;
+  return lock_holder(path).has_value();
 }
 
 std::vector<objects::Operation> only(objects::Operation operation) {

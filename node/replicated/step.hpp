@@ -39,6 +39,9 @@ objects::Typed<StoragePool> current_pool(const objects::View& view);
 Result<json::Value> request_of(const objects::View& view, const StoragePool& pool,
                                const std::string& secret, json::Members fields);
 
+// Returns the process that holds the lock file `path`.lock, or 0 if it is unknown. Returns nothing
+// if no process holds it.
+std::optional<pid_t> lock_holder(const std::string& path);
 // Whether the daemon with the files `path`.lock and `path`.log runs. Also bounds that log.
 bool check_daemon(const std::string& path);
 
