@@ -50,7 +50,8 @@ void PeerComparison::note_save(Duration time) {
   const std::lock_guard lock(mutex_);
   last_saves_.push_back(time);
   if (last_saves_.size() > compared_saves) last_saves_.pop_front();
-  if (faster_now().empty())
+  // This runs for each write to the log, so a fast disk skips the comparison.
+  if (std::ranges::max(last_saves_) < slow_save_min || faster_now().empty())
     slow_since_.reset();
   else if (!slow_since_)
     slow_since_ = mono();
