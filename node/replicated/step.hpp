@@ -1,5 +1,5 @@
 #pragma once
-// What the Syncs of this folder share. Not thread safe, and not for other modules.
+// The shared parts of this folder's Syncs. Not thread safe, and not for other modules.
 
 #include "node/replicated/syncs.hpp"
 #include "schema/base/fd.hpp"

@@ -10,7 +10,7 @@
 
 namespace shoal::replicated {
 
-// What Ceph has reported. If the check has failed, it has only health.problem.
+// The report of Ceph. If the check has failed, it has only health.problem.
 struct Observation {
   std::vector<PoolMonitor> monitors;
   std::vector<PoolDisk> disks;  // the size of a disk that is down is 0

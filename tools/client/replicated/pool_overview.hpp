@@ -1,5 +1,5 @@
 #pragma once
-// What the commands and the UI say about replicated volumes. The views have the objects of
+// Describes replicated volumes for the commands and the UI. The views have the objects of
 // overview_kinds(). Pure.
 
 #include <set>

@@ -1,5 +1,5 @@
 #pragma once
-// What drivers have set up for a pod, and how its containers get it. Pure.
+// The volumes and devices that drivers have set up for a pod, and their use by containers. Pure.
 
 #include <map>
 #include <set>

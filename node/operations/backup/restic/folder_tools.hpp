@@ -1,5 +1,5 @@
 #pragma once
-// What a job needs beside restic to copy a folder faithfully. Everything blocks. Not thread safe.
+// Tools that a job needs beside restic to copy a folder faithfully. All block. Not thread safe.
 
 #include "node/operations/backup/restic/restic.hpp"
 

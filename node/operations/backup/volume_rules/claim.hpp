@@ -1,5 +1,5 @@
 #pragma once
-// What a backup takes from a claim and its pods, apart from the files. Pure.
+// The parts of a claim and its pods that a backup uses, apart from the files. Pure.
 
 #include "node/operations/backup/volume_rules/repository.hpp"
 

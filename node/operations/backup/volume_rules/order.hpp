@@ -22,7 +22,7 @@ struct GoodBackup {
 };
 using GoodBackups = std::vector<GoodBackup>;
 
-// What a node is doing for a backup. `shoal volume list` shows these words.
+// The activities of a node during a backup. `shoal volume list` shows these words.
 namespace activity {
 inline constexpr const char* command = "command";
 inline constexpr const char* waiting = "waiting";  // for a place among the jobs of the node

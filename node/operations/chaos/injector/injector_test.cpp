@@ -12,7 +12,7 @@ namespace {
 
 using cluster::FaultVerb;
 
-// What happens outside of the process. It survives the injectors of a test.
+// The state outside of the process. It survives the injectors of a test.
 struct World {
   std::string take_calls() {
     const std::lock_guard lock(mutex);
