@@ -21,6 +21,7 @@ class Shared : public std::enable_shared_from_this<Shared<T>> {
   void ask(Callback callback) {
     {
       std::lock_guard lock(mutex_);
+      // Any client can fill the list, but it is emptied after health_timeout at the latest.
       if (waiting_.size() >= health_waiters_max)
         return callback(Status(Code::too_many_requests, "too many ask"));
       waiting_.push_back(std::move(callback));

@@ -11,6 +11,7 @@
 
 namespace shoal::guard {
 
+// Those who may create Faults can fill the table. Further faults are refused.
 inline constexpr uint32_t injections_max = 64;
 inline constexpr uint32_t stopped_processes_max = 3;
 // The path of the file. The guard sets it for shoald, which passes it on to a new guard.

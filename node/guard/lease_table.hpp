@@ -9,6 +9,7 @@
 
 namespace shoal::guard {
 
+// Lease-bound pods can fill the table. Further ones do not start.
 inline constexpr uint32_t leases_max = 256;
 inline constexpr size_t lease_folder_bytes_max = 512;
 // The path of the file. The guard sets it for shoald, which passes it on to a new guard.

@@ -42,7 +42,6 @@ void HealthPorts::update(const std::map<std::string, HealthCheck>& by_service) {
                                       .limits = {.body_bytes_max = 1024,
                                                  .connections_max = 32,
                                                  .idle_timeout = std::chrono::seconds(10)}};
-    // Whoever may create Services of the type LoadBalancer can use up the ports.
     auto server = open++ < health_ports_max ? http::Server::start(options, port.responder)
                                             : Status(Code::too_many_requests,
                                                      "too many Services have a health check port");

@@ -8,6 +8,8 @@
 
 namespace shoal::network {
 
+// Those who may create Services of the type LoadBalancer can fill it; a ResourceQuota limits them.
+// Clients cannot fill a port, because a full server closes its anonymous connections.
 inline constexpr size_t health_ports_max = 256;  // each has a thread
 
 class HealthPorts {

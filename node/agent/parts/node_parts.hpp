@@ -20,6 +20,7 @@ namespace shoal::agent {
 
 inline constexpr Duration runtime_timeout = 10s;  // for read-only requests to the runtime
 inline constexpr Duration runtime_retry = 1s;     // after the runtime was unavailable
+// Each pod has its own mailbox, so it can fill no other.
 inline constexpr size_t pod_mailbox_max = 64;
 
 using PodRef = Ref<PodMail>;

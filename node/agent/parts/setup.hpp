@@ -31,6 +31,7 @@ struct Prepared;
 
 namespace shoal::agent {
 
+// Many pods can fill these places while the replicas are slow. Other writes then wait.
 inline constexpr size_t status_writes_inflight_max = 64;  // for each node
 inline constexpr Duration write_timeout = 30s;
 // Minimum time between two writes for the same pod.

@@ -186,6 +186,7 @@ NodeReport report_in(const core::NodeStatus& status) {
 }
 
 std::vector<core::ContainerImage> node_images(runtime::ImageList list) {
+  // The images of any pod can fill the list. The smallest ones are left out.
   constexpr size_t images_max = 50, names_max = 5;
   std::ranges::sort(list.images, [](const auto& a, const auto& b) {
     return std::tie(b.bytes, a.names) < std::tie(a.bytes, b.names);

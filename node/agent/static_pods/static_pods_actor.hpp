@@ -13,6 +13,7 @@
 
 namespace shoal::agent {
 
+// Only the machine's administrator can fill the folder, which is then refused.
 inline constexpr size_t manifests_max = 256;
 inline constexpr size_t manifest_bytes_max = 1 << 20;
 

@@ -12,6 +12,7 @@ namespace shoal::api {
 namespace {
 
 // Each request holds the journals of all nodes in memory.
+// Tenants can fill only their share, and further requests are refused.
 constexpr size_t timelines_max = 8, tenant_timelines_max = 3;
 constexpr int64_t since_seconds_max = 365 * 24 * 3600;
 

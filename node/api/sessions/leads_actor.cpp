@@ -65,6 +65,7 @@ Status LeadsActor::check_room(const std::string& controller) const {
     return {Code::too_many_requests, "the Controller " + controller + " has " +
                                          std::to_string(bounds.per_controller_max) +
                                          " sessions on this node; use another node"};
+  // It takes many registered controllers to fill this, because each has the limit above.
   if (sessions() >= bounds.per_node_max)
     return {Code::too_many_requests, "this node has too many sessions; use another node"};
   return {};

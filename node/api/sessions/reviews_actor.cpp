@@ -8,7 +8,8 @@ namespace shoal::sessions {
 namespace {
 
 constexpr Duration review_retry_gap = 100ms, review_retries_max = 5s;
-constexpr Duration review_deadline = 12s;    // longer than that of the session
+constexpr Duration review_deadline = 12s;  // longer than that of the session
+// The writers of a controller's kinds can fill its places while it hangs, but no others.
 constexpr size_t waiting_reviews_max = 512;  // for each controller
 
 Result<std::string> response_in(const Result<cluster::ControllerAnswer>& answer,

@@ -16,6 +16,7 @@ namespace shoal::node {
 inline constexpr std::string_view writes_target = "writes";
 inline constexpr Duration request_deadline = 25s;  // shorter than the timeout of the senders
 // These limits apply separately to the requests about the node and to all others.
+// The pods of the node can fill the second group while the replicas are slow.
 inline constexpr size_t requests_in_flight_max = 256, requests_queued_max = 16384;
 
 // Whether the request writes the Node, its Lease or its CSINode. Such requests have bounds of their

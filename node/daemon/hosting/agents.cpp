@@ -223,6 +223,7 @@ Result<std::vector<ActorSpec>> open_containers(const options::Options& options,
   // A pod with large volumes delays the pods of its own namespace.
   setup.files = make_grouped_executor(*setup.pool, "pod-files");
   setup.changing_groups = make_grouped_executor(*setup.pool, "changing-groups");
+  // Pods with certificates can fill this queue, but its jobs only compute.
   setup.generating_keys = make_serial_executor(*setup.pool, "pod-keys");
   setup.cgroup_parent = machine_of(options).pods_cgroup;
   SHOAL_TRY(manage_resources(options, setup));

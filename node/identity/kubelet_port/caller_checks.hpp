@@ -12,6 +12,7 @@
 namespace shoal::identity {
 
 inline constexpr Duration permission_life = std::chrono::seconds(10);
+// Authorized callers can fill this cache. Further permissions are checked each time.
 inline constexpr size_t permissions_max = 256;
 
 class CallerChecks : public std::enable_shared_from_this<CallerChecks> {

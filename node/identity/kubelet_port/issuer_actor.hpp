@@ -14,6 +14,7 @@
 
 namespace shoal::identity {
 
+// Each worker has a smaller quota than its share, so none can fill the mailbox.
 inline constexpr size_t issuer_messages_max = 32 * cluster::members_max;
 
 // The objects that it points to must outlive the actor.

@@ -5,6 +5,7 @@
 namespace shoal::network {
 namespace {
 
+// Any client can fill the list. Further clients wait until they repeat their SYN.
 constexpr size_t lost_syns_max = 1024;
 constexpr uint64_t lost_syn_ticks = 18;  // then the client is about to repeat it
 constexpr uint64_t full_notice_every_ticks = 100;

@@ -11,6 +11,7 @@ namespace shoal::dns {
 
 class PendingWork {
  public:
+  // Only many pods together can fill a purpose. Its further queries then fail.
   static constexpr size_t total_max = 4096, of_purpose_max = 2048, of_client_and_purpose_max = 128;
 
   bool empty() const { return total_ == 0; }

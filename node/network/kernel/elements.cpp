@@ -15,6 +15,7 @@ namespace shoal::network {
 namespace {
 
 constexpr uint16_t nftables = NFNL_SUBSYS_NFTABLES << 8;
+// The clients of Services with affinity can fill this. Further ones may get another endpoint.
 constexpr size_t saved_elements_max = 100'000;
 constexpr size_t message_overhead_bytes = 256;  // more than a message needs besides its texts
 

@@ -15,6 +15,7 @@ namespace {
 
 // TCP would repeat a lost SYN only after a second, so each round sends one of its own.
 constexpr int probe_rounds = 3, probe_round_ms = 200;
+// The endpoints of any Service can fill this. Connections to further ones wait for a timeout.
 constexpr size_t probed_peers_max = 1024;
 
 using PeerConnections = std::map<uint32_t, std::vector<inet_diag_sockid>>;

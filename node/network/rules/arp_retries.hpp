@@ -9,6 +9,7 @@
 namespace shoal::network {
 
 inline constexpr Duration arp_retry_gap_max = std::chrono::seconds(5);
+// Any machine on the same Ethernet can fill this. Each request then counts as repeated.
 inline constexpr size_t arp_requests_remembered_max = 4096;
 
 class ArpRetries {

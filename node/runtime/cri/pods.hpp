@@ -58,6 +58,7 @@ class Pods {
 
   // Calls a function of PodFiles in the blocking pool. The calls for one pod keep their order, also
   // if the task of an earlier one was cancelled.
+  // Each pod holds at most one thread, and the files are on the node's own disk.
   template <class Function, class... Arguments>
   auto on_disk(const Uid& pod, Function function, Arguments... arguments) {
     return in_pool(client_.loop(), *options_.pool, {"cri-files", pod},

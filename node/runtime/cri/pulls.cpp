@@ -182,6 +182,8 @@ Task<Result<Image>> Pulls::download(Attempt attempt) {
   const std::string& name = attempt.request.image;
   if (attempt.files) {
     const CtrPull pull{name, attempt.login, *attempt.files, options_.registries_dir};
+    // A registry that hangs holds the places of its namespace until the timeout. It takes at least
+    // six namespaces to fill the threads of this kind.
     co_return co_await ctr_pulls_.run(attempt.request.pod_namespace, name, download_by_ctr(pull));
   }
   const auto request = pull_request(name, attempt.login);

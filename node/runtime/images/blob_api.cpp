@@ -67,6 +67,7 @@ class BlobApi final : public api::Extensions {
       api::respond(*exchange, std::move(answer));
     };
     // The uploads of one namespace use one thread, so they cannot delay those of others.
+    // Any reader can fill the threads for reads, but each reads only from the node's own disk.
     const Status posted = call.method == "PUT"
                               ? pool_.post({"image-uploads", "images/" + target.namespace_}, job)
                               : pool_.post({"image-reads"}, job);

@@ -17,6 +17,7 @@ namespace shoal::runtime {
 
 using RuntimeRef = Ref<RuntimeMail>;
 
+// All pods share it, but the actor only passes messages on, so no pod can make it wait.
 inline constexpr size_t runtime_mailbox_max = 64 << 10;
 
 // A runtime that has been opened. It serves messages once its actor is in a supervision tree.

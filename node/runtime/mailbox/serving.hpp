@@ -7,6 +7,7 @@
 
 namespace shoal::runtime {
 
+// Containers can fill the queue only while the agent does not ask.
 inline constexpr size_t exits_waiting_max = 16 << 10;
 
 // ExitQueue keeps exits until AwaitExits asks for them. If too many wait, it drops the oldest one,

@@ -47,6 +47,7 @@ class Shims {
 
   std::string folder(const Uid& uid) const { return options_.pods_dir + "/" + uid + "/shim"; }
   // Runs `work(folder, uid)` in the blocking pool, after earlier work for this pod.
+  // Each pod holds at most one thread, and the files are on the node's own disk.
   template <class Work>
   auto in_folder(const Uid& uid, Work work) const {
     return in_pool(loop_, *options_.pool, {"shims", folder(uid)},

@@ -11,6 +11,7 @@ namespace shoal::plugins {
 
 inline constexpr std::string_view device_api_version = "v1beta1";
 inline constexpr const char* device_service = "/v1beta1.DevicePlugin/";
+// Only pods that may mount the folder of plugins can fill this. Further resources are refused.
 inline constexpr size_t device_resources_max = 128;
 
 // Whether a device plugin may offer a resource of this name, such as example.com/gpu.

@@ -17,6 +17,7 @@
 
 namespace shoal::daemon {
 
+// Those who may read logs can fill it only together: a tenant gets half of the free places.
 inline constexpr size_t log_readers_max = 256;  // on one node, as a SharedLimit of tenants
 
 // Returns an opaque name for the tenant whose limits apply to a stream: the caller's tenant, or the

@@ -12,6 +12,7 @@ constexpr uint64_t leader_announce_every = 10;
 // After the death of a node, its peers need some time until they all miss it.
 constexpr uint64_t cut_off_owner_max = 10;
 
+// Only machines on the same Ethernet can fill the list. Further ones are not remembered.
 constexpr size_t standbys_max = 16;
 
 ProbeSender fitness_of(const CandidateState& candidate) {

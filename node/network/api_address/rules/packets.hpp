@@ -71,6 +71,7 @@ std::optional<ClientNotice> parse_notice(std::string_view bytes);
 // the clients would wait until they time out, so the next owner resets their connections. Pure.
 
 // Beyond this, the oldest connection is forgotten.
+// Any client can fill the list.
 inline constexpr size_t api_clients_max = 4096;
 
 class ApiClients {

@@ -13,6 +13,7 @@
 namespace shoal::haproxy {
 namespace {
 
+// The clients of any site can fill this. Further connections wait in the kernel's queue.
 constexpr uint64_t connections_max = 50'000;
 
 // A connection that is idle needs no second descriptor, so `maxconn` exceeds half of the limit.

@@ -21,6 +21,7 @@ using cluster::FaultVerb;
 constexpr Duration observe_every = 100ms;
 constexpr Duration answer_head_start = 100ms;  // see Family::interrupts_answer()
 constexpr int failed_ends_max = 600;           // one attempt in each observe_every
+// Those who may create and stop Faults can fill this.
 constexpr size_t waiting_requests_max = 128;
 constexpr size_t node_label_bytes_max = 63;
 

@@ -14,6 +14,7 @@ using objects::QuarantineRecord;
 // kube-system.
 inline constexpr std::string_view release_annotation = "shoal.dev/release-quarantines";
 // Above this number of records, those without strikes expire at once.
+// Only objects that have crashed an actor have a record.
 inline constexpr size_t records_max = 1000;
 
 // The record must not cover the strike yet.

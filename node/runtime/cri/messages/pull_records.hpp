@@ -17,6 +17,7 @@ Proofs proofs_of(const RegistryLogin& login, const std::string& namespace_uid);
 
 class PullRecords {
  public:
+  // The pulls of any pod can fill these lists. That only causes further pulls and checks.
   static constexpr size_t proofs_of_image_max = 128, unfinished_max = 1024, registries_max = 1024;
 
   // Pulls that were in progress count as abandoned, and can deliver an image until `deadline`. If
