@@ -1,5 +1,6 @@
 # Runs Ceph for the class replicated, and mounts its volumes (docs/internals/replicated-volumes.md).
-shoal_module(node_replicated LINKS pool_rules replicated_rules network_kernel node_sync runtime_mailbox spawn walk json logging)
+shoal_module(node_replicated LINKS pool_rules replicated_rules network_kernel node_sync runtime_mailbox spawn walk json logging
+             TEST_LINKS controllers_testing)
 shoal_subfolders()
 
 file(GLOB scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} shoal-ceph shoal_ceph/*.py)
