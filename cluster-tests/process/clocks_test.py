@@ -2,6 +2,7 @@
 
     FALSE_CLOCK=false_clock.so clocks_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+import json
 import os
 import pathlib
 import signal
@@ -84,6 +85,17 @@ class Certificates(FalseClocks):
         tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
         with self.assertRaisesRegex(group.api.Refused, "Unauthorized.*the token has expired at"):
             group.api.Api(f"https://{node.host}:{node.api_port}", tls, token=token).get(PODS)
+
+
+class Backups(FalseClocks):
+    def test_the_newest_backup_is_the_last_one_after_the_clock_was_set_back(self):
+        folder = self.nodes["n1"].data / "backups"
+        for offset_s in (0, -3600):
+            self.set_clock("n1", offset_s)
+            before = set(folder.glob("*.shoal"))
+            self.until("a backup is made", lambda: group.shoal("backup", "now", "--data-dir", folder.parent).returncode == 0)
+        newest = json.loads(group.shoal("backup", "list", folder, "-o", "json").stdout)["backups"][0]["name"]
+        self.assertIn(folder / newest, set(folder.glob("*.shoal")) - before)
 
 
 class Comparison(FalseClocks):

@@ -3,6 +3,8 @@ stopped nodes, and with a node that lags.
 
     raft_status_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+import itertools
+import json
 import signal
 
 from harness import group
@@ -140,6 +142,32 @@ class RaftStatus(group.Group):
         self.link(name).call("DELETE", FAULTS)
         until("it has caught up",
                    lambda: self.status_of(name)[1]["log"]["applied"] >= ahead["log"]["applied"])
+
+    def follower_with(self, fault, **fields):
+        """Injects a fault into a follower other than n1, which setUp() has started without --allow-faults."""
+        name = next(each for each in ("n2", "n3") if each != self.await_leader())
+        self.create_fault("n1", "disk", type=fault, node=name, **fields)
+        return name
+
+    def await_finding(self, at, state, text):
+        """Writes, and asks one node for `shoal status`, until the verdict has this finding. Returns its node."""
+        numbers = itertools.count()
+
+        def find():
+            self.write("n1", f"{state}-{next(numbers)}")
+            status = shoal("status", "--kubeconfig", self.nodes[at].data / "admin.kubeconfig", "--wait", "0s", "-o", "json")
+            return [each for each in json.loads(status.stdout)["verdict"]["findings"]
+                    if each["state"] == state and text in each["message"]]
+        return self.until(f"the status says '{text}'", find)[0]["node"]
+
+    def test_shoal_status_warns_of_a_slow_disk(self):
+        slow = self.follower_with("SlowDisk", delay="300ms")
+        self.assertEqual(slow, self.await_finding("n1", "warning", "much slower"))
+
+    def test_shoal_status_asks_the_leader_if_the_disk_of_its_node_hangs(self):
+        hung = self.follower_with("HangDisk")
+        self.await_finding("n1", "failed", "stalled")
+        self.await_finding(hung, "ok", "The leader has a quorum")
 
 
 if __name__ == "__main__":
