@@ -1,5 +1,5 @@
 #pragma once
-// What the Syncs of this folder share. Not thread safe, and not for other modules.
+// The shared parts of this folder's Syncs. Not thread safe, and not for other modules.
 
 #include "node/replicated/syncs.hpp"
 #include "schema/base/fd.hpp"
@@ -39,6 +39,9 @@ objects::Typed<StoragePool> current_pool(const objects::View& view);
 Result<json::Value> request_of(const objects::View& view, const StoragePool& pool,
                                const std::string& secret, json::Members fields);
 
+// Returns the process that holds the lock file `path`.lock, or 0 if it is unknown. Returns nothing
+// if no process holds it.
+std::optional<pid_t> lock_holder(const std::string& path);
 // Whether the daemon with the files `path`.lock and `path`.log runs. Also bounds that log.
 bool check_daemon(const std::string& path);
 

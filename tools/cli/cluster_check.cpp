@@ -68,7 +68,9 @@ class ClusterCheck {
       note_failure(Area::nodes, nodes);
       if (nodes.code() == Code::unavailable && session_.switch_to_leader(arguments).ok())
         note_failure(Area::nodes, check_nodes());
-      note_failure(Area::address, check_reachability());
+      const Status tested = check_reachability();
+      for (const Area area : {Area::nodes, Area::address, Area::ingress})
+        note_failure(area, tested);
       note_failure(Area::storage, check_storage());
     }
     verdict_.add_missing_areas("It cannot be checked until the nodes work.");
@@ -141,17 +143,12 @@ class ClusterCheck {
   Status check_storage() {
     SHOAL_ASSIGN(report_.storage, read_storage(getter_of(session_)));
     const replicated::PoolOverview& pool = *report_.storage;
-    if (pool.json.is_null())
-      verdict_.add(Area::storage, CheckState::unused, "Replicated volumes are not enabled.");
-    else if (pool.healthy)
-      verdict_.add(Area::storage, CheckState::ok, pool.line);
-    else if (json::text_at(pool.json, "state") == "Healthy")  // but a volume is nearly full
-      verdict_.add(Area::storage, CheckState::warning, pool.line + ".");
+    if (pool.state == CheckState::unused)
+      verdict_.add(Area::storage, pool.state, "Replicated volumes are not enabled.");
+    else if (pool.state <= CheckState::warning)
+      verdict_.add(Area::storage, pool.state, pool.line + (pool.healthy ? "" : "."));
     else
-      verdict_.add(
-          Area::storage,
-          json::text_at(pool.json, "state") == "Unknown" ? CheckState::unknown : CheckState::failed,
-          pool.line + ". See `shoal storage status`.");
+      verdict_.add(Area::storage, pool.state, pool.line + ". See `shoal storage status`.");
     return {};
   }
 
@@ -204,7 +201,7 @@ Result<ClusterReport> check_cluster(const Arguments& arguments) {
   SHOAL_ASSIGN(const auto kubeconfig, cluster.api());
   ClusterReport report;
   SHOAL_ASSIGN(report.peers, client::list_peers(kubeconfig));
-  SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
+  SHOAL_ASSIGN(auto session, ApiSession::open(kubeconfig));
   session.set_timeout(check_request_timeout);
   ClusterCheck(cluster, session, report).run(arguments);
   return report;

@@ -31,6 +31,7 @@ struct Prepared;
 
 namespace shoal::agent {
 
+// Many pods can fill these places while the replicas are slow. Other writes then wait.
 inline constexpr size_t status_writes_inflight_max = 64;  // for each node
 inline constexpr Duration write_timeout = 30s;
 // Minimum time between two writes for the same pod.
@@ -101,10 +102,13 @@ struct AgentSetup {
   // executors: counting files can take minutes, and must delay neither volumes nor measurements.
   std::shared_ptr<const Machine> machine;
   std::shared_ptr<Executor> measuring, counting_files;
-  std::shared_ptr<Executor> measuring_volumes;  // only for statistics; a volume may hang
-  std::shared_ptr<NodeShutdown> shutdown;       // required with `machine`
-  std::shared_ptr<Executor> generating_keys;    // for certificates of pods; null: they get none
-  std::shared_ptr<StaticPods> static_pods;      // null for simulated nodes
+  // Runs the calls that a volume can block for ever. It has a thread for each key or group that
+  // waits, so a dead server holds only the places of its own pods. Required with `machine`.
+  std::shared_ptr<BlockingPool> volume_pool;
+  std::shared_ptr<GroupedExecutor> volume_calls;  // in volume_pool
+  std::shared_ptr<NodeShutdown> shutdown;         // required with `machine`
+  std::shared_ptr<Executor> generating_keys;      // for certificates of pods; null: they get none
+  std::shared_ptr<StaticPods> static_pods;        // null for simulated nodes
 
   NodeFacts facts;
   // An absolute path; volumes and logs are in <pods_dir>/<uid>/{volumes,logs}.

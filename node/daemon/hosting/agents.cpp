@@ -150,9 +150,11 @@ Status manage_resources(const options::Options& options, agent::AgentSetup& setu
   machine.pods_limits.pids_limit = pids - reserved.pids;
   setup.machine = std::make_shared<const agent::Machine>(std::move(machine));
   setup.measuring = make_serial_executor(*setup.pool, "measuring");
-  // One thread each. A pod with very many files delays the figures of all pods.
+  // It has one thread. A pod with very many files delays the figures of all pods.
   setup.counting_files = make_serial_executor(*setup.pool, "counting-files");
-  setup.measuring_volumes = make_serial_executor(*setup.pool, "measuring-volumes");
+  // Threads start on demand, and a kind gets a third. A node has too few pods to fill that.
+  setup.volume_pool = make_blocking_pool(3 * agent::pods_per_node_max);
+  setup.volume_calls = make_grouped_executor(*setup.volume_pool, "volume-calls");
   setup.shutdown = std::make_shared<agent::NodeShutdown>();
   return {};
 }
@@ -221,6 +223,7 @@ Result<std::vector<ActorSpec>> open_containers(const options::Options& options,
   // A pod with large volumes delays the pods of its own namespace.
   setup.files = make_grouped_executor(*setup.pool, "pod-files");
   setup.changing_groups = make_grouped_executor(*setup.pool, "changing-groups");
+  // Pods with certificates can fill this queue, but its jobs only compute.
   setup.generating_keys = make_serial_executor(*setup.pool, "pod-keys");
   setup.cgroup_parent = machine_of(options).pods_cgroup;
   SHOAL_TRY(manage_resources(options, setup));

@@ -109,9 +109,7 @@ void judge_peers(const std::vector<client::Peer>& peers, Verdict& verdict) {
                            : "Test pods on " + nodes_text(count) + " reach each other and DNS.");
   else
     verdict.add(Area::network, unused, "The nodes do not manage the network of pods.");
-  if (const size_t count = count_with_part(peers, cluster::proxy_part))
-    verdict.add(Area::ingress, ok, "HAProxy answers on " + nodes_text(count) + ".");
-  else
+  if (count_with_part(peers, cluster::proxy_part) == 0)
     verdict.add(Area::ingress, unused, "No node serves Ingresses.");
   verdict.add(Area::credentials, ok,
               fmt::format("No certificate needs your action within {} days.",
@@ -138,6 +136,22 @@ void judge_nodes(const std::vector<core::Node>& nodes, const std::vector<client:
               "The leader has a quorum, and all parts of " + nodes_text(peers.size()) + " work.");
 }
 
+Status check_pod_network(const client::Peer& peer) {
+  const auto failure = [&](const char* text) {
+    return Status(Code::unavailable, "the pods on " + peer.name + " " + text);
+  };
+  CheckState worst = peer.connected && !peer.checks.empty() ? ok : unknown;
+  for (const cluster::Check& check : peer.checks) {
+    if (check.area != Area::network) continue;
+    if (check.part == cluster::pod_isolation_part && check.state == failed)
+      return failure("cannot reach other nodes");
+    if (check.part != cluster::pod_connections_part || check.state != failed)
+      worst = std::max(worst, check.state);
+  }
+  if (worst <= warning) return {};
+  return failure(worst == failed ? "have a broken network" : "have an untested network");
+}
+
 std::vector<Endpoint> endpoints_of(const std::vector<client::Peer>& peers,
                                    const Reachability& seen) {
   std::vector<Endpoint> endpoints;
@@ -159,6 +173,8 @@ std::vector<Endpoint> endpoints_of(const std::vector<client::Peer>& peers,
 void judge_reachability(const Reachability& seen, const std::vector<client::Peer>& peers,
                         Verdict& verdict) {
   judge_api_address(seen, peers, verdict);
+  if (const size_t count = count_with_part(peers, cluster::proxy_part))
+    verdict.add(Area::ingress, ok, "HAProxy answers on " + nodes_text(count) + ".");
   if (seen.open.empty()) {
     if (verdict.state_of(Area::ingress) == ok)
       verdict.add(Area::ingress, ok,

@@ -1,9 +1,10 @@
 #pragma once
-// What the commands and the UI say about replicated volumes. The views have the objects of
+// Describes replicated volumes for the commands and the UI. The views have the objects of
 // overview_kinds(). Pure.
 
 #include <set>
 
+#include "actors/cluster/rules/check.hpp"
 #include "actors/controllers/replicated/space.hpp"
 #include "schema/base/json/value.hpp"
 #include "storage/objects/view.hpp"
@@ -42,6 +43,7 @@ struct PoolOverview {
   std::string line;
   std::string tables;
   json::Value json;
+  cluster::CheckState state = cluster::CheckState::unused;  // for the verdict of `shoal status`
 };
 PoolOverview pool_overview(const objects::View& view, int64_t now_s);
 
