@@ -159,9 +159,12 @@ std::span<const Property> properties() {
   return all;
 }
 
-Baseline::Baseline(Harness& harness, Steps steps, Ending ending)
+Baseline::Baseline(Harness& harness, Steps steps, Ending ending, std::vector<MonoTime> pace)
     : harness_(harness),
-      attempt_{std::move(steps), {"no faults", harness.seed}, ending},
+      attempt_{.steps = std::move(steps),
+               .trial = {"no faults", harness.seed},
+               .ending = ending,
+               .pace = std::move(pace)},
       outcome_(play(harness, attempt_)) {}
 
 // The process of the actors may remember an earlier run, such as a login, which the fake has
@@ -186,6 +189,19 @@ std::optional<Finding> Baseline::judge_once(const Attempt& attempt) {
   if (finding && attempt.ending == Ending::twin_elsewhere &&
       finding->mistake == Mistake::never_settles)
     return std::nullopt;
+  finding = judge_result(attempt, outcome);
+  if (!finding || attempt.ending != Ending::deletion || outcome.times == outcome_.times ||
+      !harness_.session)
+    return finding;
+  // Faults have made the steps late, so more of the program's timers may have fired. Only a run that
+  // is equally late shows what the faults themselves have done.
+  Baseline late(harness_, attempt.steps, Ending::deletion, outcome.times);
+  if (!late.outcome_.finding) return late.judge_result(attempt, outcome);
+  return outcome.finding && outcome.finding->step == 0 ? outcome.finding : std::nullopt;
+}
+
+std::optional<Finding> Baseline::judge_result(const Attempt& attempt, const Outcome& outcome) {
+  std::optional<Finding> finding = outcome.finding;
   if (auto duplicate = find_duplicate(outcome)) return duplicate;
   // The user has not chosen the values of an exploration, but no input excuses a crash.
   if (finding && attempt.ending == Ending::exploration && harness_.session) return std::nullopt;

@@ -9,7 +9,8 @@ namespace shoal::tester {
 // Baseline runs the steps of a scenario without faults, and compares other runs with that run.
 class Baseline {
  public:
-  Baseline(Harness& harness, Steps steps, Ending ending = Ending::deletion);
+  Baseline(Harness& harness, Steps steps, Ending ending = Ending::deletion,
+           std::vector<MonoTime> pace = {});
 
   Harness& harness() const { return harness_; }
   const Attempt& attempt() const { return attempt_; }
@@ -28,6 +29,7 @@ class Baseline {
   };
   const Noise& noise();
   std::optional<Finding> judge_once(const Attempt& attempt);
+  std::optional<Finding> judge_result(const Attempt& attempt, const Outcome& outcome);
   std::optional<Finding> judge_twin(Attempt attempt, Outcome outcome);
   std::optional<Finding> compare(const Outcome& outcome);
   std::optional<Finding> find_duplicate(const Outcome& outcome);

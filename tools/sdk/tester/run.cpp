@@ -20,6 +20,9 @@ constexpr Duration expect_within = 10s;
 constexpr Duration foreign_activity_max = 60s;
 // Limits the wait for the timers and the retries of real actors.
 constexpr Duration actor_activity_max = 15min;
+// One fault may delay the program by this time. A frozen view takes the longest.
+constexpr Duration delay_per_fault = 10s, delay_max = 15min;
+constexpr Duration frozen_turn = 500ms;
 // The rounds of a burst. Each primary object adds to both limits.
 constexpr size_t rounds_alone_max = 256, rounds_max = 300, rounds_per_object = 10;
 // Changes each digit of a date and a time.
@@ -27,6 +30,20 @@ constexpr Duration variation_shift = 397 * 24h + 7h + 13min + 20s;
 
 scenario::Object pattern_of(const external::Kind& kind) {
   return {json::Members{{"apiVersion", kind.api_version}, {"kind", kind.kind}}};
+}
+
+// A view stays frozen for a number of turns. An idle World makes few turns, so during a wait they
+// would last for minutes.
+controllers::testing::Faults with_short_freezes(controllers::testing::World& world,
+                                                controllers::testing::Faults faults) {
+  if (!faults.frozen) return faults;
+  faults.frozen = [&world, frozen = faults.frozen] {
+    if (!frozen()) return false;
+    const MonoTime now = world.clock().mono();
+    world.step_program_at(now + frozen_turn - now.time_since_epoch() % frozen_turn);
+    return true;
+  };
+  return faults;
 }
 
 }  // namespace
@@ -67,7 +84,8 @@ Run::Run(Harness& harness, const Attempt& attempt)
   if (harness.review_session) cluster_.set_reviewer(std::bind_front(&Harness::review, &harness));
   auto& world = cluster_.world();
   world.clock().advance(attempt.variation * variation_shift);
-  if (attempt.trial.faults) world.set_faults(attempt.trial.faults(world));
+  if (attempt.trial.faults)
+    world.set_faults(with_short_freezes(world, attempt.trial.faults(world)));
   harness.delete_early = [this](objects::Propagation way) {
     deleted_early_ = true;
     delete_primaries(way);
@@ -83,6 +101,7 @@ Outcome Run::play() && {
   for (const auto& step : attempt_.steps)
     if (!over() && !deleted_early_) do_step(step);
   if (!over() && !attempt_.steps.empty() && !attempt_.steps.back().settle) settle();
+  finish_wait();
   if (attempt_.ending == Ending::deletion && !deleted_early_) check_failing(true);
   if (calls_ == 0 && attempt_.ending == Ending::deletion && !attempt_.trial.faults)
     fail(Mistake::bad_scenario, "No step creates a " + harness_.description.primary.kind +
@@ -223,11 +242,14 @@ void Run::check_burst() {
 }
 
 void Run::do_step(const scenario::Step& step) {
+  if (step.verb != Verb::expect && step.verb != Verb::wait) finish_wait();
+  keep_pace();
   if (step.verb == Verb::remove) check_failing(true);
   if (over()) return;
   if (step.verb == Verb::expect) return expect(step);
   tell("user", fmt::format("{} (step {})", scenario::describe(step), step.number));
-  if (step.verb == Verb::wait) return wait(step.duration);
+  waited_ = step.verb == Verb::wait;
+  if (waited_) return wait(step.duration);
   expectation_met_ = false;
   recorder_.note_activity();
   if (const Status written = write(step); !written.ok()) {
@@ -249,7 +271,27 @@ void Run::do_step(const scenario::Step& step) {
   if (attempt_.ending == Ending::deletion) keep_state(step.number);
 }
 
+void Run::keep_pace() {
+  const size_t next = outcome_.times.size();
+  const MonoTime now = cluster_.now() - attempt_.variation * variation_shift;
+  if (next < attempt_.pace.size() && attempt_.pace[next] > now) wait(attempt_.pace[next] - now);
+  outcome_.times.push_back(cluster_.now());
+}
+
+// Returns by how much the faults so far may have delayed the program's timers. The story does not
+// list lost notifications.
+Duration Run::fault_delay() const {
+  const auto faults = std::ranges::count(outcome_.story, "fault", &StoryLine::who);
+  return std::min(delay_max, (faults + bool(attempt_.trial.faults)) * delay_per_fault);
+}
+
+// The next write may rely on work that was due during the wait.
+void Run::finish_wait() {
+  if (std::exchange(waited_, false) && fault_delay() > 0s) wait(fault_delay());
+}
+
 void Run::keep_state(size_t step) {
+  keep_pace();
   outcome_.states[step] = recorder_.state();
   const Resources resources = real_actors_.resources();
   outcome_.changed_resources |= !kind_with_loss(resources, first_resources_).empty();
@@ -292,7 +334,7 @@ Status Run::write(const scenario::Step& step) {
 
 void Run::expect(const scenario::Step& step) {
   const Duration within = step.duration > 0s ? step.duration : expect_within;
-  const MonoTime end = cluster_.now() + within;
+  const MonoTime began = cluster_.now();
   std::string why;
   while (!over() && !deleted_early_) {
     why.clear();
@@ -306,6 +348,7 @@ void Run::expect(const scenario::Step& step) {
       if (why.empty()) why = scenario::unmet(step, pattern, *found);
     }
     expectation_met_ = why.empty();
+    const MonoTime end = began + within + fault_delay();
     if (why.empty() || cluster_.now() >= end) break;
     wait(std::min<Duration>(std::max<Duration>(within / 100, 1s), end - cluster_.now()));
   }

@@ -42,6 +42,8 @@ struct Attempt {
   CallFault call_fault = {};
   std::optional<Generated> generated = {};
   std::optional<size_t> twin_field = {};  // the position of a field in which the copy differs
+  // The Outcome::times of another run. This run waits so that it is never ahead of that one.
+  std::vector<MonoTime> pace = {};
 };
 
 struct TwinOutcome {
@@ -56,6 +58,7 @@ struct Outcome {
   std::map<size_t, State> states;  // after each step, by its number; `last_state`: after the ending
   std::map<size_t, size_t> story_lengths;  // at the times of these states
   std::set<size_t> unmet;                  // the numbers of steps
+  std::vector<MonoTime> times;             // at which steps began, and states were taken
   std::vector<uint64_t> proposals;         // the sequence numbers of the program's proposals
   uint64_t notifications = 0;
   bool follows_time = false;  // a timer of the program has caused a write
@@ -97,6 +100,9 @@ class Run {
   void expect(const scenario::Step& step);
   void check_failing(bool final);
   void keep_state(size_t step);
+  void keep_pace();
+  Duration fault_delay() const;
+  void finish_wait();
   void settle();
   void wait(Duration duration);
   void fail(Mistake mistake, std::string problem);
@@ -141,7 +147,7 @@ class Run {
   size_t calls_ = 0;
   bool asked_for_finalizer_ = false, deleted_early_ = false, orphaned_ = false;
   bool noted_generated_ = false;
-  bool expectation_met_ = false;  // since the last write
+  bool expectation_met_ = false, waited_ = false;  // since the last write
   // The reconciles that have followed writes of the program, since the cluster was last at rest.
   struct Burst {
     size_t rounds = 0, rounds_alone = 0;  // alone: nobody else has written in between
