@@ -63,9 +63,11 @@ class MetadataType final : public JsonType {
 const JsonType* member_of(const JsonType& type, const std::string& name) {
   static const MetadataType metadata;
   if (type.cel_kind() == JsonType::Kind::dynamic) return nullptr;
-  if (const JsonType* member = type.cel_member(name)) return member;
-  if (!type.cel_is_resource()) return nullptr;
-  return name == "metadata" ? &metadata : metadata.cel_member(name);
+  const JsonType* member = type.cel_member(name);
+  if (!type.cel_is_resource()) return member;
+  // Most schemas declare the metadata without its fields.
+  if (name == "metadata") return member && member->cel_member("name") ? member : &metadata;
+  return member ? member : metadata.cel_member(name);
 }
 
 class CostEstimate {

@@ -42,5 +42,13 @@ TEST(RuleCosts, a_rule_about_texts_in_lists_without_limits_is_refused) {
       << causes[0].message;
 }
 
+TEST(RuleCosts, a_rule_may_match_the_name_if_the_metadata_is_declared_without_fields) {
+  const auto causes = validate_schema(
+      *json::parse(R"json({"type":"object","properties":{"metadata":{"type":"object"}},
+          "x-kubernetes-validations":[{"rule":"self.metadata.name.matches('^[a-z]+$')"}]})json"),
+      "s", false);
+  EXPECT_TRUE(causes.empty()) << causes[0].message;
+}
+
 }  // namespace
 }  // namespace shoal::custom
