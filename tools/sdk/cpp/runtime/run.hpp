@@ -6,6 +6,7 @@
 
 #include "actors/controllers/sdk/context.hpp"
 #include "tools/sdk/cpp/runtime/actor.hpp"
+#include "tools/sdk/cpp/runtime/child_name.hpp"
 #include "tools/sdk/cpp/runtime/reviews.hpp"
 
 namespace shoal::sdk {

@@ -7,7 +7,8 @@ using WebsiteChildren = sdk::Owns<core::ConfigMap, apps::Deployment, core::Servi
 
 // Describes what should exist. shoal calls it again whenever the object or a child changes.
 void reconcile(const ::Website& site, sdk::Context<::Website, WebsiteChildren>& context) {
-  const std::string& name = site.metadata.name;
+  // Services and labels allow no long names, and Services no dots.
+  const std::string name = sdk::child_name(site.metadata.name);
   const sdk::Labels labels = {{"example.com/website", name}};
   context.child<core::ConfigMap>(name).data["index.html"] = site.spec.html;
 

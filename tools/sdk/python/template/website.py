@@ -5,7 +5,8 @@ from website_schema import Website, WebsiteStatus
 
 
 def reconcile(site: Website, context: shoal.Context) -> shoal.Desired:
-    name, labels = site.metadata.name, {"example.com/website": site.metadata.name}
+    name = shoal.child_name(site.metadata.name)  # Services and labels allow no long names, and Services no dots.
+    labels = {"example.com/website": name}
     server = {"name": "server", "image": site.spec.image,
               "volumeMounts": [{"name": "html", "mountPath": "/usr/share/nginx/html"}]}
     pod = {"containers": [server], "volumes": [{"name": "html", "configMap": {"name": name}}]}
@@ -16,8 +17,7 @@ def reconcile(site: Website, context: shoal.Context) -> shoal.Desired:
         kinds.Service(name, spec={"selector": labels, "ports": [{"port": 80}]}),
     ]
     ready = shoal.field(context.child(kinds.Deployment, name), "status.readyReplicas", 0)
-    url = f"http://{name}.{site.metadata.namespace}.svc"
-    return shoal.Desired(children, WebsiteStatus(ready_replicas=ready, url=url))
+    return shoal.Desired(children, WebsiteStatus(ready_replicas=ready, url=f"http://{name}.{site.metadata.namespace}.svc"))
 
 
 if __name__ == "__main__":

@@ -96,6 +96,45 @@ class SchemaTest(unittest.TestCase):
         self.assertEqual(library.status.opened, datetime.datetime(2026, 1, 2, 3, 4, 5, tzinfo=datetime.UTC))
         self.assertEqual(library.to_json(), source)
 
+    def test_a_stored_value_of_another_type_is_refused_with_its_field_and_object(self):
+        library = self.load(SHARED, "everything_schema").Library
+        wrong = {"spec.floors must be an integer, but is a text": {"floors": "3"},
+                 "spec.floors must be an integer, but is a boolean": {"floors": True},
+                 "spec.floors must be an integer, but is a number": {"floors": 1.5},
+                 "spec.open must be a boolean, but is a text": {"open": "false"},
+                 "spec.title must be a text, but is an integer": {"title": 1},
+                 "spec.fee must be a number, but is a text": {"fee": "2"},
+                 "spec.logo must be a text in base64, but is a text in another format": {"logo": "?"},
+                 "spec.tags must be a list, but is a text": {"tags": "abc"},
+                 "spec.tags[1] must be a text, but is null": {"tags": ["a", None]},
+                 "spec.labels.k must be a text, but is a list": {"labels": {"k": []}},
+                 "spec.hours must be a map, but is an integer": {"hours": 8},
+                 "spec.shelves[0].rows must be an integer, but is a map": {"shelves": [{"rows": {}}]}}
+        for message, spec in wrong.items():
+            with self.subTest(message), self.assertRaises(shoal.WrongType) as caught:
+                library.from_json({"metadata": {"namespace": "n", "name": "a"}, "spec": spec})
+            self.assertIn(message.replace(" must", " of Library n/a must"), str(caught.exception))
+        with self.assertRaisesRegex(shoal.WrongType, r"status.conditions\[0\].lastTransitionTime of Library must"):
+            library.from_json({"status": {"conditions": [{"lastTransitionTime": "noon"}]}})
+        self.assertIs(type(library.from_json({"spec": {"floors": 3.0}}).spec.floors), int)
+
+    def test_an_update_can_repair_a_stored_value(self):
+        library = self.load(SHARED, "everything_schema").Library
+        reviews = Reviews(library, [], None, lambda new, old: [f"{new.spec.floors} {old}"])
+        texts = [json.dumps({"spec": {"floors": floors}}) for floors in (3, "3")]
+        self.assertEqual(reviews.answer("validate", "", texts), {"problems": ["3 None"]})
+
+    def test_a_value_without_a_form_in_json_is_refused_with_its_field(self):
+        library = self.load(SHARED, "everything_schema").Library()
+        library.spec.extra = {"all": [1, {2}]}
+        with self.assertRaisesRegex(TypeError, r"^spec.extra.all\[1\]: a value of type set"):
+            library.to_json()
+
+    def test_names_of_children_equal_those_of_the_cpp_sdk(self):
+        names = ["blog", "a" * 52, "blog.example.com", "1A", "a" * 53]
+        self.assertEqual([shoal.child_name(name) for name in names],
+                         ["blog", "a" * 52, "blog-example-com-bd0054cb25", "x1a-cf3d835a30", "a" * 41 + "-abe346a725"])
+
     def test_names_of_python_and_marks_in_texts_do_no_harm(self):
         (self.folder / "odd-names.capnp").write_text(HEADER + '''
             struct Any $Shoal.resource(group = "a.b", foreign = true) { list @0 :List(Text) ;  # """ {;

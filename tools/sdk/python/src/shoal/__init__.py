@@ -14,13 +14,14 @@ from ._actor import Actor, ActorState, DesiredActor, Duration, Timer
 from ._context import Context, ReadRefused
 from ._controller import Controller
 from ._decision import Desired, Plan, Unit
-from ._objects import Condition, Kind, Metadata, Object, Resource, Struct, field
+from ._decode import WrongType
+from ._objects import Condition, Kind, Metadata, Object, Resource, Struct, child_name, field
 from ._reviews import Conversion
 from ._schema.importer import SchemaFinder
 from ._schema.model import SchemaError
 
 __all__ = ["Actor", "ActorState", "Condition", "Context", "Controller", "Desired", "DesiredActor", "Duration", "Kind",
            "Metadata", "Object", "Plan", "ReadRefused", "Resource", "SchemaError", "Struct", "Timer", "Unit", "field",
-           "Conversion", "api", "kinds"]
+           "Conversion", "WrongType", "api", "child_name", "kinds"]
 
 sys.meta_path.append(SchemaFinder())

@@ -2,9 +2,13 @@
 import base64
 import dataclasses
 import datetime
+import hashlib
 import json
-from collections.abc import Callable, Mapping
+import re
+from collections.abc import Mapping
 from typing import Any, ClassVar, Self, TypeAlias
+
+from . import _decode
 
 Object: TypeAlias = dict[str, Any]
 """An object as the API writes it in JSON."""
@@ -32,7 +36,7 @@ class Member:
 
     attribute: str
     key: str
-    decode: Callable[[Any], Any] | None = None  # None: the JSON value is used as it is.
+    decode: _decode.Decoder = _decode.text
     omit_empty: bool = True
     omit_zero: bool = False  # In most fields of the built-in kinds, 0 and false mean "unset".
 
@@ -44,11 +48,20 @@ class Struct:
 
     @classmethod
     def from_json(cls, source: Object) -> Self:
-        """Absent fields get their defaults. Unknown fields have no attributes, but an update keeps them."""
+        """Absent fields get their defaults. Unknown fields have no attributes, but an update keeps them.
+
+        Raises WrongType if a value does not fit its field."""
         values = {}
-        for member in cls._members:
-            if (value := source.get(member.key)) is not None:
-                values[member.attribute] = member.decode(value) if member.decode else value
+        _decode.any_map(source)
+        try:
+            for member in cls._members:
+                if (value := source.get(member.key)) is not None:
+                    values[member.attribute] = _decode.part(member.decode, value, member.key)
+        except _decode.WrongType as error:
+            if issubclass(cls, Resource):
+                name = f"{field(source, 'metadata.namespace', '')}/{field(source, 'metadata.name', '')}"
+                error.object = f"{cls.KIND.kind} {name.strip('/')}".strip()
+            raise
         made = cls(**values)
         vars(made)["_source"] = source
         if isinstance(made, Resource):  # dataclasses.replace() makes a new resource, but keeps its metadata.
@@ -88,11 +101,13 @@ class Metadata(Struct):
 
     _members = (
         Member("name", "name"), Member("namespace", "namespace"), Member("uid", "uid"),
-        Member("resource_version", "resourceVersion"), Member("generation", "generation"),
-        Member("creation_timestamp", "creationTimestamp", datetime.datetime.fromisoformat),
-        Member("deletion_timestamp", "deletionTimestamp", datetime.datetime.fromisoformat),
-        Member("labels", "labels"), Member("annotations", "annotations"), Member("finalizers", "finalizers"),
-        Member("owner_references", "ownerReferences"))
+        Member("resource_version", "resourceVersion"), Member("generation", "generation", _decode.integer),
+        Member("creation_timestamp", "creationTimestamp", _decode.time),
+        Member("deletion_timestamp", "deletionTimestamp", _decode.time),
+        Member("labels", "labels", _decode.map_of(_decode.text)),
+        Member("annotations", "annotations", _decode.map_of(_decode.text)),
+        Member("finalizers", "finalizers", _decode.list_of(_decode.text)),
+        Member("owner_references", "ownerReferences", _decode.list_of(_decode.any_map)))
 
     def _fields(self) -> Object:
         return {key: value for key, value in super()._fields().items() if value}
@@ -111,8 +126,9 @@ class Condition(Struct):
 
     _members = (
         Member("type", "type"), Member("status", "status"), Member("reason", "reason"),
-        Member("message", "message", omit_empty=False), Member("observed_generation", "observedGeneration"),
-        Member("last_transition_time", "lastTransitionTime", datetime.datetime.fromisoformat))
+        Member("message", "message", omit_empty=False),
+        Member("observed_generation", "observedGeneration", _decode.integer),
+        Member("last_transition_time", "lastTransitionTime", _decode.time))
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -144,6 +160,19 @@ def field(source: Object | None, path: str, default: Any = None) -> Any:
     return default if value is None else value
 
 
+def child_name(text: str) -> str:
+    """Returns a name that is valid for every built-in kind, for a container or a volume, and as the value of a label.
+
+    A text that is such a name stays as it is. Any other gets a hash, so that different texts give different names.
+    Pass the whole text, with its suffix: child_name(f"{site.metadata.name}-db")."""
+    # CronJobs and StatefulSets allow 52 characters. The C++ SDK gives the same names.
+    if re.fullmatch(r"[a-z]([-a-z0-9]{0,50}[a-z0-9])?", text):
+        return text
+    stem = re.sub(rb"[^a-z0-9]", b"-", text.encode().lower()).decode()
+    stem = stem if stem[:1].isalpha() else "x" + stem
+    return f"{stem[:41]}-{hashlib.sha256(text.encode()).hexdigest()[:10]}"
+
+
 def _plain(value: object) -> Any:
     if isinstance(value, Struct):
         return value._fields()
@@ -158,4 +187,27 @@ def _plain(value: object) -> Any:
     raise TypeError(f"a value of type {type(value).__name__} cannot be written as JSON")
 
 
-to_text: Callable[[object], str] = json.JSONEncoder(separators=(",", ":"), allow_nan=False, default=_plain).encode
+_encode = json.JSONEncoder(separators=(",", ":"), allow_nan=False, default=_plain).encode
+
+
+def to_text(value: object) -> str:
+    """Returns JSON. If a part has no such form, the TypeError or ValueError names its field."""
+    try:
+        return _encode(value)
+    except (TypeError, ValueError) as error:
+        if path := _unwritable(value).lstrip("."):
+            error.args = (f"{path}: {error}",)
+        raise
+
+
+def _unwritable(value: Any, depth_left: int = 32) -> str:
+    """Returns the path of the first part that cannot be written. The depth is limited because of cycles."""
+    value = value._fields() if isinstance(value, Struct) else value
+    parts = ({f".{key}": inner for key, inner in value.items()} if isinstance(value, Mapping) else
+             {f"[{index}]": inner for index, inner in enumerate(value)} if isinstance(value, (list, tuple)) else {})
+    for step, inner in parts.items():
+        try:
+            _encode(inner)
+        except (TypeError, ValueError):
+            return step + (_unwritable(inner, depth_left - 1) if depth_left else "")
+    return ""

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Generic, TypeVar
 
 from . import wire
+from ._decode import WrongType
 from ._objects import Object, Resource, to_text
 
 Other = TypeVar("Other", bound=Resource)
@@ -58,17 +59,24 @@ class Reviews:
         """Returns the fields of the message Reviewed."""
         if task == "convert" and self._conversions:
             return {"objects": [self._converted_text(text, api_version) for text in texts]}
-        new, *old = (self._primary.from_json(json.loads(text)) for text in texts)
+        new = self._primary.from_json(json.loads(texts[0]))
         if task == "setDefaults" and self._defaults:
             before = to_text(new)
             _fill(self._defaults, new)
             return {"objects": [before, to_text(new)]}
         if task == "validate" and self._validate:
-            found = self._validate(new, old[0] if old else None)
+            found = self._validate(new, self._old_object(texts[1]) if texts[1:] else None)
             if isinstance(found, (bool, str)):
                 raise TypeError("the validation must yield its problems, or return a list of them")
             return {"problems": [str(problem) for problem in found or ()]}
         raise LookupError("the program lacks a function that its CustomResourceDefinition needs")
+
+    def _old_object(self, text: str) -> Any:
+        """An update that repairs a stored value must pass, so it is validated like a new object."""
+        try:
+            return self._primary.from_json(json.loads(text))
+        except WrongType:
+            return None
 
     def _converted_text(self, text: str, api_version: str) -> str:
         try:

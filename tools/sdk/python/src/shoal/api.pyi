@@ -1,12 +1,12 @@
 # Generated from schema/kinds by update_schemas, for editors and type checkers. Do not edit.
 from __future__ import annotations
 
-import base64 as _base64
 import builtins as _builtins
 import dataclasses as _dataclasses
 import datetime as _datetime
 import typing as _typing
 
+import shoal._decode as _decode
 import shoal._objects as _shoal
 import shoal.api as _api
 @_dataclasses.dataclass(kw_only=True)

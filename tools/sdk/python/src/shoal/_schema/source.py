@@ -10,12 +10,12 @@ from .model import BUILT_IN, Field, Struct, Type, flatten
 HEADER = """# Generated from {file} when the controller starts, for editors and type checkers. Do not edit.
 from __future__ import annotations
 
-import base64 as _base64
 import builtins as _builtins
 import dataclasses as _dataclasses
 import datetime as _datetime
 import typing as _typing
 
+import shoal._decode as _decode
 import shoal._objects as _shoal
 import shoal.api as _api
 """
@@ -24,7 +24,10 @@ HINTS = {
     "text": "_builtins.str", "data": "_builtins.bytes", "Time": "_datetime.datetime", "Json": "_typing.Any",
     "IntOrString": "_builtins.int | _builtins.str", "Quantity": "_builtins.int | _builtins.str",
     "Condition": "_shoal.Condition", "Metadata": "_shoal.Metadata", **{name: f"_api.{name}" for name in BUILT_IN}}
-DECODERS = {"float64": "_builtins.float", "data": "_base64.b64decode", "Time": "_datetime.datetime.fromisoformat",
+DECODERS = {"bool": "_decode.boolean", "int32": "_decode.integer", "int64": "_decode.integer",
+            "float64": "_decode.number", "text": "_decode.text", "enum": "_decode.text", "data": "_decode.data",
+            "Time": "_decode.time", "Json": "_decode.anything", "IntOrString": "_decode.int_or_text",
+            "Quantity": "_decode.quantity",
             **{name: HINTS[name] + ".from_json" for name in ("Condition", "Metadata", *BUILT_IN)}}
 EMPTY = {"text": '""', "enum": '""', "data": 'b""'}
 ZERO = {"bool": "False", "int32": "0", "int64": "0", "float64": "0.0", "IntOrString": "0", "Quantity": "0"}
@@ -99,11 +102,7 @@ def _hint(source: Type) -> str:
     return source.struct.path if source.struct else HINTS[source.name]
 
 
-def _decoder(source: Type) -> str | None:
-    if source.element is None:
-        return f"{source.struct.path}.from_json" if source.struct else DECODERS.get(source.name)
-    if (decoder := _decoder(source.element)) is None:
-        return None
-    if source.name == "list":
-        return f"lambda values: [{decoder}(value) for value in values]"
-    return f"lambda values: {{key: {decoder}(value) for key, value in values.items()}}"
+def _decoder(source: Type) -> str:
+    if source.element:
+        return f"_decode.{'list_of' if source.name == 'list' else 'map_of'}({_decoder(source.element)})"
+    return f"{source.struct.path}.from_json" if source.struct else DECODERS[source.name]
