@@ -8,5 +8,6 @@ set(planted ${PROJECT_SOURCE_DIR}/tools/sdk/with_python python3 ${CMAKE_CURRENT_
             $<TARGET_FILE:shoal>)
 add_test(NAME controller_tester_plain COMMAND ${planted} Plain)
 # These take longer, so they run only with `tools/test --clients`.
-add_test(NAME controller_tester_subtle CONFIGURATIONS Clients COMMAND ${planted} Subtle Correct BadInput Inputs Outside Versions)
+add_test(NAME controller_tester_subtle CONFIGURATIONS Clients COMMAND ${planted} Subtle Correct BadInput Inputs Outside Versions
+         Changes Names)
 set_tests_properties(controller_tester_plain controller_tester_subtle PROPERTIES TIMEOUT 1800)

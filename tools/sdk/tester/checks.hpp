@@ -18,6 +18,29 @@ class InputCheck {
 // Returns a copy of the attempt for each variant of the scenario's objects.
 std::vector<Attempt> with_generated_objects(const Harness& harness, Attempt attempt);
 
+// Returns the openAPIV3Schema of the object's kind, or null for a built-in kind.
+json::Value schema_of(const Harness& harness, const scenario::Object& object);
+
+// The properties `changes` and `names` (change_check.cpp). Each attempt stands for several runs.
+std::vector<Attempt> with_changes(Harness& harness, const Attempt& original);
+std::vector<Attempt> with_names(const Harness& harness, const Attempt& original);
+
+struct ChangeVerdict {
+  std::optional<Finding> finding = {};
+  bool took_place = false;            // the API has accepted the change or the name
+  std::optional<Attempt> twins = {};  // two objects with similar names, which remain to be judged
+};
+ChangeVerdict judge_change(Harness& harness, const Attempt& attempt);
+// "spec.size of Widget a from 1 to 2"
+std::string change_text(const Change& change);
+
+// Returns a sentence for each trace of the old spec in the result of an update, and for each part of
+// the new spec that it lacks. `old` and `fresh` belong to objects that were created with the old and
+// with the new spec. Pure; implemented in change_effects.cpp.
+std::vector<std::string> missed_effects(const Harness& harness, const Change& change,
+                                        const Snapshot& old, const Snapshot& fresh,
+                                        const Snapshot& updated);
+
 // Finds writes that are repeated although nothing changes.
 class RestCheck {
  public:

@@ -1,5 +1,8 @@
 #include <algorithm>
+#include <deque>
+#include <functional>
 
+#include "actors/controllers/testing/properties.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/custom/schema.hpp"
 #include "tools/sdk/tester/generate.hpp"
@@ -114,7 +117,148 @@ class Filler {
   int64_t count_ = 2;
 };
 
+class ChangeFinder {
+ public:
+  explicit ChangeFinder(const json::Value& schema)
+      : schema_(schema), compiled_(schema.is_null() ? nullptr : custom::Schema::compile(schema)) {}
+
+  std::vector<VariantPair> find(const json::Value& object) && {
+    add_members({"", object, &schema_, [](json::Value whole) { return whole; }});
+    for (; !places_.empty() && pairs_.size() < pairs_max; places_.pop_front())
+      visit(places_.front());
+    return std::move(pairs_);
+  }
+
+ private:
+  static constexpr size_t pairs_max = 1000;
+
+  struct Place {
+    std::string path;
+    json::Value value;  // null: the field is not set
+    const json::Value* schema;
+    std::function<json::Value(json::Value)> object_with;  // returns the object with another value
+    bool built_in = false;                                // it is a part of a PodSpec or the like
+  };
+
+  void visit(Place place) {
+    const json::Value& schema = *place.schema;
+    place.built_in |= schema.find("title") != nullptr;
+    const json::Value sample = filler_.filled(schema, {}, place.built_in);
+    if (place.value.is_null()) {
+      // If the rules refuse a struct with all its fields, they are set one by one.
+      place.value = schema.find("default") ? json::at(schema, "default")
+                                           : add(place, {sample, json::Value::object()});
+      if (place.value.is_null()) return;
+    } else if (!place.path.ends_with("]") && place.path != "spec") {
+      add(place, {json::Value()});
+    }
+    if (place.value.is_integer()) add(place, {0});  // programs often mistake it for "not set"
+    if (place.value.is_array())
+      visit_list(place, sample);
+    else if (place.value.is_object())
+      visit_map(place, sample);
+    else if (schema.find("enum"))
+      for (const auto& name : json::list_at(schema, "enum")) add(place, {name});
+    else if (place.value.kind() == json::Kind::number)
+      add(place, {place.value.number() * 2, place.value.number() / 2, sample});
+    else
+      add(place, {controllers::testing::other_than(place.value),
+                  place.value.is_integer() ? place.value.integer() - 1 : sample, sample});
+  }
+
+  // Only the last element comes and goes, because a program may keep what it has allocated for the
+  // others, such as ports.
+  void visit_list(const Place& place, const json::Value& sample) {
+    const json::Array& all = place.value.elements();
+    json::Array candidates;
+    if (all.size() > 1) candidates.emplace_back(json::Array(all.begin(), all.end() - 1));
+    json::Array added = sample.is_array() ? sample.elements() : json::Array();
+    // A text that resembles the author's is more likely to have the right format.
+    if (!all.empty() && all.back().is_text())
+      added.insert(added.begin(), controllers::testing::other_than(all.back()));
+    for (const auto& element : added)
+      if (std::ranges::count(all, element) == 0)
+        candidates.emplace_back(all).elements().push_back(element);
+    add(place, candidates);
+    if (all.empty()) return;
+    const auto object_with = [place](json::Value element) {
+      json::Value list = place.value;
+      list.elements().back() = std::move(element);
+      return place.object_with(std::move(list));
+    };
+    places_.push_back({place.path + "[" + std::to_string(all.size() - 1) + "]", all.back(),
+                       &json::at(*place.schema, "items"), object_with, place.built_in});
+  }
+
+  void visit_map(const Place& place, const json::Value& sample) {
+    if (const auto* entry = sample.find("first"); entry && !place.schema->find("properties")) {
+      json::Value more = place.value;
+      more.set("added", *entry);
+      add(place, {more});
+    }
+    add_members(place);
+  }
+
+  void add_members(const Place& place) {
+    json::Value fields = place.value;
+    const json::Value& properties = json::at(*place.schema, "properties");
+    if (properties.is_object() && !place.built_in)
+      for (const auto& property : properties.members())
+        if (!fields.find(property.key)) fields.set(property.key, {});
+    for (const auto& [key, value] : fields.members()) {
+      const std::string path = place.path.empty() ? key : place.path + "." + key;
+      if (path == "apiVersion" || path == "kind" || path == "status") continue;
+      if (place.path == "metadata" && key != "labels" && key != "annotations") continue;
+      const auto object_with = [place, key](json::Value member) {
+        json::Value parent = place.value;
+        if (member.is_null())
+          parent.erase(key);
+        else
+          parent.set(key, std::move(member));
+        return place.object_with(std::move(parent));
+      };
+      const json::Value* own = properties.find(key);
+      const Place inner{path, value, own ? own : &json::at(*place.schema, "additionalProperties"),
+                        object_with, place.built_in};
+      if (path == "metadata")
+        add_members(inner);
+      else
+        places_.push_back(inner);
+    }
+  }
+
+  bool accepts(const Place& place, const json::Value& value) const {
+    if (!compiled_) return true;
+    json::Value object = place.object_with(value);
+    custom::apply_defaults(object, *compiled_);
+    std::vector<Cause> causes;
+    custom::validate(object, nullptr, *compiled_, causes);
+    return causes.empty();
+  }
+
+  // Adds a change to the first candidate that the schema accepts. Returns it, or null.
+  json::Value add(const Place& place, const json::Array& candidates) {
+    for (const auto& value : candidates) {
+      if (value == place.value || !accepts(place, value)) continue;
+      pairs_.push_back({{place.path, place.value, place.object_with(place.value)},
+                        {place.path, value, place.object_with(value)}});
+      return value;
+    }
+    return {};
+  }
+
+  const json::Value& schema_;
+  const std::shared_ptr<const custom::Schema> compiled_;  // null for a built-in kind
+  Filler filler_;
+  std::deque<Place> places_;
+  std::vector<VariantPair> pairs_;
+};
+
 }  // namespace
+
+std::vector<VariantPair> changes_of(const json::Value& object, const json::Value& schema) {
+  return ChangeFinder(schema).find(object);
+}
 
 std::vector<Variant> filled_variants_of(const json::Value& object, const json::Value& schema) {
   std::vector<Variant> all = {{"", object, object}};

@@ -41,16 +41,34 @@ constexpr MistakeText mistake_texts[] = {
      "that comes from the object's uid, and look for it before each attempt to create it."},
     {"outside-leak", "a resource of the outside system is left behind",
      "Keep the finalizer until the actor has reported the removal, and do not ignore errors.\n"
-     "Find the resources by a name or a tag: an id may never have reached the status. If a\n"
+     "Find the resources by a name or a tag: an id may never have reached the status, and\n"
+     "a name in the spec may have changed, unless it is marked with $Shoal.immutable. If a\n"
      "resource should stay, list it under `keeps` in the scenario."},
     {"removed-at-stop", "an actor removes a resource when it is stopped",
      "Actors also stop at each failover. Remove resources only when the config says so."},
     {"unhandled-input", "the controller fails on an object that the API accepts",
      "Handle the case, for example with a condition or with an error of your own. Or rule it\n"
      "out in the schema: make the field required, or give it a default or a minimum."},
+    {"ignored-change", "a change of a living object is ignored, or leaves the old state behind",
+     "The code only creates, or only adds. Compare what exists with the spec each time: update\n"
+     "what differs, and remove what the spec no longer lists. Find old resources by a tag with\n"
+     "the object's uid, or record them in the status; an actor forgets them at a restart.\n"
+     "If the field must not change, mark it with $Shoal.immutable. If the old state should\n"
+     "stay, list it under `keeps` in the scenario, or list the field under `ignore`."},
+    {"failing-change", "the controller fails after a change that the API accepts",
+     "Some fields of a child cannot change, such as a selector or the template of a Job. Keep\n"
+     "values that change out of selectors. Let shoal replace the child (`replace` in Python,\n"
+     "sdk::Replaces in C++), or give the new one another name. If the field of the spec must\n"
+     "not change, mark it with $Shoal.immutable, or restrict it with $Shoal.rule."},
+    {"invalid-name", "the controller fails on a name that the API accepts",
+     "A name may have 253 characters and dots, and may begin with a digit. Label values and the\n"
+     "names of Services, Jobs and containers may not. Derive them with shoal.child_name() in\n"
+     "Python, or sdk::child_name() in C++. Or restrict the name, on the struct of the resource:\n"
+     "$Shoal.rule(cel = \"self.metadata.name.matches('^[a-z][-a-z0-9]{0,39}$')\")"},
     {"interference", "two objects get in each other's way",
      "A name or a selector is the same for both. Derive it from the object's name, and outside\n"
-     "of the cluster also from its namespace or uid. If there can be only one such object, add\n"
+     "of the cluster also from its namespace or uid. Do not cut long names off: child_name() of\n"
+     "the SDK adds a hash. If there can be only one such object, add\n"
      "`skip: [side-by-side]` to the scenario."},
     {"missing-timer", "work becomes due, but no timer causes a reconcile",
      "The decision depends on the time, and nothing reconciles an object that does not change.\n"
@@ -103,6 +121,16 @@ std::string shortened(std::string_view text, size_t bytes_max) {
   std::string line = json::repair_utf8(text.substr(0, bytes_max));
   std::ranges::replace_if(line, [](unsigned char c) { return c < ' '; }, ' ');
   return text.size() > bytes_max ? line + "..." : line;
+}
+
+void abbreviate_names(Finding& finding) {
+  const auto abbreviate = [](std::string& text) {
+    for (const char* padding : {"xxxxxxxxxxxx", "-x-x-x-x-x-x"})
+      for (size_t at = 0; (at = text.find(padding, at)) != text.npos;)
+        text.replace(at + 4, text.find_first_not_of(padding, at) - at - 8, "...");
+  };
+  abbreviate(finding.problem);
+  for (auto& line : finding.story) abbreviate(line.what);
 }
 
 std::string with_output(std::string message, std::string_view output) {

@@ -18,6 +18,9 @@ enum class Mistake : uint8_t {
   outside_leak,
   removed_at_stop,
   unhandled_input,
+  ignored_change,
+  failing_change,
+  invalid_name,
   interference,
   missing_timer,
   predictable_secret,
@@ -60,6 +63,8 @@ inline bool blames_program(Mistake mistake) {
 
 // Returns one line of at most about `bytes_max` bytes.
 std::string shortened(std::string_view text, size_t bytes_max = 100);
+// Shortens the long runs of characters with which the test pads names.
+void abbreviate_names(Finding& finding);
 // Appends the output of a process, if there is any.
 std::string with_output(std::string message, std::string_view output);
 

@@ -21,4 +21,10 @@ std::vector<Variant> variants_of(const json::Value& object, const json::Value& s
 // was found that the field's schema accepts. Implemented in fill.cpp.
 std::vector<Variant> filled_variants_of(const json::Value& object, const json::Value& schema);
 
+// Returns pairs of objects that differ in one field: it has another value, only one of them has it,
+// or it has one element more. Fields inside a struct or list that the object lacks are changed too,
+// so both of a pair may differ from the object. Outer fields come first. Implemented in fill.cpp.
+using VariantPair = std::pair<Variant, Variant>;
+std::vector<VariantPair> changes_of(const json::Value& object, const json::Value& schema);
+
 }  // namespace shoal::tester

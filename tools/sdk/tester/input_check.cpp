@@ -9,7 +9,15 @@ namespace {
 
 constexpr size_t originals_per_kind_max = 3, generated_max = 200;
 
-// Returns null for a built-in kind.
+bool is_input(const external::Description& program, const std::string& kind) {
+  return kind == program.primary.kind ||
+         std::ranges::count(program.reads, kind, &external::Kind::kind) > 0 ||
+         std::ranges::count(program.writes, kind, &external::Kind::kind) > 0 ||
+         std::ranges::count(program.children, kind, &external::Kind::kind) > 0;
+}
+
+}  // namespace
+
 json::Value schema_of(const Harness& harness, const scenario::Object& object) {
   json::Array definitions = harness.manifests;
   for (const auto& given : harness.scenario.given) definitions.push_back(given.tree);
@@ -21,15 +29,6 @@ json::Value schema_of(const Harness& harness, const scenario::Object& object) {
   }
   return {};
 }
-
-bool is_input(const external::Description& program, const std::string& kind) {
-  return kind == program.primary.kind ||
-         std::ranges::count(program.reads, kind, &external::Kind::kind) > 0 ||
-         std::ranges::count(program.writes, kind, &external::Kind::kind) > 0 ||
-         std::ranges::count(program.children, kind, &external::Kind::kind) > 0;
-}
-
-}  // namespace
 
 std::string Generated::text() const {
   if (variant.path.empty()) return "no " + title;

@@ -154,6 +154,15 @@ class Correct(Case):
         self.passes("correct_long_workflow", "--only", "rest")
         self.passes("correct_timed_workflow", "--only", "rest")
 
+    def test_a_fault_during_a_wait_may_delay_a_timer(self):
+        self.edit_scenario("actors:", "- wait: 280s\n- expect: {kind: Widget, status: {count: 5}}\nactors:")
+        for only in ("stale-views", "crashes", "conflicts", "lost-outcomes"):
+            self.passes("correct_ticks", "--only", only)
+
+    def test_a_timer_may_overtake_steps_that_faults_have_made_late(self):
+        self.edit_scenario("- patch:", "- wait: 40s\n- patch:")
+        self.passes("correct_expiry", "--only", "crashes")
+
     def test_the_scenario_can_allow_what_looks_like_a_mistake(self):
         self.edit_scenario("actors:", "keeps: [{kind: ConfigMap}]\nignore: [{kind: Widget, field: status.count}]\nactors:")
         self.passes("finalizer_absent_for_object", "--only", "early-deletion")
@@ -249,6 +258,71 @@ class Outside(Case):
         self.finds("unused", "bad-scenario", "No actor has called")
         self.edit_scenario("cloud.py", "absent.py")
         self.finds("broken", "bad-scenario", "absent.py")
+
+
+class DayTwo(Case):
+    def setUp(self):
+        super().setUp()
+        shutil.copytree(HERE / "testdata/day_two", self.folder, dirs_exist_ok=True)
+
+    def edit_schema(self, old, new):
+        file = self.folder / "widget.capnp"
+        self.assertIn(old, file.read_text())
+        file.write_text(file.read_text().replace(old, new))
+
+
+class Changes(DayTwo):
+    ONLY = ("--only", "changes")
+
+    def test_children(self):
+        self.finds("creates_only", "ignored-change", "spec.title", "data.spec", flags=self.ONLY)
+        self.finds("keeps_removed_tag", "ignored-change", "spec.tags", "is still in one ConfigMap", flags=self.ONLY)
+        self.finds("keeps_disabled_child", "ignored-change", "spec.flag", "Secret a still exists", flags=self.ONLY)
+        self.finds("keeps_renamed_child", "ignored-change", "ConfigMap one still exists", flags=self.ONLY)
+        self.finds("selector_from_spec", "failing-change", "spec.tier", "spec.selector", flags=self.ONLY)
+        self.finds("job_from_spec", "failing-change", "spec.template", "$Shoal.immutable", flags=self.ONLY)
+
+    def test_the_schema_or_the_scenario_can_rule_a_change_out(self):
+        self.edit_schema("$Shoal.max(20)", "$Shoal.max(20) $Shoal.immutable")
+        self.passes("job_from_spec", *self.ONLY)
+        self.edit_scenario("steps:", "keeps: [{kind: Secret}]\nignore: [{kind: Widget, field: spec.tier}]\nsteps:")
+        self.passes("selector_from_spec", *self.ONLY)
+        self.passes("keeps_disabled_child", *self.ONLY)
+
+    def test_state_that_is_kept_on_purpose(self):
+        for variant in ("state", "revisions", "pause", "refusal", "maintenance_window", "claim", "replaced_job"):
+            self.passes("correct_" + variant, *self.ONLY)
+
+    def test_outside_resources(self):
+        example = HERE.parent / "python/examples/bucket"
+        shutil.copytree(example / "fake", self.folder / "fake")
+        self.edit_scenario("steps:", (example / "scenario.yaml").read_text().partition("steps:")[0] + "steps:")
+        self.finds("outside_rename", "outside-leak", "spec.title", flags=self.ONLY)
+        self.finds("outside_rename_in_memory", "outside-leak", "restart", flags=self.ONLY)
+        self.finds("outside_creates_only", "ignored-change", "title = one", flags=self.ONLY)
+        self.finds("outside_only_adds", "ignored-change", "spec.members", flags=self.ONLY)
+        self.finds("outside_never_unsets", "ignored-change", "spec.limits", flags=self.ONLY)
+        self.passes("outside", *self.ONLY)
+
+
+class Names(DayTwo):
+    ONLY = ("--only", "names")
+
+    def test_invalid_names(self):
+        self.finds("name_in_service", "invalid-name", "a.example.com", "child_name", flags=self.ONLY)
+        self.finds("name_in_label", "invalid-name", "253 characters", "metadata.labels", flags=self.ONLY)
+        self.finds("name_with_suffix", "invalid-name", "253 characters", flags=self.ONLY)
+        self.finds("name_cut_at_hyphen", "invalid-name", "-x-x", flags=self.ONLY)
+        self.finds("name_too_long_for_pods", "invalid-name", "StatefulSet", flags=self.ONLY)
+        self.finds("name_cut_off", "interference", "both ask for the child", flags=self.ONLY)
+        self.passes("correct_replaced_job", *self.ONLY)
+
+    def test_the_schema_can_restrict_names(self):
+        rule = """ $Shoal.rule(cel = "self.metadata.name.matches('^[a-z][-a-z0-9]{0,63}$')")"""
+        self.edit_schema('"example.com")', '"example.com")' + rule)
+        self.finds("name_in_service", "invalid-name", "64 characters", flags=self.ONLY)
+        self.edit_schema("{0,63}", "{0,62}")
+        self.passes("name_in_service", *self.ONLY)
 
 
 class BadInput(Case):

@@ -155,6 +155,12 @@ std::span<const Property> properties() {
       {"replacement", "objects are replaced by others with the same name",
        [](const Baseline& baseline) { return after_writes(baseline, Ending::replacement); }},
       {"inputs", "objects with missing and empty fields", with_other_inputs},
+      {"changes", "each field of a living object is changed",
+       [](const Baseline& baseline) {
+         return with_changes(baseline.harness(), baseline.attempt());
+       }},
+      {"names", "names with dots, with a leading digit, and of the greatest length",
+       [](const Baseline& baseline) { return with_names(baseline.harness(), baseline.attempt()); }},
   };
   return all;
 }
@@ -178,6 +184,15 @@ std::optional<Finding> Baseline::judge(const Attempt& attempt) {
 }
 
 std::optional<Finding> Baseline::judge_once(const Attempt& attempt) {
+  if (attempt.ending == Ending::change) {
+    ChangeVerdict verdict = judge_change(harness_, attempt);
+    if (auto twins = verdict.twins ? judge_once(*verdict.twins) : std::nullopt;
+        twins && twins->mistake == Mistake::interference)
+      verdict.finding = std::move(twins);
+    took_place_ = verdict.took_place;
+    if (verdict.finding) abbreviate_names(*verdict.finding);
+    return verdict.finding;
+  }
   const Outcome outcome = play(harness_, attempt);
   std::optional<Finding> finding = outcome.finding;
   took_place_ =

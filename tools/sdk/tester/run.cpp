@@ -136,6 +136,8 @@ void Run::play_ending() {
     case Ending::twin:
     case Ending::twin_elsewhere:
       return TwinCheck(*this).play();
+    case Ending::change:
+      return play_change();
     case Ending::generated:
       InputCheck(*this).check(last_state);
       delete_primaries(objects::Propagation::background);
@@ -255,6 +257,8 @@ void Run::do_step(const scenario::Step& step) {
   if (const Status written = write(step); !written.ok()) {
     if (attempt_.generated && !outcome_.refused) return;  // the step needs the original object
     outcome_.unmet.insert(step.number);
+    if (attempt_.change && attempt_.change->step != step.number) return;
+    outcome_.refused |= attempt_.change.has_value();
     // With faults, the step has worked before.
     fail(attempt_.trial.faults || attempt_.call_fault.call > 0 ? Mistake::other_result
                                                                : Mistake::bad_scenario,
@@ -373,7 +377,7 @@ void Run::expect(const scenario::Step& step) {
 
 // A later step may remove the cause of an error. A scenario may also expect the effect of one.
 void Run::check_failing(bool final) {
-  if (attempt_.generated) return;
+  if (attempt_.generated || attempt_.change) return;
   for (const auto& failing : relay_->report().failing) {
     const std::string text = failure_text(failing, harness_.description.primary.kind);
     if (failing.reason == "InvalidDecision") return fail(Mistake::nonsense, text);

@@ -21,6 +21,7 @@ enum class Ending : uint8_t {
   twin,              // a copy of a primary object comes and goes
   twin_elsewhere,    // the same, with the same name in another namespace
   generated,         // a deletion in which only the errors of the program count
+  change,            // Attempt::change is made if it has an update, and a deletion follows
 };
 
 // Replaces an object of the scenario. Without a path, the object does not exist at all.
@@ -29,6 +30,16 @@ struct Generated {
   std::string title;
   Variant variant = {};
   std::string text() const;  // "Secret a without data"
+};
+
+// The subject of the properties `changes` and `names`: a primary object that the steps apply only
+// once. Steps that fail do not end such a run, because they may need the original object.
+struct Change {
+  size_t step = 0;
+  std::string title;
+  Variant from, to;
+  bool updates = false;   // the object is created as `from`, and then becomes `to`
+  bool restarts = false;  // the controller restarts, and sees the update only then
 };
 
 struct Attempt {
@@ -42,6 +53,8 @@ struct Attempt {
   CallFault call_fault = {};
   std::optional<Generated> generated = {};
   std::optional<size_t> twin_field = {};  // the position of a field in which the copy differs
+  std::string twin_name = {};             // empty: any other name
+  std::optional<Change> change = {};
   // The Outcome::times of another run. This run waits so that it is never ahead of that one.
   std::vector<MonoTime> pace = {};
 };
@@ -50,6 +63,19 @@ struct TwinOutcome {
   std::map<std::string, Finding> conflicts;  // by what the two objects share
   size_t fields = 0;                         // in which the copy could differ
   bool works = false;                        // the program has treated the copy like the original
+};
+
+// The result of the program's work, while the object of a Change lives and the cluster is at rest.
+struct Snapshot {
+  State objects;  // also those of the scenario, and the configs of actors
+  Resources resources;
+  std::set<ObjectId> created;  // by the program
+  std::set<ObjectId> desired;  // the children in its last decisions
+  bool idle = false;           // it has written nothing but primary objects, and nothing outside
+  size_t pods = 0;
+  std::optional<controllers::FailingObject> failing;
+  bool accidental = false, warns = false;  // of the last decisions
+  Story story;
 };
 
 struct Outcome {
@@ -67,7 +93,8 @@ struct Outcome {
   OutsideRecord outside;
   bool changed_resources = false;  // their number
   TwinOutcome twin;
-  bool refused = false;  // the API has refused the generated object or the copy
+  std::vector<Snapshot> snapshots;  // before and after the update of a Change
+  bool refused = false;  // the API has refused the generated or changed object, or the copy
 };
 inline constexpr size_t last_state = SIZE_MAX;
 
@@ -122,6 +149,9 @@ class Run {
 
   // run_endings.cpp
   void replace_primaries(bool rest_between);
+  void play_change();
+  void await_timers();
+  void take_snapshot();
   void explore();
   void change_each_field(const Stored& object);
 

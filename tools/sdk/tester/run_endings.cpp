@@ -6,6 +6,7 @@
 
 #include "actors/controllers/testing/properties.hpp"
 #include "schema/base/json/lookup.hpp"
+#include "schema/kinds/core/core.hpp"
 #include "tools/chaos/plan/game_day.hpp"
 #include "tools/sdk/tester/checks.hpp"
 
@@ -19,6 +20,8 @@ constexpr size_t timer_changes_max = 10;
 constexpr int timer_periods_max = 40, workflow_steps_max = 256;
 constexpr size_t explored_fields_max = 40;  // of one object
 constexpr size_t explored_objects_max = 6;
+// A program may take this long for a change, as in a rollout or with a weekly maintenance window.
+constexpr Duration change_time_max = 8 * 24h;
 
 }  // namespace
 
@@ -121,6 +124,72 @@ void Run::replace_primaries(bool rest_between) {
   recorder_.note_activity();
   settle();
   keep_state(last_state);
+}
+
+void Run::play_change() {
+  const Change& change = *attempt_.change;
+  take_snapshot();
+  if (over()) return;
+  if (change.updates) {
+    outcome_.refused = !apply({change.to.object}, last_state).ok();
+    if (outcome_.refused) return;
+    tell("user", "change " + change_text(change));
+    if (change.restarts) cluster_.world().crash_controllers();
+    recorder_.note_activity();
+    settle();
+    take_snapshot();
+  }
+  if (!over()) check_deletion();
+}
+
+// Moves the clock to distant timers, and in growing jumps past those that poll.
+void Run::await_timers() {
+  const MonoTime end = cluster_.now() + change_time_max;
+  for (Duration step = 1min; !over(); step *= 2) {
+    MonoTime due = real_actors_.any_running() ? cluster_.now() : MonoTime::max();
+    for (const auto& [id, delay] : requeues_) due = std::min(due, decisions_[id].at + delay);
+    if (due > end || cluster_.now() + step > end) return;
+    cluster_.world().clock().advance(due > cluster_.now() + 1h ? due - cluster_.now() : step);
+    recorder_.note_activity();
+    settle();
+  }
+}
+
+void Run::take_snapshot() {
+  if (attempt_.variation > 0) await_timers();
+  if (over()) return;
+  Snapshot& now = outcome_.snapshots.emplace_back();
+  now.objects = recorder_.state(applied_);
+  now.resources = real_actors_.resources();
+  now.pods = cluster_.view().list<core::Pod>("").size();
+  now.story = outcome_.story;
+  now.idle = now.resources == first_resources_ && !actors_.any_running();
+  for (const Write& write : recorder_.writes()) {
+    if (!stored_at(cluster_.view(), write.key)) continue;
+    if (write.creates) now.created.insert(write.object);
+    now.idle &= write.object.kind == harness_.description.primary.kind;
+  }
+  for (const auto& [id, decided] : decisions_) {
+    const external::Decision& decision = decided.decision;
+    now.accidental |= decision.accidental;
+    for (const auto& event : decision.events) now.warns |= event.warning;
+    // The fake shows the work of real actors.
+    for (const auto& actor : decision.actors)
+      if (!scenario::runs_actors(harness_.scenario, actor.type))
+        now.objects[{"actor", id.name + "/" + actor.name}] =
+            fields_of(json::Members{{"config", json::parse_or_null(actor.config)}});
+    if (const auto* desired = std::get_if<external::Desired>(&decision.outcome))
+      for (const auto& text : desired->children)
+        now.desired.insert(id_of(json::parse_or_null(text)));
+  }
+  for (const auto& failing : relay_->report().failing)
+    if (failing.reason != "ActorFailed" || real_actors_.any_failing()) now.failing = failing;
+  // The report shortens its messages, and long names may leave no room for the cause.
+  for (const auto& primary : cluster_.primaries())
+    for (const auto& condition : json::list_at(primary.tree, {"status", "conditions"}))
+      if (now.failing && now.failing->name == primary.name.name &&
+          json::text_at(condition, "type") == harness_.description.name + ".shoal.dev/Applied")
+        now.failing->message = json::text_at(condition, "message");
 }
 
 // The changes add up, so that the last call differs from the first one in every field.

@@ -174,8 +174,10 @@ class Search {
     if (verdict_.finding || !finding) return verdict_.finding.has_value();
     // Without some of the steps before it, any expectation fails.
     const Mistake mistake = finding->mistake;
+    const bool generates_steps =
+        property.name == "inputs" || property.name == "changes" || property.name == "names";
     if (blames_program(mistake) && mistake != Mistake::hang &&
-        mistake != Mistake::unmet_expectation && property.name != "inputs")
+        mistake != Mistake::unmet_expectation && !generates_steps)
       finding = Shrinker(harness_, property, std::move(*finding),
                          system_clock().mono() + harness_.launch.answer_timeout)
                     .run();

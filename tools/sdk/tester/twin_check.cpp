@@ -44,6 +44,7 @@ void TwinCheck::play() {
     if (!run_.applied_.contains(key_of(primary.name)) ||
         !run_.decisions_.contains(id_of(primary.tree)))
       continue;
+    if (run_.attempt_.change && run_.attempt_.change->title != object.title()) continue;
     if (original_.tree.is_null() || children_of(object).size() > children_of(original_).size())
       original_ = object;
   }
@@ -82,6 +83,7 @@ Status TwinCheck::create() {
     return {Code::invalid, "the kind has no namespaces"};
   metadata.set(elsewhere ? "namespace" : "name",
                elsewhere ? twin_namespace : original_.name() + "-twin");
+  if (!run_.attempt_.twin_name.empty()) metadata.set("name", run_.attempt_.twin_name);
   const auto fields = naming_fields(twin_.tree);
   result_.fields = fields.size();
   json::Value old_value;

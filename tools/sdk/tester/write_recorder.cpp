@@ -22,7 +22,7 @@ Fields own_fields(json::Value tree) {
   return fields_of(tree);
 }
 
-std::string change_text(const Difference& change) {
+std::string difference_text(const Difference& change) {
   if (!change.right) return change.field + " is removed";
   return fmt::format("{} = {}{}", change.field, shortened(*change.right, 40),
                      change.left ? " (was " + shortened(*change.left, 40) + ")" : "");
@@ -89,7 +89,7 @@ void WriteRecorder::committed(const std::string& key, const objects::View& befor
     for (const auto& change : differences({{write.object, own_fields(old.tree)}},
                                           {{write.object, own_fields(next.tree)}}, scenario_)) {
       write.fields.push_back(change.field);
-      if (shown.size() < changes_shown_max) shown.push_back(change_text(change));
+      if (shown.size() < changes_shown_max) shown.push_back(difference_text(change));
     }
     if (write.fields.size() > shown.size()) shown.push_back("...");
     story_.push_back({"controller", fmt::format("changes {}{}{}", title, shown.empty() ? "" : ": ",
@@ -116,8 +116,7 @@ void WriteRecorder::note_actors(const ObjectId& owner,
   }
 }
 
-State WriteRecorder::state() {
-  std::set<std::string> keys;
+State WriteRecorder::state(std::set<std::string> keys) {
   for (const auto& primary : cluster_.primaries()) keys.insert(key_of(primary.name));
   for (const auto& write : writes_) keys.insert(write.key);
   std::multiset<std::pair<ObjectId, Fields>> sorted;

@@ -39,9 +39,9 @@ class WriteRecorder {
   uint64_t foreign_commits() const { return foreign_commits_; }
   // Whether the program has written at a time when the cluster was at rest.
   bool timer_has_written() const { return timer_has_written_; }
-  // The primary objects and those that the program has written, without the fields that may differ
-  // by chance.
-  State state();
+  // The primary objects, those that the program has written, and those with these keys, without
+  // the fields that may differ by chance.
+  State state(std::set<std::string> keys = {});
 
  private:
   using Fate = controllers::testing::Faults::Fate;

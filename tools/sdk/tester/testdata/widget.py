@@ -76,9 +76,10 @@ def correct_time_and_count_of_changes(widget, context):
 
 
 def correct_copies_what_the_server_chose(widget, context):
-    service, child = (context.child(kind, widget.metadata.name) for kind in (kinds.Service, kinds.ConfigMap))
+    name = shoal.child_name(widget.metadata.name)
+    service, child = context.child(kinds.Service, name), context.child(kinds.ConfigMap, widget.metadata.name)
     chosen = [field(service, "spec.clusterIP"), field(child, "metadata.uid"), field(child, "metadata.resourceVersion")]
-    return Desired([page(widget), kinds.Service(widget.metadata.name, spec={"ports": [{"port": 80}]})],
+    return Desired([page(widget), kinds.Service(name, spec={"ports": [{"port": 80}]})],
                    {"note": str(chosen)})
 
 
@@ -91,7 +92,24 @@ def correct_password(widget, context):
 def correct_schedule(widget, context):
     due = seconds(context) // 300 * 300
     context.requeue_after(due + 300 - seconds(context))
-    return Desired([page(widget, f"{widget.metadata.name}-{due}")], {"count": due})
+    return Desired([page(widget, shoal.child_name(f"{widget.metadata.name}-{due}"))], {"count": due})
+
+
+def correct_ticks(widget, context):
+    """Counts minutes. Each begins when the last one was counted, so delays add up."""
+    count, last = stored(context, "count", 0), int(stored(context, "note", seconds(context)))
+    if seconds(context) >= last + 60:
+        count, last = count + 1, seconds(context)
+    if count < 5:
+        context.requeue_after(last + 60 - seconds(context))
+    return Desired([page(widget)], {"count": min(count, 5), "note": str(last)} if stored(context, "count", 0) < 5 else None)
+
+
+def correct_expiry(widget, context):
+    left = widget.metadata.creation_timestamp.timestamp() + 69 - seconds(context)
+    if left > 0:
+        context.requeue_after(left)
+    return Desired([page(widget)] if left > 0 else [], {"note": widget.spec.text})
 
 
 def correct_polling(widget, context):

@@ -1,0 +1,2 @@
+steps:
+- apply: {apiVersion: example.com/v1, kind: Widget, metadata: {name: a}, spec: {title: one}}
