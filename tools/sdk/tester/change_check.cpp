@@ -108,11 +108,10 @@ bool explains(const Snapshot& updated, const Snapshot& old, const Snapshot& fres
   return false;
 }
 
-// Whether the object fails, and the program has not chosen that or reported it.
+// Whether the object fails, and the reconcile has not chosen that with an error of its own.
 bool fails_by_mistake(const Snapshot& snapshot, const Snapshot& reference) {
   if (!snapshot.failing || reference.failing) return false;
-  if (snapshot.failing->reason == "ProgramFailed") return snapshot.accidental;
-  return snapshot.failing->reason != "ActorFailed" || health_of(snapshot) == health_of(reference);
+  return snapshot.failing->reason != "ProgramFailed" || snapshot.accidental;
 }
 
 // The simulated cluster binds no claims, so it refuses to resize them.
@@ -144,10 +143,11 @@ std::vector<Finding> problems_of(Harness& harness, const Change& change, const O
   if (!old.failing && fails_by_mistake(updated, fresh) && !resizes_claim(harness, old, fresh))
     return {{Mistake::failing_change,
              failure_text(*updated.failing, harness.description.primary.kind), updated.story}};
-  if (!is_comparable(change, old, fresh)) return {};
-  if (updated.failing || health_of(updated) != health_of(fresh) || explains(updated, old, fresh)) {
-    harness.notes.insert("The object reports a problem after a change of " + change_text(change) +
-                         ", so the result was not compared");
+  if (!is_comparable(change, old, fresh) || updated.failing ||
+      health_of(updated) != health_of(fresh) || explains(updated, old, fresh)) {
+    if (!change.to.path.empty())
+      harness.notes.insert("The program declines a change of " + change.to.path +
+                           " or reports another state, so its result was not compared");
     return {};
   }
   std::vector<Finding> all;
@@ -242,7 +242,7 @@ ChangeVerdict judge_name(Harness& harness, const Attempt& attempt) {
                "The children exist, but their pods cannot be created. The names and labels of pods "
                "are longer than the name of their StatefulSet or Job",
                result.story};
-  else if ((works || result.failing) && run.finding && blames_program(run.finding->mistake))
+  else if (works && run.finding && blames_program(run.finding->mistake))
     finding = run.finding;
   Attempt twins = named(size);
   const std::string name = twins.change->from.value.text();

@@ -111,6 +111,12 @@ std::vector<std::string> missed_effects(const Harness& harness, const Change& ch
         count_of(updated, object.kind) > count_of(fresh, object.kind) &&
         !stays_on_purpose(change, object, old, updated))
       found.push_back(object.title() + " still exists");
+  for (const auto& [kind, resources] : updated.resources) {
+    const size_t now = resources.size(), was = old.resources.at(kind).size(),
+                 due = fresh.resources.at(kind).size();
+    if (!is_kept(harness, kind) && (now > due ? was > 0 : now < due && now == was))
+      found.push_back(fmt::format("The outside system has {} of the kind {}", now, kind));
+  }
   Values before = values_of(harness, change, old), wanted = values_of(harness, change, fresh),
          after = values_of(harness, change, updated);
   for (const auto& [field, counts] : before) {

@@ -25,6 +25,19 @@ json::Value schema_of(const Harness& harness, const scenario::Object& object);
 std::vector<Attempt> with_changes(Harness& harness, const Attempt& original);
 std::vector<Attempt> with_names(const Harness& harness, const Attempt& original);
 
+// Makes the update of Attempt::change, fills in Outcome::snapshots, and checks the deletion.
+class ChangeCheck {
+ public:
+  explicit ChangeCheck(Run& run) : run_(run) {}
+  void play();
+
+ private:
+  void await_timers();
+  void take_snapshot();
+
+  Run& run_;
+};
+
 struct ChangeVerdict {
   std::optional<Finding> finding = {};
   bool took_place = false;            // the API has accepted the change or the name
@@ -34,9 +47,9 @@ ChangeVerdict judge_change(Harness& harness, const Attempt& attempt);
 // "spec.size of Widget a from 1 to 2"
 std::string change_text(const Change& change);
 
-// Returns a sentence for each trace of the old spec in the result of an update, and for each part of
-// the new spec that it lacks. `old` and `fresh` belong to objects that were created with the old and
-// with the new spec. Pure; implemented in change_effects.cpp.
+// Returns a sentence for each trace of the old spec in the result of an update, and for each part
+// of the new spec that it lacks. `old` and `fresh` belong to objects that were created with the old
+// and with the new spec. Pure; implemented in change_effects.cpp.
 std::vector<std::string> missed_effects(const Harness& harness, const Change& change,
                                         const Snapshot& old, const Snapshot& fresh,
                                         const Snapshot& updated);

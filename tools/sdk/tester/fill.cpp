@@ -35,7 +35,9 @@ class Filler {
         if (!built_in || is_typical(key))
           put(value, key, filled(inner, json::at(example, key), built_in));
     } else if (const auto* values = schema.find("additionalProperties")) {
-      for (const char* key : {"first", "second"}) put(value, key, filled(*values, {}, built_in));
+      // The only typical map of a built-in struct holds the limits of resources.
+      for (const char* key : {built_in ? "cpu" : "first", built_in ? "memory" : "second"})
+        put(value, key, filled(*values, {}, built_in));
     } else if (const auto* items = schema.find("items")) {
       json::Array all = example.is_array() ? example.elements() : json::Array();
       const int64_t wanted = std::clamp<int64_t>(json::integer_at(schema, "minItems"), 2, 16);
@@ -143,7 +145,7 @@ class ChangeFinder {
   void visit(Place place) {
     const json::Value& schema = *place.schema;
     place.built_in |= schema.find("title") != nullptr;
-    const json::Value sample = filler_.filled(schema, {}, place.built_in);
+    const json::Value sample = Filler().filled(schema, {}, place.built_in);
     if (place.value.is_null()) {
       // If the rules refuse a struct with all its fields, they are set one by one.
       place.value = schema.find("default") ? json::at(schema, "default")
@@ -249,7 +251,6 @@ class ChangeFinder {
 
   const json::Value& schema_;
   const std::shared_ptr<const custom::Schema> compiled_;  // null for a built-in kind
-  Filler filler_;
   std::deque<Place> places_;
   std::vector<VariantPair> pairs_;
 };

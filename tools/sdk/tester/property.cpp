@@ -208,8 +208,8 @@ std::optional<Finding> Baseline::judge_once(const Attempt& attempt) {
   if (!finding || attempt.ending != Ending::deletion || outcome.times == outcome_.times ||
       !harness_.session)
     return finding;
-  // Faults have made the steps late, so more of the program's timers may have fired. Only a run that
-  // is equally late shows what the faults themselves have done.
+  // Faults have made the steps late, so more of the program's timers may have fired. Only a run
+  // that is equally late shows what the faults themselves have done.
   Baseline late(harness_, attempt.steps, Ending::deletion, outcome.times);
   if (!late.outcome_.finding) return late.judge_result(attempt, outcome);
   return outcome.finding && outcome.finding->step == 0 ? outcome.finding : std::nullopt;

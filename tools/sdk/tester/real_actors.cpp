@@ -158,6 +158,12 @@ void RealActors::schedule(Running& actor, uint64_t timer_ms) {
   world_.step_program_at(actor.due);
 }
 
+MonoTime RealActors::next_timer() const {
+  MonoTime next = MonoTime::max();
+  for (const auto& [id, actor] : running_) next = std::min(next, actor.due);
+  return next;
+}
+
 bool RealActors::is_busy() const {
   return now() < busy_until_ || std::ranges::any_of(
                                     running_,

@@ -36,6 +36,7 @@ class RealActors {
 
   bool any_running() const { return !running_.empty(); }
   bool any_failing() const { return !failures_.empty(); }
+  MonoTime next_timer() const;  // MonoTime::max() if no actor has one
   size_t calls() const { return record_.calls; }
   // Whether an actor may be about to poll or to retry, so that the cluster is not at rest.
   bool is_busy() const;

@@ -32,6 +32,13 @@ scenario::Object pattern_of(const external::Kind& kind) {
   return {json::Members{{"apiVersion", kind.api_version}, {"kind", kind.kind}}};
 }
 
+// Returns by how much the faults so far may have delayed the program's timers. The story does not
+// list lost notifications.
+Duration fault_delay(const Attempt& attempt, const Story& story) {
+  const auto faults = std::ranges::count(story, "fault", &StoryLine::who);
+  return std::min(delay_max, (faults + bool(attempt.trial.faults)) * delay_per_fault);
+}
+
 // A view stays frozen for a number of turns. An idle World makes few turns, so during a wait they
 // would last for minutes.
 controllers::testing::Faults with_short_freezes(controllers::testing::World& world,
@@ -137,7 +144,7 @@ void Run::play_ending() {
     case Ending::twin_elsewhere:
       return TwinCheck(*this).play();
     case Ending::change:
-      return play_change();
+      return ChangeCheck(*this).play();
     case Ending::generated:
       InputCheck(*this).check(last_state);
       delete_primaries(objects::Propagation::background);
@@ -282,16 +289,10 @@ void Run::keep_pace() {
   outcome_.times.push_back(cluster_.now());
 }
 
-// Returns by how much the faults so far may have delayed the program's timers. The story does not
-// list lost notifications.
-Duration Run::fault_delay() const {
-  const auto faults = std::ranges::count(outcome_.story, "fault", &StoryLine::who);
-  return std::min(delay_max, (faults + bool(attempt_.trial.faults)) * delay_per_fault);
-}
-
 // The next write may rely on work that was due during the wait.
 void Run::finish_wait() {
-  if (std::exchange(waited_, false) && fault_delay() > 0s) wait(fault_delay());
+  const Duration delay = fault_delay(attempt_, outcome_.story);
+  if (std::exchange(waited_, false) && delay > 0s) wait(delay);
 }
 
 void Run::keep_state(size_t step) {
@@ -352,7 +353,7 @@ void Run::expect(const scenario::Step& step) {
       if (why.empty()) why = scenario::unmet(step, pattern, *found);
     }
     expectation_met_ = why.empty();
-    const MonoTime end = began + within + fault_delay();
+    const MonoTime end = began + within + fault_delay(attempt_, outcome_.story);
     if (why.empty() || cluster_.now() >= end) break;
     wait(std::min<Duration>(std::max<Duration>(within / 100, 1s), end - cluster_.now()));
   }

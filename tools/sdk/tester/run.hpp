@@ -110,6 +110,7 @@ class Run {
   Outcome play() &&;
 
  private:
+  friend class ChangeCheck;
   friend class InputCheck;
   friend class RestCheck;
   friend class TimeCheck;
@@ -128,7 +129,6 @@ class Run {
   void check_failing(bool final);
   void keep_state(size_t step);
   void keep_pace();
-  Duration fault_delay() const;
   void finish_wait();
   void settle();
   void wait(Duration duration);
@@ -149,9 +149,6 @@ class Run {
 
   // run_endings.cpp
   void replace_primaries(bool rest_between);
-  void play_change();
-  void await_timers();
-  void take_snapshot();
   void explore();
   void change_each_field(const Stored& object);
 

@@ -126,69 +126,71 @@ void Run::replace_primaries(bool rest_between) {
   keep_state(last_state);
 }
 
-void Run::play_change() {
-  const Change& change = *attempt_.change;
+void ChangeCheck::play() {
+  const Change& change = *run_.attempt_.change;
   take_snapshot();
-  if (over()) return;
+  if (run_.over()) return;
   if (change.updates) {
-    outcome_.refused = !apply({change.to.object}, last_state).ok();
-    if (outcome_.refused) return;
-    tell("user", "change " + change_text(change));
-    if (change.restarts) cluster_.world().crash_controllers();
-    recorder_.note_activity();
-    settle();
+    run_.outcome_.refused = !run_.apply({change.to.object}, last_state).ok();
+    if (run_.outcome_.refused) return;
+    run_.tell("user", "change " + change_text(change));
+    if (change.restarts) run_.cluster_.world().crash_controllers();
+    run_.recorder_.note_activity();
+    run_.settle();
     take_snapshot();
   }
-  if (!over()) check_deletion();
+  if (!run_.over()) run_.check_deletion();
 }
 
 // Moves the clock to distant timers, and in growing jumps past those that poll.
-void Run::await_timers() {
-  const MonoTime end = cluster_.now() + change_time_max;
-  for (Duration step = 1min; !over(); step *= 2) {
-    MonoTime due = real_actors_.any_running() ? cluster_.now() : MonoTime::max();
-    for (const auto& [id, delay] : requeues_) due = std::min(due, decisions_[id].at + delay);
-    if (due > end || cluster_.now() + step > end) return;
-    cluster_.world().clock().advance(due > cluster_.now() + 1h ? due - cluster_.now() : step);
-    recorder_.note_activity();
-    settle();
+void ChangeCheck::await_timers() {
+  const MonoTime end = run_.cluster_.now() + change_time_max;
+  for (Duration step = 1min; !run_.over(); step *= 2) {
+    MonoTime due = run_.real_actors_.next_timer();
+    for (const auto& [id, delay] : run_.requeues_)
+      due = std::min(due, run_.decisions_[id].at + delay);
+    if (due > end || run_.cluster_.now() + step > end) return;
+    run_.cluster_.world().clock().advance(due > run_.cluster_.now() + 1h ? due - run_.cluster_.now()
+                                                                         : step);
+    run_.recorder_.note_activity();
+    run_.settle();
   }
 }
 
-void Run::take_snapshot() {
-  if (attempt_.variation > 0) await_timers();
-  if (over()) return;
-  Snapshot& now = outcome_.snapshots.emplace_back();
-  now.objects = recorder_.state(applied_);
-  now.resources = real_actors_.resources();
-  now.pods = cluster_.view().list<core::Pod>("").size();
-  now.story = outcome_.story;
-  now.idle = now.resources == first_resources_ && !actors_.any_running();
-  for (const Write& write : recorder_.writes()) {
-    if (!stored_at(cluster_.view(), write.key)) continue;
+void ChangeCheck::take_snapshot() {
+  if (run_.attempt_.variation > 0) await_timers();
+  if (run_.over()) return;
+  Snapshot& now = run_.outcome_.snapshots.emplace_back();
+  now.objects = run_.recorder_.state(run_.applied_);
+  now.resources = run_.real_actors_.resources();
+  now.pods = run_.cluster_.view().list<core::Pod>("").size();
+  now.story = run_.outcome_.story;
+  now.idle = now.resources == run_.first_resources_ && !run_.actors_.any_running();
+  for (const Write& write : run_.recorder_.writes()) {
+    if (!stored_at(run_.cluster_.view(), write.key)) continue;
     if (write.creates) now.created.insert(write.object);
-    now.idle &= write.object.kind == harness_.description.primary.kind;
+    now.idle &= write.object.kind == run_.harness_.description.primary.kind;
   }
-  for (const auto& [id, decided] : decisions_) {
+  for (const auto& [id, decided] : run_.decisions_) {
     const external::Decision& decision = decided.decision;
     now.accidental |= decision.accidental;
     for (const auto& event : decision.events) now.warns |= event.warning;
     // The fake shows the work of real actors.
     for (const auto& actor : decision.actors)
-      if (!scenario::runs_actors(harness_.scenario, actor.type))
+      if (!scenario::runs_actors(run_.harness_.scenario, actor.type))
         now.objects[{"actor", id.name + "/" + actor.name}] =
             fields_of(json::Members{{"config", json::parse_or_null(actor.config)}});
     if (const auto* desired = std::get_if<external::Desired>(&decision.outcome))
       for (const auto& text : desired->children)
         now.desired.insert(id_of(json::parse_or_null(text)));
   }
-  for (const auto& failing : relay_->report().failing)
-    if (failing.reason != "ActorFailed" || real_actors_.any_failing()) now.failing = failing;
+  for (const auto& failing : run_.relay_->report().failing)
+    if (failing.reason != "ActorFailed" || run_.real_actors_.any_failing()) now.failing = failing;
   // The report shortens its messages, and long names may leave no room for the cause.
-  for (const auto& primary : cluster_.primaries())
+  for (const auto& primary : run_.cluster_.primaries())
     for (const auto& condition : json::list_at(primary.tree, {"status", "conditions"}))
       if (now.failing && now.failing->name == primary.name.name &&
-          json::text_at(condition, "type") == harness_.description.name + ".shoal.dev/Applied")
+          json::text_at(condition, "type") == run_.harness_.description.name + ".shoal.dev/Applied")
         now.failing->message = json::text_at(condition, "message");
 }
 
