@@ -95,8 +95,34 @@ class Run(suite.ControllerCase):
             self.kubectl(*command.split(), "--wait=false")
         self.assertNotIn(self.name, self.kubectl("get", "controllers,clusterroles,clusterrolebindings", "-o", "name"))
 
+    def test_the_scaffolds_work_with_any_name(self):
+        (self.folder / "cpp").mkdir()
+        cpp = new_website(self.cluster.program, self.folder / "cpp", "cpp")
+        for kind, program, domain in ((self.kind, self.source, "example.com"), ("Website", cpp, "example.org")):
+            running, _ = self.start_in_terminal(program, "--watch-namespace", self.name)
+            running.wait_for("is active on n1")
+            for name in (f"blog.{domain}", f".{domain}".rjust(253, "1")):
+                self.create(kind, name)
+                path = f"/apis/example.com/v1/namespaces/{self.name}/{kind.lower()}s/{name}"
+                until(f"{name} is ready", lambda: self.api.get(path).get("status", {}).get("readyReplicas") == 1)
+            running.end(signal.SIGTERM)
+
+    def test_a_stored_value_of_an_older_type_fails_only_its_object(self):
+        schema = self.source.with_suffix(".capnp")
+        schema.write_text(schema.read_text().replace("  replicas @1", "  rank @3 :Text;\n  replicas @1"))
+        running = self.start("--allow-breaking-change")
+        running.wait_for("is active on n1")
+        self.create(self.kind, "blog")
+        self.api.call("PATCH", self.objects + "/blog", {"spec": {"rank": "first"}}, suite.MERGE)
+        schema.write_text(schema.read_text().replace("rank @3 :Text", "rank @3 :Int32"))
+        running.wait_for(f"spec.rank of {self.kind} {self.name}/blog must be an integer, but is a text")
+        self.create(self.kind, "other")
+        until("the other object works", lambda: self.api.get(self.core + "/configmaps/other"))
+        self.api.call("PATCH", self.objects + "/blog", {"spec": {"rank": 1, "html": "repaired"}}, suite.MERGE)
+        self.expect_page("repaired")
+
     def test_a_reconcile_continues_after_a_breakpoint(self):
-        self.edit("    name, labels =", "    breakpoint()\n    name, labels =")
+        self.edit("    labels =", "    breakpoint()\n    labels =")
         running, enter = self.start_in_terminal(self.source)
         running.wait_for("is active on n1")
         self.create(self.kind, "blog")
