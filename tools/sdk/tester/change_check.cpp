@@ -123,6 +123,15 @@ bool resizes_claim(const Harness& harness, const Snapshot& old, const Snapshot& 
                              });
 }
 
+// A default that was derived from the old value stays in the spec.
+bool specs_differ(const Harness& harness, const Snapshot& updated, const Snapshot& fresh) {
+  return std::ranges::any_of(differences(updated.objects, fresh.objects, harness.scenario),
+                             [&](const Difference& one) {
+                               return one.object.kind == harness.description.primary.kind &&
+                                      one.field.starts_with("spec.");
+                             });
+}
+
 // Whether the program works with the new value as it does with the old one. It may find the value
 // invalid, or the value may pause it; then it rightly leaves the old state alone.
 bool is_comparable(const Change& change, const Snapshot& old, const Snapshot& fresh) {
@@ -143,11 +152,11 @@ std::vector<Finding> problems_of(Harness& harness, const Change& change, const O
   if (!old.failing && fails_by_mistake(updated, fresh) && !resizes_claim(harness, old, fresh))
     return {{Mistake::failing_change,
              failure_text(*updated.failing, harness.description.primary.kind), updated.story}};
-  if (!is_comparable(change, old, fresh) || updated.failing ||
-      health_of(updated) != health_of(fresh) || explains(updated, old, fresh)) {
+  if (!is_comparable(change, old, fresh) || specs_differ(harness, updated, fresh) ||
+      updated.failing || health_of(updated) != health_of(fresh) || explains(updated, old, fresh)) {
     if (!change.to.path.empty())
-      harness.notes.insert("The program declines a change of " + change.to.path +
-                           " or reports another state, so its result was not compared");
+      harness.notes.insert("The result of a change of " + change.to.path +
+                           " was not compared, because the status or the stored spec differs, too");
     return {};
   }
   std::vector<Finding> all;

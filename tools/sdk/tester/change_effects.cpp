@@ -44,8 +44,7 @@ Values values_of(const Harness& harness, const Change& change, const Snapshot& s
   for (const auto& [id, fields] : snapshot.objects)
     for (const auto& [path, value] : fields)
       if (path != "kind" && path != "apiVersion" && !path.starts_with("status.") &&
-          !path.starts_with("metadata.finalizers") &&
-          !(id.kind == harness.description.primary.kind && path.starts_with("spec.")))
+          !path.starts_with("metadata.finalizers"))
         add(id.kind, path, value);
   std::set<std::string> ids;  // that the fake has chosen; other resources may refer to them
   for (const auto& [kind, resources] : snapshot.resources)

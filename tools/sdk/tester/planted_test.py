@@ -213,7 +213,7 @@ class Outside(Case):
 
     def test_a_bucket_is_created_twice(self):
         self.plant(("found[0] if found else ", ""))
-        self.finds("no lookup", "created-twice", "POST /buckets")
+        self.finds("no lookup", "created-twice", "POST /buckets", flags=("--only", "outside-calls"))
         retry = "def retry(work):\n    try: return work()\n    except OSError: return work()\n"
         self.plant((self.CREATE, f"retry(lambda: {self.CREATE})"), ("def call", retry + "def call"))
         self.finds("blind retry", "created-twice", "the connection breaks", flags=("--only", "outside-calls"))
@@ -222,7 +222,7 @@ class Outside(Case):
 
     def test_work_is_left_unfinished(self):
         self.plant(('call("PATCH"', 'found or call("PATCH"'))
-        self.finds("", "other-result", "versioning")
+        self.finds("", "other-result", "versioning", flags=("--only", "outside-calls"))
 
     def test_a_bucket_is_left_behind(self):
         self.plant((self.DELETE, f"with contextlib.suppress(OSError): {self.DELETE}"), ("import os", "import os, contextlib"))

@@ -327,14 +327,13 @@ def input_makes_invalid_child(widget, context):
 # Other mistakes
 
 def relies_on_two_units(widget, context):
-    """The status says that the page is written, but another unit writes it."""
-    plan = Plan()
-    if stored(context, "note", "") != widget.spec.text and not context.terminating:
-        owner = {"apiVersion": "example.com/v1", "kind": "Widget", "name": widget.metadata.name, "uid": widget.metadata.uid}
-        child = page(widget)
-        child["metadata"]["ownerReferences"] = [owner]
-        plan.unit().update_status({**context.object, "status": {"note": widget.spec.text}})
-        plan.unit().apply(child)
+    """A Secret says that the page is written, but another unit writes it."""
+    plan, name = Plan(), widget.metadata.name
+    if field(context.get(kinds.Secret, name), "metadata.labels.written") != widget.spec.text and not context.terminating:
+        owner = {"apiVersion": "example.com/v1", "kind": "Widget", "name": name, "uid": widget.metadata.uid}
+        for child in (kinds.Secret(name, labels={"written": widget.spec.text}), page(widget)):
+            child["metadata"]["ownerReferences"] = [owner]
+            plan.unit().apply(child)
     return plan
 
 
