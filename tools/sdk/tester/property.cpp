@@ -155,13 +155,22 @@ std::span<const Property> properties() {
       {"replacement", "objects are replaced by others with the same name",
        [](const Baseline& baseline) { return after_writes(baseline, Ending::replacement); }},
       {"inputs", "objects with missing and empty fields", with_other_inputs},
+      {"changes", "each field of a living object is changed",
+       [](const Baseline& baseline) {
+         return with_changes(baseline.harness(), baseline.attempt());
+       }},
+      {"names", "names with dots, with a leading digit, and of the greatest length",
+       [](const Baseline& baseline) { return with_names(baseline.harness(), baseline.attempt()); }},
   };
   return all;
 }
 
-Baseline::Baseline(Harness& harness, Steps steps, Ending ending)
+Baseline::Baseline(Harness& harness, Steps steps, Ending ending, std::vector<MonoTime> pace)
     : harness_(harness),
-      attempt_{std::move(steps), {"no faults", harness.seed}, ending},
+      attempt_{.steps = std::move(steps),
+               .trial = {"no faults", harness.seed},
+               .ending = ending,
+               .pace = std::move(pace)},
       outcome_(play(harness, attempt_)) {}
 
 // The process of the actors may remember an earlier run, such as a login, which the fake has
@@ -175,6 +184,15 @@ std::optional<Finding> Baseline::judge(const Attempt& attempt) {
 }
 
 std::optional<Finding> Baseline::judge_once(const Attempt& attempt) {
+  if (attempt.ending == Ending::change) {
+    ChangeVerdict verdict = judge_change(harness_, attempt);
+    if (auto twins = verdict.twins ? judge_once(*verdict.twins) : std::nullopt;
+        twins && twins->mistake == Mistake::interference)
+      verdict.finding = std::move(twins);
+    took_place_ = verdict.took_place;
+    if (verdict.finding) abbreviate_names(*verdict.finding);
+    return verdict.finding;
+  }
   const Outcome outcome = play(harness_, attempt);
   std::optional<Finding> finding = outcome.finding;
   took_place_ =
@@ -186,6 +204,19 @@ std::optional<Finding> Baseline::judge_once(const Attempt& attempt) {
   if (finding && attempt.ending == Ending::twin_elsewhere &&
       finding->mistake == Mistake::never_settles)
     return std::nullopt;
+  finding = judge_result(attempt, outcome);
+  if (!finding || attempt.ending != Ending::deletion || outcome.times == outcome_.times ||
+      !harness_.session)
+    return finding;
+  // Faults have made the steps late, so more of the program's timers may have fired. Only a run
+  // that is equally late shows what the faults themselves have done.
+  Baseline late(harness_, attempt.steps, Ending::deletion, outcome.times);
+  if (!late.outcome_.finding) return late.judge_result(attempt, outcome);
+  return outcome.finding && outcome.finding->step == 0 ? outcome.finding : std::nullopt;
+}
+
+std::optional<Finding> Baseline::judge_result(const Attempt& attempt, const Outcome& outcome) {
+  std::optional<Finding> finding = outcome.finding;
   if (auto duplicate = find_duplicate(outcome)) return duplicate;
   // The user has not chosen the values of an exploration, but no input excuses a crash.
   if (finding && attempt.ending == Ending::exploration && harness_.session) return std::nullopt;
