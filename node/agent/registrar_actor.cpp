@@ -1,12 +1,16 @@
 #include "node/agent/registrar_actor.hpp"
 
+#include "actors/cluster/rules/dead_node.hpp"
+#include "actors/cluster/rules/member.hpp"
 #include "node/agent/resources/node_object.hpp"
 #include "storage/objects/key.hpp"
+#include "storage/store/object_body.hpp"
 
 namespace shoal::agent {
 namespace {
 
 constexpr Duration write_retry_after = 500ms;
+constexpr Duration revocation_poll_gap = 100ms;
 constexpr Duration lease_retry = 1s;
 constexpr Duration capabilities_timeout = 1s;
 
@@ -26,6 +30,14 @@ objects::Operation operation(Verb verb, const std::string& namespace_, T value) 
 // The agent reports changes of the Node object, and nothing else changes on a simulated node.
 Duration check_every(const AgentSetup& setup) {
   return setup.hosted_by.empty() ? 10s : 300s;
+}
+
+bool is_dead_member(const AgentSetup& setup, const objects::View& view) {
+  const auto record = view.snapshot().get(
+      cluster::member_key(setup.hosted_by.empty() ? setup.node : setup.hosted_by));
+  if (!record) return false;
+  const auto member = cluster::decode_member(store::body_of(*record));
+  return member.ok() && member->dead;
 }
 
 // Simulated nodes renew in groups. The writes of a group share log entries, while those of all
@@ -84,6 +96,9 @@ void RegistrarActor::update_node() {
   auto stored = view.get<core::Node>("", setup().node);
   NodeEpoch epoch = view.snapshot().node_epoch(setup().node);
   if (!stored) return write(operation(Verb::create, "", new_node(setup())), view);
+  // The leader keeps a flapping node dead for a while, and would undo each report of Ready.
+  if (cluster::is_declared_dead(*stored) && is_dead_member(setup(), view))
+    return requeue_in(revocation_poll_gap);
   core::Node next = *stored;
   if (correct_labels(setup(), next))
     return write(operation(Verb::update, "", std::move(next)), view);

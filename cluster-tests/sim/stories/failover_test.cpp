@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/cluster/rules/dead_node.hpp"
 #include "cluster-tests/sim/harness/run.hpp"
 
 namespace shoal::sim {
@@ -66,6 +67,31 @@ TEST(Verdict, about_a_node_that_loses_only_the_leader_needs_no_write_of_a_client
   sim.network().set_blocked(name, leader.name(), true);
   EXPECT_TRUE(sim.run_until(8s, [&] { return leader.cluster().members().at(name).stalled; }))
       << sim.describe();
+}
+
+// Each correction of the Node raises its epoch, and takes its pods out of their endpoints again.
+TEST(Verdict, about_a_flapping_node_is_not_contradicted_by_its_agent) {
+  SimCluster sim(1, 3);
+  Administrator administrator(sim);
+  sim.start();
+  administrator.register_members();
+  sim.run_for(5s);
+  SimNode& leader = *sim.leader();
+  SimNode& flapping = sim.node(&leader == &sim.node(0) ? 1 : 0);
+  const auto is_back = [&] {
+    const auto view = sim.newest_view();
+    return view && !cluster::is_declared_dead(*view->get<core::Node>("", flapping.name()));
+  };
+  ASSERT_TRUE(sim.run_until(5s, [&] {
+    const auto view = sim.newest_view();
+    return view && view->get<core::Node>("", flapping.name());
+  }));
+  for (int round = 0; round < 3; ++round) {
+    flapping.pause(2s);
+    sim.run_for(5s);
+  }
+  EXPECT_FALSE(sim.run_until(4s, is_back));
+  EXPECT_TRUE(sim.run_until(5s, is_back)) << sim.describe();
 }
 
 TEST(Verdict, about_a_flapping_node_stays_until_it_is_stable) {
