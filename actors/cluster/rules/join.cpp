@@ -149,7 +149,7 @@ Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request
   if (auto* same = find_member(known, member.id); same && same->name != member.name)
     return Status(Code::conflict, "this member id belongs to " + same->name);
   if (!own && known.contains(member.name))
-    return Status(Code::already_exists, "the name " + member.name + " belongs to another node");
+    return Status(Code::already_exists, "the name " + member.name + " " + name_is_taken);
   if (!own) SHOAL_TRY(check_new_member(snapshot, member, allowed, known));
   member.generation = own ? own->generation + (own->id != member.id) : 0;
   if (member.worker) return worker_record(member, own, known, simulated_nodes_max);

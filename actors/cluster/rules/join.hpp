@@ -9,6 +9,9 @@
 
 namespace shoal::cluster {
 
+// The installer sees a refused join only in the log of shoald, and recognizes it by these words.
+inline constexpr const char* name_is_taken = "belongs to another node";
+
 struct JoinRequest {
   std::string token_id;  // "": a member that lost its log rejoins and is identified by its key
   std::string secret;

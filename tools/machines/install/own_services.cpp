@@ -7,6 +7,7 @@
 
 #include <filesystem>
 
+#include "actors/cluster/rules/join.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/text.hpp"
 #include "tools/machines/install/own_machine.hpp"
@@ -97,7 +98,7 @@ Status wait_for_node(const std::function<Status()>& is_ready) {
     const Settings service = settings_in(shown);
     problems = recent_problems(value_of(service, "InvocationID"));
     if (value_of(service, "SubState") != "running") return failure("shoald has stopped", problems);
-    if (problems.find("belongs to another node") != problems.npos)
+    if (problems.find(cluster::name_is_taken) != problems.npos)
       return failure("the node cannot join", problems);
     return ready;
   });
