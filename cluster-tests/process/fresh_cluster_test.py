@@ -36,6 +36,8 @@ spec:
 ---
 {apiVersion: v1, kind: Service, metadata: {name: web, namespace: shop}, spec: {selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}}
 ---
+{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed, namespace: shop}, spec: {podSelector: {}}}
+---
 {apiVersion: v1, kind: Namespace, metadata: {name: shop}}
 ---
 apiVersion: apiextensions.k8s.io/v1
@@ -44,6 +46,14 @@ metadata: {name: widgets.example.test}
 spec: {group: example.test, scope: Namespaced, names: {kind: Widget, plural: widgets},
        versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}
 """
+# slow ignores SIGTERM, a budget protects the only pod of db, and the port of full leaves no room for a second pod.
+SLOW = "---\n".join([
+    *(f"""{{apiVersion: apps/v1, kind: {kind}, metadata: {{name: {name}}}, spec: {{selector: {{matchLabels: {{app: {name}}}}}, template: {{
+        metadata: {{labels: {{app: {name}}}}}, spec: {{terminationGracePeriodSeconds: {grace},
+        containers: [{{name: c, image: "busybox:1", command: [sleep, "9999"], ports: [{ports}]}}]}}}}}}}}\n"""
+      for kind, name, grace, ports in [("StatefulSet", "slow", 25, ""), ("DaemonSet", "db", 1, ""),
+                                       ("Deployment", "full", 1, "{containerPort: 81, hostPort: 8181}")]),
+    "{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: db}, spec: {minAvailable: 1, selector: {matchLabels: {app: db}}}}\n"])
 GRACEFUL_DAY = """\
 steps:
 - {fault: DeletePod, pods: app=web, duration: 2m}
@@ -98,6 +108,16 @@ class FreshCluster(unittest.TestCase):
         self.assertTrue(list(xml.etree.ElementTree.parse(self.folder / "out/junit.xml").iter("testcase")))
         self.assertIn("web", (self.folder / "why").read_text())
         self.assertEqual(self.remains(), [])
+
+    def test_a_slow_shutdown_and_a_budget_are_no_obstacles_but_a_stuck_rollout_is_a_violation(self):
+        (self.folder / "slow.yaml").write_text(SLOW)
+        (self.folder / "day.yaml").write_text("""{limits: {recovery: 15s}, steps: [
+            {fault: KillPod, pods: app=db, duration: 30s}, {fault: DrainNode, pod: slow-0, duration: 1s},
+            {fault: RollingRestart, pods: app=full, duration: 1s}]}""")
+        code, output, _ = self.chaos("test", "-f", "slow.yaml", "day.yaml", "--nodes", "1", "-o", "json")
+        [recovery] = [each for each in json.loads(output)["verdicts"] if each["id"] == "application-recovers"]
+        self.assertEqual(code, 1)
+        self.assertEqual([finding["summary"].split(" after ")[0] for finding in recovery["findings"]], ["the rollout of full was stuck"])
 
     def test_mistakes_are_found_before_a_cluster_starts(self):
         (self.folder / "bad.yaml").write_text("steps: [{fault: DeletePod, workload: web, duration: 1s}]")

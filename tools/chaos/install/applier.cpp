@@ -7,6 +7,7 @@
 #include "actors/net/http/uri.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
+#include "tools/chaos/workload/manifests.hpp"
 
 namespace shoal::chaos {
 namespace {
@@ -103,6 +104,25 @@ Status Applier::apply_remaining() {
   return control_.interrupted() ? interrupted_installation() : Status();
 }
 
+// Each policy gets a companion for the same pods, so that no other pod becomes isolated.
+Status Applier::admit_callers() {
+  const Reply reply = connections_.send_any(
+      {.target = "/apis/networking.k8s.io/v1/networkpolicies", .timeout = install_request_timeout});
+  if (!reply.ok()) return reply.error();
+  const json::Value list = json::parse_or_null(reply.body);
+  for (const json::Value& policy : json::list_at(list, "items")) {
+    if (!std::ranges::count(json::texts_at(policy, {"spec", "policyTypes"}), "Ingress")) continue;
+    SHOAL_TRY(apply(json::parse_or_null(fmt::format(
+        R"({{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy",)"
+        R"("metadata":{{"name":"shoal-chaos-{}","namespace":"{}"}},"spec":{{"podSelector":{},)"
+        R"("ingress":[{{"from":[{{"namespaceSelector":{{"matchLabels":{{"{}":"true"}}}}}}]}}]}}}})",
+        json::text_at(policy, {"metadata", "uid"}),
+        json::text_at(policy, {"metadata", "namespace"}),
+        json::print(json::at(policy, {"spec", "podSelector"})), workload_label))));
+  }
+  return {};
+}
+
 // Returns the most telling reason to wait.
 Unreadiness Applier::observe() {
   Unreadiness worst;
@@ -151,8 +171,7 @@ Result<std::vector<std::string>> Applier::finish(MonoTime deadline) {
     if (reason.empty() && namespaces_.empty()) reason = "no pod runs";
     if (!reason.empty()) unready = now;
     if (!state.sentence.empty() && !state.lacks_image) hopeful = now;
-    if (now - unready >= (custom_.empty() ? ready_for : ready_with_operators_for))
-      return std::vector(namespaces_.begin(), namespaces_.end());
+    if (now - unready >= (custom_.empty() ? ready_for : ready_with_operators_for)) break;
     if (reason.empty()) continue;
     if (now - hopeful > missing_part_patience) return Status(Code::conflict, reason);
     if (now > deadline)
@@ -161,6 +180,8 @@ Result<std::vector<std::string>> Applier::finish(MonoTime deadline) {
     control_.say("still waiting: " + reason);
     told = now;
   }
+  SHOAL_TRY(admit_callers());
+  return std::vector(namespaces_.begin(), namespaces_.end());
 }
 
 }  // namespace shoal::chaos

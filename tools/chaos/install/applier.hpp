@@ -30,7 +30,8 @@ class Applier {
   // The setup command may need the application, or the application may need the command. So this
   // applies what it can, and waits only until the pods are ready or seem to get no further.
   Status prepare_for_setup();
-  // Applies the rest, and waits until everything stays ready. Returns the namespaces with pods.
+  // Applies the rest, and waits until everything stays ready. Then lets the callers of a run
+  // through the NetworkPolicies. Returns the namespaces with pods.
   Result<std::vector<std::string>> finish(MonoTime deadline);
 
  private:
@@ -39,6 +40,7 @@ class Applier {
   };
   Status apply(const json::Value& object);
   Status apply_remaining();
+  Status admit_callers();
   Unreadiness observe();
 
   Connections& connections_;

@@ -63,21 +63,24 @@ Status exceeds(std::string message) {
   return {Code::forbidden, std::move(message)};
 }
 
-// Whether the fault takes the pod out of service, as opposed to slowing it down.
+// Whether the fault takes the pod out of service, as opposed to slowing it down. A drain does not
+// count, because the API checks the budgets for each of its evictions.
 bool disrupts(const live::FaultSpec& spec, const InventoryPod& pod) {
   if (spec.pod)
     return spec.pod->namespace_ == pod.namespace_ && spec.pod->name == pod.name &&
            !is_one_of(spec.type, {"StressCPU", "SlowVolume", "DelayPodNetwork"});
   return spec.node == pod.node &&
-         (is_one_of(spec.type, {"PauseNode", "CutLink", "FlapLink", "DrainNode", power_off_type}) ||
+         (is_one_of(spec.type, {"PauseNode", "CutLink", "FlapLink", power_off_type}) ||
           (spec.type == "StopProcess" && spec.process == "shoald"));
 }
 
 Status check_budgets(const std::vector<FaultTarget>& targets, const ClusterInventory& cluster) {
   for (const auto& [name, needed, ready] : cluster.budgets) {
     const int64_t spared = std::ranges::count_if(ready, [&](const InventoryPod& pod) {
-      return std::ranges::none_of(targets,
-                                  [&](const auto& target) { return disrupts(target.spec, pod); });
+      return std::ranges::none_of(targets, [&](const auto& target) {
+        const bool evicts = target.spec.type == "EvictPod";
+        return (evicts || !cluster.disposable) && disrupts(target.spec, pod);
+      });
     });
     if (spared < std::ssize(ready) && spared < needed)
       return exceeds(
@@ -110,6 +113,7 @@ Status fit_to_cluster(ChaosPlan& plan, const ClusterInventory& cluster, bool for
               fmt::format("line {}: {}: {}", step.faults.front().line, text, status.message()),
               {.causes = {{.field = "steps"}}}};
     if (!status.ok()) {
+      plan.spares_pods |= step.faults.front().spec.type == "KillPod";
       if (!step.is_optional()) plan.left_out.push_back(text + ": " + status.message());
       continue;
     }

@@ -113,6 +113,7 @@ json::Value plan_json(const ChaosPlan& plan) {
   document.set("recoveryMillis", int64_t{plan.day.limits.recovery / 1ms});
   document.set("probes", texts_json(plan.day.probes));
   document.set("leftOut", texts_json(plan.left_out));
+  if (plan.spares_pods) document.set("sparesPods", true);
   if (plan.explores) document.set("explores", true);
   document.set("steps", std::move(steps));
   return document;

@@ -17,6 +17,7 @@ struct ChaosPlan {
   std::vector<std::string> left_out;  // steps of a preset, each with its reason
   bool explores = false;  // the steps are drawn while it runs (tools/chaos/search/explorer.hpp)
   bool attacks_target = false;  // most of the drawn faults hit the user's pods
+  bool spares_pods = false;     // a step that kills a pod was left out
 };
 
 struct PlannedStep {

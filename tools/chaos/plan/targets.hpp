@@ -50,6 +50,7 @@ struct ClusterInventory {
   std::string current_namespace = "default";
   std::string workload_namespace;
   std::vector<InventoryBudget> budgets;
+  bool disposable = false;  // the cluster was made for this run, so budgets limit only evictions
   size_t missing_pods = 0;  // that were ready before the first fault, and are not now
 };
 

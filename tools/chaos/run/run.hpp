@@ -60,6 +60,9 @@ struct FaultRecord {
   Moment seen_down;  // when the last request was sent that found it not yet restarted
 };
 
+// A RollingRestart has this counter if its rollout has stopped making progress.
+inline constexpr const char* stuck_rollout_counter = "stuckRollouts";
+
 // One request for the workload's ConfigMaps. The history must show which call made a change:
 //  - each create, update and patch that can change the object sets data[writer_field] to its ID;
 //  - each delete has a precondition, `expected` or `expected_uid`;

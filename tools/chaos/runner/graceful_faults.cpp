@@ -47,6 +47,11 @@ bool is_drained(const json::Value& pod) {
          !json::text_at(pod, {"metadata", "namespace"}).starts_with(workload_namespace_prefix);
 }
 
+Duration grace_period_of(const json::Value& pod_spec) {
+  return 1s *
+         std::clamp<int64_t>(json::integer_at(pod_spec, "terminationGracePeriodSeconds"), 0, 3600);
+}
+
 struct GracefulFault {
   const FaultTarget& target;
   Connections& connections;
@@ -80,13 +85,28 @@ struct GracefulFault {
     return {};
   }
 
-  // Returns false if the duration of the fault has passed first, or the run was halted.
-  bool await(const std::function<bool()>& done) {
+  // Returns false if `deadline` has passed first, or the run was halted. `done` may move it.
+  bool await(const Duration& deadline, const std::function<bool()>& done) {
     while (!done())
-      if (control.now() > *record.began + record.duration ||
-          !sleep_unless_stopped(graceful_poll_gap, control.halted()))
+      if (control.now() > deadline || !sleep_unless_stopped(graceful_poll_gap, control.halted()))
         return false;
     return true;
+  }
+
+  // A slow shutdown belongs to the fault, and must not use up the time for the recovery. Sets
+  // `terminates` if the pod was seen to shut down.
+  bool await_removal(const live::FaultPod& pod, bool& terminates) {
+    const Duration without_grace = control.now() + record.duration;
+    Duration deadline = without_grace;
+    return await(deadline, [&] {
+      const Reply reply =
+          connections.send_any({.target = core_path(pod.namespace_, "pods/" + pod.name)});
+      if (!reply.ok()) return reply.status == 404;
+      const json::Value object = json::parse_or_null(reply.body);
+      terminates |= !json::at(object, {"metadata", "deletionTimestamp"}).is_null();
+      deadline = without_grace + grace_period_of(json::at(object, "spec"));
+      return json::text_at(object, {"metadata", "uid"}) != pod.uid;
+    });
   }
 
   void end(bool had_effect, const std::string& evidence) {
@@ -99,13 +119,7 @@ struct GracefulFault {
     const live::FaultPod& pod = *target.spec.pod;
     SHOAL_TRY(begin_with(removal_request(pod, target.spec.type == "EvictPod")));
     bool terminates = false;
-    const bool gone = await([&] {
-      const Reply reply =
-          connections.send_any({.target = core_path(pod.namespace_, "pods/" + pod.name)});
-      const json::Value metadata = json::at(json::parse_or_null(reply.body), "metadata");
-      terminates |= metadata.find("deletionTimestamp") != nullptr;
-      return reply.status == 404 || (reply.ok() && json::text_at(metadata, "uid") != pod.uid);
-    });
+    const bool gone = await_removal(pod, terminates);
     end(gone || terminates, gone ? "the pod was gone" : "the pod was still there");
     return {};
   }
@@ -129,6 +143,28 @@ struct GracefulFault {
     return Status(Code::not_found, "the pod belongs to no Deployment, StatefulSet or DaemonSet");
   }
 
+  // Each pod gets the duration of the fault, besides the time that its workload grants it.
+  bool await_rollout(const std::string& path, json::Value& workload) {
+    Duration deadline = control.now() + record.duration;
+    int64_t most_updated = -1;
+    return await(deadline, [&] {
+      const Reply reply = connections.send_any({.target = path});
+      if (!reply.ok()) return false;
+      workload = json::parse_or_null(reply.body);
+      const json::Value &spec = json::at(workload, "spec"), &status = json::at(workload, "status");
+      const int64_t updated = json::integer_at(status, "updatedReplicas",
+                                               json::integer_at(status, "updatedNumberScheduled"));
+      if (updated > most_updated && json::at(status, "observedGeneration") ==
+                                        json::at(workload, {"metadata", "generation"})) {
+        most_updated = updated;
+        deadline = control.now() + record.duration +
+                   1s * json::integer_at(spec, "minReadySeconds") +
+                   grace_period_of(json::at(spec, {"template", "spec"}));
+      }
+      return is_rolled_out(workload);
+    });
+  }
+
   Status restart_workload() {
     SHOAL_ASSIGN(const std::string path, find_workload());
     SHOAL_TRY(begin_with(
@@ -136,23 +172,24 @@ struct GracefulFault {
          R"({"spec":{"template":{"metadata":{"annotations":{"shoal.dev/restarted-by":")" +
              record.name + R"("}}}}})"}));
     json::Value workload;
-    const bool complete = await([&] {
-      const Reply reply = connections.send_any({.target = path});
-      if (reply.ok()) workload = json::parse_or_null(reply.body);
-      return reply.ok() && is_rolled_out(workload);
-    });
+    const bool complete = await_rollout(path, workload);
     // An operator may take the annotation away again.
     const json::Value& annotations =
         json::at(workload, {"spec", "template", "metadata", "annotations"});
-    if (json::text_at(annotations, "shoal.dev/restarted-by") != record.name)
+    if (json::text_at(annotations, "shoal.dev/restarted-by") != record.name) {
       end(false, "the restart was undone");
-    else
-      end(complete, complete ? "the rollout was complete" : "the rollout was not complete");
+    } else if (complete || control.halted().stop_requested()) {
+      end(true, complete ? "the rollout was complete" : "the run stopped waiting for the rollout");
+    } else {
+      end(true, fmt::format("the rollout of {} was stuck", path.substr(path.rfind('/') + 1)));
+      record.counters[stuck_rollout_counter] = 1;
+      control.halt(RunEnd::aborted, record.evidence);
+    }
     return {};
   }
 
   // An eviction that a budget refuses is tried again in the next round.
-  void evict_from_node(int64_t& evicted) {
+  void evict_from_node(std::vector<live::FaultPod>& evicted) {
     const std::string pods = "pods?fieldSelector=spec.nodeName%3D" + record.node;
     const auto items =
         list_items(connections, target.namespace_.empty() ? "/api/v1/" + pods
@@ -161,7 +198,7 @@ struct GracefulFault {
       const auto field = [&](const char* key) { return json::text_at(pod, {"metadata", key}); };
       if (!is_drained(pod)) continue;
       const live::FaultPod named{field("namespace"), field("name"), field("uid")};
-      evicted += connections.send_any(removal_request(named, true)).ok();
+      if (connections.send_any(removal_request(named, true)).ok()) evicted.push_back(named);
     }
   }
 
@@ -170,11 +207,13 @@ struct GracefulFault {
     if (json::is_true_at(node, {"spec", "unschedulable"}))
       return {Code::conflict, record.node + " is already cordoned"};
     SHOAL_TRY(begin_with(cordon_request(record.node, true)));
-    int64_t evicted = 0;
-    await([&] {
-      evict_from_node(evicted);
+    std::vector<live::FaultPod> pods;
+    await(*record.began + record.duration, [&] {
+      evict_from_node(pods);
       return false;
     });
+    for (bool terminates = false; const live::FaultPod& pod : pods) await_removal(pod, terminates);
+    const int64_t evicted = std::ssize(pods);
     record.counters["evictedPods"] = evicted;
     if (const Reply reply = insist(cordon_request(record.node, false), control.hurried());
         reply.ok())

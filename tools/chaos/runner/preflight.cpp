@@ -133,6 +133,7 @@ Result<ClusterInventory> check_before_run(Connections& connections, const RunReq
                                           ChaosPlan& plan, std::stop_token interrupt) {
   ClusterInventory cluster;
   cluster.local = !request.local_cluster.empty();
+  cluster.disposable = request.installation.is_object();
   SHOAL_ASSIGN(const auto access, client::access_of(request.kubeconfig, request.context));
   if (!access.namespace_.empty()) cluster.current_namespace = access.namespace_;
   if (!request.target.namespace_.empty()) cluster.current_namespace = request.target.namespace_;

@@ -41,7 +41,12 @@ Result<std::vector<FaultTarget>> StepRunner::find_targets(const PlannedStep& pla
 }
 
 Status StepRunner::inject_step(const PlannedStep& planned) {
-  SHOAL_ASSIGN(const auto targets, find_targets(planned));
+  SHOAL_ASSIGN(auto targets, find_targets(planned));
+  // A new pod of a rollout may take as long as any other recovery.
+  for (FaultTarget& target : targets)
+    if (target.spec.type == "RollingRestart" &&
+        Duration(target.spec.duration.ns()) < plan.day.limits.recovery)
+      target.spec.duration = api::Duration::from_ns(plan.day.limits.recovery.count());
   SHOAL_TRY(check_damage(targets, cluster, plan.day.limits, force));
   record_step(*planned.step, targets, cluster, control.now(), carried_out);
   return injector.inject(targets);

@@ -70,9 +70,9 @@ values:
   duration: [1s, 2s, 2s, 3s, 4s]
   target.duration: [2s, 5s, 10s]
   # These three end as soon as the pods are replaced.
-  DeletePod.duration: [2m]
-  EvictPod.duration: [2m]
-  RollingRestart.duration: [5m]
+  DeletePod.duration: [1m]
+  EvictPod.duration: [1m]
+  RollingRestart.duration: [1m]
   DrainNode.duration: [10s, 20s]
   SpinActor.duration: [500ms, 1s]
   delay: [20ms, 100ms, 300ms, 1s]

@@ -135,6 +135,12 @@ Verdict judge_application_recovery(const Run& run) {
     if (overloaded) doubt = "a recovery exceeded its limit while the machines were overloaded";
     if (wait.unasked) doubt = "the callers could not ask every endpoint within limits.recovery";
   }
+  // The old pods of a stuck rollout keep serving, so no wait shows it.
+  for (const FaultRecord& fault : run.faults)
+    if (fault.counters.contains(stuck_rollout_counter))
+      add_finding(
+          verdict,
+          {fault.ended, fault.evidence, {{fault.requested, "fault: " + fault_label(fault)}}});
   verdict = concluded(verdict, count_of(verdict.checks, "wait"), "the run did not wait for it");
   if (verdict.outcome == Outcome::violated || run.convergences.empty()) return verdict;
   bool has_worked = std::ranges::any_of(run.probes, [](const ProbeRecord& probe) {

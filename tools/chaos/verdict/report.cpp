@@ -112,9 +112,10 @@ std::vector<std::string> doubts_about(const Run& run, const std::vector<Verdict>
   const auto kills_target = [&](const FaultRecord& fault) {
     return fault.type == "KillPod" && !fault.target.starts_with(run.history.namespace_ + "/");
   };
-  if (run.plan.find("derived") && std::ranges::none_of(run.faults, kills_target))
+  if (run.plan.find("derived") &&
+      (run.plan.find("sparesPods") || std::ranges::none_of(run.faults, kills_target)))
     reasons.push_back(
-        "No pod of the target could be killed; the steps that were left out tell why.");
+        "A workload of the target has lost no pod; the steps that were left out tell why.");
   for (const Verdict& verdict : verdicts) {
     if (verdict.outcome == Outcome::never_exercised && verdict.expected)
       reasons.push_back(
