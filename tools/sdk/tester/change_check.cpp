@@ -93,13 +93,19 @@ Fields health_of(const Snapshot& snapshot) {
   return health;
 }
 
+// Messages often include a generation, a count or a time, which differ between any two runs.
+std::string words_of(std::string message) {
+  std::erase_if(message, [](unsigned char c) { return std::isdigit(c) || std::ispunct(c); });
+  return message;
+}
+
 // Whether the status has words that neither spec gives, as when the program declines an update.
 bool explains(const Snapshot& updated, const Snapshot& old, const Snapshot& fresh) {
   for (const auto& [id, fields] : updated.objects)
     for (const auto& [path, value] : fields) {
       const auto has_it = [&](const Snapshot& other) {
-        return other.objects.contains(id) &&
-               std::ranges::count(other.objects.at(id), Fields::value_type(path, value));
+        return other.objects.contains(id) && other.objects.at(id).contains(path) &&
+               words_of(other.objects.at(id).at(path)) == words_of(value);
       };
       if (path.starts_with("status.") && value.find(' ') != value.npos && !has_it(old) &&
           !has_it(fresh))
@@ -140,6 +146,19 @@ bool is_comparable(const Change& change, const Snapshot& old, const Snapshot& fr
          (!fresh.idle || old.idle || removes_entries);
 }
 
+bool is_suspended(const json::Value& object) {
+  return std::ranges::any_of(fields_of(object), [](const auto& field) {
+    const auto& [path, value] = field;
+    return path.starts_with("spec.") && value == "true" &&
+           (path.ends_with(".suspend") || path.ends_with(".suspended") ||
+            path.ends_with(".paused"));
+  });
+}
+
+bool is_of_spec(const Change& change) {
+  return !change.to.path.starts_with("metadata.");
+}
+
 bool is_fatal(const std::optional<Finding>& finding) {
   return finding && (finding->mistake == Mistake::crash || finding->mistake == Mistake::hang);
 }
@@ -161,9 +180,8 @@ std::vector<Finding> problems_of(Harness& harness, const Change& change, const O
   }
   std::vector<Finding> all;
   for (const auto& effect : missed_effects(harness, change, old, fresh, updated))
-    all.push_back({Mistake::ignored_change,
-                   effect + ", unlike with an object that is created with the new value",
-                   updated.story});
+    all.push_back({Mistake::ignored_change, effect, updated.story});
+  harness.compared_change |= is_of_spec(change) && !is_suspended(change.to.object);
   return all;
 }
 
@@ -206,11 +224,19 @@ ChangeVerdict judge_update(Harness& harness, const Attempt& attempt) {
   for (const bool backwards : {false, true}) {
     auto finding = judge_direction(harness, attempt, backwards, runs[backwards], runs[!backwards]);
     if (!finding || harness.cut_short) continue;
-    finding->problem = fmt::format("After a change of {}:\n{}",
-                                   change_text(*ways[backwards].change), finding->problem);
+    const Change& change = *ways[backwards].change;
+    if (finding->mistake == Mistake::ignored_change && is_suspended(change.to.object)) {
+      harness.notes.insert("A change of " + change_text(change) +
+                           " leaves old state behind while the object is suspended");
+      continue;
+    }
+    finding->problem =
+        fmt::format("After a change of {}:\n{}", change_text(change), finding->problem);
     return {finding, true};
   }
-  return {{}, !runs[0].refused || !runs[1].refused};
+  const bool took_place = !runs[0].refused || !runs[1].refused;
+  harness.changed_spec |= took_place && is_of_spec(*attempt.change);
+  return {{}, took_place};
 }
 
 Attempt with_name(Attempt attempt, const std::string& name) {

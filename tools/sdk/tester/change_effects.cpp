@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "tools/sdk/tester/checks.hpp"
 
@@ -35,16 +36,29 @@ bool names_old_or_new(const Change& change, const std::string& text) {
   });
 }
 
+bool is_autoscaled(const ObjectId& workload, const Snapshot& snapshot) {
+  for (auto [id, fields] : snapshot.objects) {
+    const std::string namespace_prefix = id.name.substr(0, id.name.find('/') + 1);
+    if (id.kind == "HorizontalPodAutoscaler" &&
+        fields["spec.scaleTargetRef.kind"] == workload.kind &&
+        namespace_prefix + fields["spec.scaleTargetRef.name"] == workload.name)
+      return true;
+  }
+  return false;
+}
+
 Values values_of(const Harness& harness, const Change& change, const Snapshot& snapshot) {
   Values all;
   const auto add = [&](const std::string& kind, const std::string& path, const std::string& value) {
-    if (!is_zero(value) && !scenario::ignores(harness.scenario, kind, path))
+    if (!is_zero(value) && !scenario::ignores(harness.scenario, kind, path) &&
+        !scenario::ignores(harness.scenario, kind, without_positions(path)))
       ++all[{kind, without_positions(path)}][value];
   };
   for (const auto& [id, fields] : snapshot.objects)
     for (const auto& [path, value] : fields)
       if (path != "kind" && path != "apiVersion" && !path.starts_with("status.") &&
-          !path.starts_with("metadata.finalizers"))
+          !path.starts_with("metadata.finalizers") &&
+          !(path == "spec.replicas" && is_autoscaled(id, snapshot)))
         add(id.kind, path, value);
   std::set<std::string> ids;  // that the fake has chosen; other resources may refer to them
   for (const auto& [kind, resources] : snapshot.resources)
@@ -98,6 +112,18 @@ bool stays_on_purpose(const Change& change, const ObjectId& object, const Snapsh
   return has_successor;
 }
 
+constexpr char contrast[] = ", unlike with an object that is created with the new value";
+
+// A bootstrap value looks like a forgotten update, so only the user can tell them apart.
+std::string stale_value_text(const std::string& kind, const std::string& path,
+                             const std::string& value, std::string_view relation) {
+  return fmt::format(
+      "{} = {} is {} one {}{}.\nIf this value is meant to be set only at creation, add to the "
+      "scenario:\n"
+      "  ignore: [{{kind: {}, field: {}}}]",
+      path, shortened(value), relation, kind, contrast, kind, json::print(json::Value(path)));
+}
+
 }  // namespace
 
 std::vector<std::string> missed_effects(const Harness& harness, const Change& change,
@@ -109,12 +135,13 @@ std::vector<std::string> missed_effects(const Harness& harness, const Change& ch
         !fresh.objects.contains(object) && !is_kept(harness, object.kind) &&
         count_of(updated, object.kind) > count_of(fresh, object.kind) &&
         !stays_on_purpose(change, object, old, updated))
-      found.push_back(object.title() + " still exists");
+      found.push_back(object.title() + " still exists" + contrast);
   for (const auto& [kind, resources] : updated.resources) {
     const size_t now = resources.size(), was = old.resources.at(kind).size(),
                  due = fresh.resources.at(kind).size();
     if (!is_kept(harness, kind) && (now > due ? was > 0 : now < due && now == was))
-      found.push_back(fmt::format("The outside system has {} of the kind {}", now, kind));
+      found.push_back(
+          fmt::format("The outside system has {} of the kind {}{}", now, kind, contrast));
   }
   Values before = values_of(harness, change, old), wanted = values_of(harness, change, fresh),
          after = values_of(harness, change, updated);
@@ -128,7 +155,7 @@ std::vector<std::string> missed_effects(const Harness& harness, const Change& ch
     for (const auto& [value, count] : counts) {
       const size_t now = count_in(after[field], value);
       if (now > count_in(wanted[field], value) && (now == count || piles_up))
-        found.push_back(fmt::format("{} = {} is still in one {}", path, shortened(value), kind));
+        found.push_back(stale_value_text(kind, path, value, "still in"));
     }
   }
   for (const auto& [field, counts] : wanted) {
@@ -140,8 +167,7 @@ std::vector<std::string> missed_effects(const Harness& harness, const Change& ch
     for (const auto& [value, due] : counts) {
       const size_t now = count_in(after[field], value);
       if (now < due && now == count_in(before[field], value))
-        found.push_back(fmt::format("{} = {} is missing from one {}", field.second,
-                                    shortened(value), field.first));
+        found.push_back(stale_value_text(field.first, field.second, value, "missing from"));
     }
   }
   return found;

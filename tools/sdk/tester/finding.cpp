@@ -106,6 +106,9 @@ constexpr MistakeText mistake_texts[] = {
      "write\n"
      "to the session."},
     {"bad-scenario", "the scenario cannot be run", "Correct the scenario."},
+    {"nothing-compared", "the property `changes` could not compare the result of any update",
+     "Let the scenario create an object that works and is not suspended, and report the same\n"
+     "status after an update as after a creation. Otherwise, list `changes` under `skip`."},
     {"out-of-time", "the test ran out of time",
      "Raise --timeout, or shorten the scenario or its waits."},
 };

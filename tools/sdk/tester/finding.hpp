@@ -34,6 +34,7 @@ enum class Mistake : uint8_t {
   nonsense,
   // These are not the program's fault.
   bad_scenario,
+  nothing_compared,
   out_of_time,
 };
 
@@ -59,6 +60,10 @@ MistakeText text_of(Mistake mistake);
 
 inline bool blames_program(Mistake mistake) {
   return mistake < Mistake::bad_scenario;
+}
+
+inline bool means_incomplete(Mistake mistake) {
+  return mistake > Mistake::bad_scenario;
 }
 
 // Returns one line of at most about `bytes_max` bytes.

@@ -42,6 +42,8 @@ struct Harness {
 
   std::set<std::string> notes = {};
   bool cut_short = false;  // a check was left out for lack of time
+  // Whether `changes` has updated a spec, and whether it could compare the result of one.
+  bool changed_spec = false, compared_change = false;
 
   // Set by the current run.
   std::function<void(objects::Propagation)> delete_early = {};

@@ -293,6 +293,32 @@ class Changes(DayTwo):
         for variant in ("state", "revisions", "pause", "refusal", "maintenance_window", "claim", "replaced_job"):
             self.passes("correct_" + variant, *self.ONLY)
 
+    def test_an_autoscaler_owns_the_replicas_of_its_target(self):
+        self.passes("correct_autoscaler", *self.ONLY)
+        self.finds("autoscaler_of_another", "ignored-change", "spec.replicas", flags=self.ONLY)
+
+    def test_a_suspended_object_may_keep_its_old_state(self):
+        self.edit_schema("flag @5", "paused @5")
+        verdict = self.verdict("correct_suspend", *self.ONLY)
+        self.assertEqual(verdict["result"], "passed", verdict)
+        self.assertIn("while the object is suspended", str(verdict["notes"]))
+        self.finds("creates_only", "ignored-change", flags=self.ONLY)
+
+    def test_the_finding_has_the_entry_that_allows_a_bootstrap_value(self):
+        entry = self.verdict("correct_bootstrap", *self.ONLY)["finding"]["problem"].splitlines()[-1].strip()
+        self.assertEqual(entry, 'ignore: [{kind: Deployment, field: "spec.template.spec.containers[main].args[]"}]')
+        self.edit_scenario("steps:", entry + "\nsteps:")
+        self.passes("correct_bootstrap", *self.ONLY)
+
+    def test_numbers_in_a_message_do_not_hide_a_mistake(self):
+        for status in ("generation", "time"):
+            self.finds("creates_only_with_status:" + status, "ignored-change", flags=self.ONLY)
+
+    def test_a_check_that_compares_nothing_is_incomplete(self):
+        done = self.shoal("creates_only_with_status:phase", "controller", "test", "./widget", *self.ONLY)
+        self.assertEqual(done.returncode, EXIT_CODES["incomplete"], done.stdout)
+        self.assertRegex(done.stdout, r"(?s)\n- +changes .*INCOMPLETE: the property `changes`")
+
     def test_outside_resources(self):
         example = HERE.parent / "python/examples/bucket"
         shutil.copytree(example / "fake", self.folder / "fake")

@@ -46,7 +46,7 @@ std::string finding_text(const Verdict& verdict) {
 }
 
 bool is_incomplete(const Verdict& verdict) {
-  return verdict.finding && verdict.finding->mistake == Mistake::out_of_time;
+  return verdict.finding && means_incomplete(verdict.finding->mistake);
 }
 
 double seconds_of(Duration duration) {
@@ -60,11 +60,12 @@ std::string as_text(const Verdict& verdict, const Options& options) {
   if (options.verbose && !verdict.baseline_story.empty())
     text += "The run without faults:\n" + story_text(verdict.baseline_story) + "\n";
   if (verdict.finding && !is_incomplete(verdict)) return text + finding_text(verdict);
+  const bool timed_out = verdict.finding && verdict.finding->mistake == Mistake::out_of_time;
   size_t runs = 0, planned = 0;
   for (const auto& tested : verdict.tested) {
     // The last check of `state` follows all runs.
-    const bool done =
-        tested.runs == tested.planned && !(verdict.finding && tested.property == "state");
+    const bool done = tested.runs == tested.planned &&
+                      tested.property != (timed_out ? "state" : verdict.failed_property);
     text += fmt::format("{:<4} {:<15} {:>3} {:<5} {}\n", done && tested.runs > 0 ? "ok" : "-",
                         tested.property, tested.runs, tested.runs == 1 ? "run" : "runs",
                         tested.summary);
@@ -72,11 +73,15 @@ std::string as_text(const Verdict& verdict, const Options& options) {
     planned += tested.planned;
   }
   for (const auto& note : verdict.notes) text += "note: " + note + "\n";
-  if (verdict.finding)
+  if (timed_out)
     return text +
            fmt::format("\nINCOMPLETE: the test ran out of time after {} of {} runs\n{}. {}\n", runs,
                        std::max<size_t>(planned, 1), verdict.finding->problem,
                        text_of(Mistake::out_of_time).advice);
+  if (verdict.finding) {
+    const MistakeText about = text_of(verdict.finding->mistake);
+    return text + fmt::format("\nINCOMPLETE: {}\n{}\n", about.title, about.advice);
+  }
   return text + fmt::format("\nPASSED: {}, {} {} with seed {} in {:.1f} s\n", verdict.controller,
                             runs, runs == 1 ? "run" : "runs", options.seed,
                             seconds_of(verdict.took));

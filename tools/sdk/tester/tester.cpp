@@ -246,6 +246,10 @@ Result<Verdict> test(const Options& options) {
   if (!verdict.finding && harness.cut_short)
     verdict.finding =
         Finding{Mistake::out_of_time, "Nothing was found, but not all checks were made"};
+  if (!verdict.finding && harness.changed_spec && !harness.compared_change) {
+    verdict.finding = Finding{Mistake::nothing_compared, "An ignored update would not be found"};
+    verdict.failed_property = "changes";
+  }
   verdict.notes.insert(verdict.notes.end(), harness.notes.begin(), harness.notes.end());
   for (const auto& name : harness.scenario.skip)
     if (options.only.empty()) verdict.notes.push_back("The scenario skips the property " + name);

@@ -28,6 +28,6 @@ int main(int argc, char** argv) {
   const bool as_json = json::at(request, "json") == json::Value(true);
   std::fputs((as_json ? tester::as_json : tester::as_text)(*verdict, options).c_str(), stdout);
   if (!verdict->finding) return 0;
-  if (verdict->finding->mistake == tester::Mistake::out_of_time) return exit_incomplete;
+  if (tester::means_incomplete(verdict->finding->mistake)) return exit_incomplete;
   return tester::blames_program(verdict->finding->mistake) ? exit_found : exit_not_tested;
 }

@@ -26,5 +26,6 @@ struct Widget $Shoal.resource(group = "example.com") {
     firstTitle @1 :Text;
     changes @2 :Int32;
     since @3 :Shoal.Time;
+    message @4 :Text;
   }
 }

@@ -90,10 +90,40 @@ def correct_replaced_job(widget, context):
     return Desired([job(widget, widget.metadata.name), workload(kinds.StatefulSet, widget, child_name(widget.metadata.name))])
 
 
+def correct_autoscaler(widget, context):
+    name = widget.metadata.name
+    deployment = workload(kinds.Deployment, widget, name)
+    deployment["spec"]["replicas"] = field(context.child(kinds.Deployment, name), "spec.replicas", widget.spec.size)
+    target = {"apiVersion": "apps/v1", "kind": "Deployment", "name": name if VARIANT == "correct_autoscaler" else "other"}
+    return Desired([deployment, kinds.HorizontalPodAutoscaler(name, spec={"scaleTargetRef": target, "maxReplicas": 9})])
+
+
+def correct_suspend(widget, context):
+    return applied(widget, [kinds.Secret(widget.metadata.name), *([] if widget.spec.paused else [page(widget)])])
+
+
+def correct_bootstrap(widget, context):
+    deployment = workload(kinds.Deployment, widget, widget.metadata.name)
+    old = context.child(kinds.Deployment, widget.metadata.name) or deployment
+    deployment["spec"]["template"]["spec"]["containers"][0]["args"] = old["spec"]["template"]["spec"]["containers"][0]["args"]
+    return Desired([deployment])
+
+
 # Mistakes with changes
+
+autoscaler_of_another = correct_autoscaler
+
 
 def creates_only(widget, context):
     return Desired([page(widget, **field(context.child(kinds.ConfigMap, widget.metadata.name), "data", {}))])
+
+
+def creates_only_with_status(widget, context):
+    generation = widget.metadata.generation
+    status = {"generation": {"message": f"applied generation {generation}"},
+              "time": {"message": f"synced at 12:00:00{'.5' * (generation - 1)}"},
+              "phase": {"phase": "Created" if generation == 1 else "Updated"}}[VARIANT.partition(":")[2]]
+    return Desired(creates_only(widget, context).children, status)
 
 
 def keeps_removed_tag(widget, context):
@@ -184,7 +214,7 @@ def outside(widget, context):
 
 if __name__ == "__main__":
     children = [kinds.ConfigMap, kinds.Secret, kinds.Service, kinds.Deployment, kinds.StatefulSet, kinds.Job,
-                kinds.PersistentVolumeClaim]
-    shoal.Controller("widget", Widget, outside if VARIANT.startswith("outside") else globals()[VARIANT],
+                kinds.PersistentVolumeClaim, kinds.HorizontalPodAutoscaler]
+    shoal.Controller("widget", Widget, outside if VARIANT.startswith("outside") else globals()[VARIANT.partition(":")[0]],
                      children=children, actors=[Provisioner],
                      replace=[kinds.Job] if VARIANT == "correct_replaced_job" else []).run()
