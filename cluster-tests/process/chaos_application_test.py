@@ -107,6 +107,17 @@ class ChaosApplication(unittest.TestCase):
                                      at_first_fault=lambda: self.api.call("DELETE", "/apis/apps/v1/namespaces/other/deployments/deleted"))
         self.assertEqual(verdicts["application-recovers"]["outcome"], "held")
 
+    def test_a_run_does_not_begin_while_a_path_for_users_returns_server_errors(self):
+        self.deploy("ill", 1, r"""exec busybox nc -ll -p 8080 -e busybox sh -c 'read -r request
+            printf "HTTP/1.0 500 Error\r\nContent-Length: 0\r\n\r\n"; busybox sleep 1'""")
+        self.api.call("POST", "/api/v1/namespaces/default/services", {"metadata": {"name": "ill"}, "spec": {
+            "selector": {"app": "ill"},
+            "ports": [{"name": "api", "port": 5000, "targetPort": 8080}, {"name": "tcp", "port": 99, "targetPort": 8080}]}})
+        run = self.cluster.attempt("chaos", "run", "--target", "deployment/ill", "--force",
+                                   "--out", self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-test-")))
+        self.assertEqual(run.returncode, 2, run.stderr)
+        self.assertRegex(run.stderr, "'http://ill.default:5000/ .* fails before any fault .* 500")
+
     def test_crashes_without_a_fault_are_violations_and_events(self):
         def crash():
             nodes = self.cluster.status()
@@ -125,7 +136,7 @@ class ChaosApplication(unittest.TestCase):
         self.deploy("shop", 2, SERVE)
         self.api.call("POST", "/api/v1/namespaces/default/services", {"metadata": {"name": "shop"}, "spec": {
             "selector": {"app": "shop"},
-            "ports": [{"name": "http", "port": 80, "targetPort": 8080}, {"name": "raw", "port": 99, "targetPort": 8080}]}})
+            "ports": [{"name": "http", "port": 80, "targetPort": 8080}, {"name": "tcp-raw", "port": 99, "targetPort": 8080}]}})
         ingresses = "/apis/networking.k8s.io/v1/namespaces/default/ingresses"
         backend = {"service": {"name": "shop", "port": {"number": 80}}}
         self.api.call("POST", ingresses, {"metadata": {"name": "shop"}, "spec": {"tls": [{"hosts": ["shop.test"]}], "rules": [

@@ -294,6 +294,7 @@ void fields(MaybeConst<Run> auto& record, auto&& visit) {
   visit("plan", record.plan);
   visit("nodes", record.nodes);
   visit("unavailable", record.unavailable);
+  visit("doubts", record.doubts);
   visit("faults", record.faults);
   visit("convergences", record.convergences);
   visit("baseline", record.baseline);

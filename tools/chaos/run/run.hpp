@@ -307,6 +307,8 @@ struct Run {
   // Parts of the workload that cannot run on this cluster: the reason, by the ID of the property
   // (report.hpp). For example, simulated pods cannot answer requests.
   std::map<std::string, std::string> unavailable;
+  // Properties that cannot hold, because a check could not be set up: the reason, by the same ID.
+  std::map<std::string, std::string> doubts;
 
   std::vector<FaultRecord> faults;
   PackedList<Call> calls;

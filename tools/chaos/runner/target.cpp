@@ -22,8 +22,14 @@ constexpr size_t target_workloads_max = 32;
 constexpr const char* derived_condition = " gap<6m";
 
 // The ports of databases and brokers, some of which log a request in HTTP as an attack.
-constexpr int64_t ports_without_http[] = {22,   25,   53,   1433, 1883, 2181,  3306,  4222,
-                                          5432, 5672, 6379, 9042, 9092, 11211, 26379, 27017};
+constexpr int64_t ports_without_http[] = {22,   25,   53,   443,  1433, 1883, 2181,  3306,  4222,
+                                          5432, 5672, 6379, 8443, 9042, 9092, 11211, 26379, 27017};
+// The same for the beginning of a port's name or appProtocol.
+constexpr std::string_view protocols_without_http[] = {
+    "amqp",     "cql",     "dns",      "gossip", "grpc", "https", "kafka", "kubernetes.io/h2c",
+    "ldap",     "mariadb", "memcache", "mongo",  "mqtt", "mysql", "nats",  "postgres",
+    "raft",     "redis",   "sentinel", "smtp",   "ssh",  "tcp",   "tls",   "valkey",
+    "zookeeper"};
 
 // A Service may select only some pods of a workload, such as the primary of a database.
 bool selects_workload(const json::Value& service, const TargetWorkload& workload) {
@@ -49,14 +55,19 @@ std::string health_path(const json::Value& pod, const json::Value& port) {
   return "";
 }
 
-bool may_speak_http(const json::Value& port) {
+enum class SpeaksHttp { no, maybe, yes };
+
+SpeaksHttp speaks_http(const json::Value& port) {
   const std::string name = json::text_at(port, "appProtocol", json::text_at(port, "name"));
-  const int64_t number = json::integer_at(port, "port");
-  const auto is_known = [&](int64_t other) {
-    return other == number || other == json::integer_at(port, "targetPort");
+  const auto is_its_name = [&](std::string_view other) { return name.starts_with(other); };
+  const auto is_its_number = [&](int64_t other) {
+    return other == json::integer_at(port, "port") || other == json::integer_at(port, "targetPort");
   };
-  return name.starts_with("http") || name == "web" || number == 80 || number == 3000 ||
-         number / 100 == 80 || (name.empty() && std::ranges::none_of(ports_without_http, is_known));
+  if (name == "http" || name.starts_with("http-")) return SpeaksHttp::yes;
+  return std::ranges::any_of(protocols_without_http, is_its_name) ||
+                 std::ranges::any_of(ports_without_http, is_its_number)
+             ? SpeaksHttp::no
+             : SpeaksHttp::maybe;
 }
 
 // Returns the paths that Ingresses and HTTPRoutes lead to this port of a Service.
@@ -82,7 +93,7 @@ std::set<std::string> routed_paths(const TargetObjects& objects, const std::stri
 
 // A readiness path often works while the application does not, so the paths for users come first.
 void add_service_urls(const json::Value& service, const json::Value& pod,
-                      const TargetObjects& objects, const AnswersHttp& answers,
+                      const TargetObjects& objects, const HttpStatusOf& status_of,
                       std::vector<std::string>& urls) {
   const std::string name = json::text_at(service, {"metadata", "name"});
   for (const auto& port : json::list_at(service, {"spec", "ports"})) {
@@ -90,8 +101,13 @@ void add_service_urls(const json::Value& service, const json::Value& pod,
     const int64_t number = json::integer_at(port, "port");
     const std::string health = health_path(pod, json::at(port, "targetPort"));
     auto paths = routed_paths(objects, name, port);
-    if (may_speak_http(port) || !health.empty()) paths.insert("/");
-    std::erase_if(paths, [&](const std::string& path) { return !answers(name, number, path); });
+    const SpeaksHttp speaks = health.empty() ? speaks_http(port) : SpeaksHttp::yes;
+    if (speaks != SpeaksHttp::no) paths.insert("/");
+    // A path with a server error stays, and so does one that should answer but does not.
+    std::erase_if(paths, [&](const std::string& path) {
+      const int status = status_of(name, number, path);
+      return status / 100 == 4 || (status == 0 && speaks != SpeaksHttp::yes);
+    });
     // If the root fails, the report says so.
     if (!health.empty() && paths.empty()) paths.insert("/");
     const std::string host = fmt::format("{}.{}:{}", name, objects.namespace_, number);
@@ -185,14 +201,15 @@ Result<TargetObjects> fetch_target(Connections& connections, const std::string& 
 
 }  // namespace
 
-std::vector<std::string> target_probes(const TargetObjects& objects, const AnswersHttp& answers) {
+std::vector<std::string> target_probes(const TargetObjects& objects,
+                                       const HttpStatusOf& status_of) {
   std::vector<std::string> urls, probes;
   std::set<std::string> services, seen;
   for (const auto& service : objects.services)
     for (const auto& workload : objects.workloads)
       if (selects_workload(service, workload) &&
           services.insert(json::text_at(service, {"metadata", "name"})).second)
-        add_service_urls(service, workload.pods.front(), objects, answers, urls);
+        add_service_urls(service, workload.pods.front(), objects, status_of, urls);
   for (const auto& ingress : objects.ingresses) add_ingress_urls(ingress, services, urls);
   for (const std::string& url : urls)
     if (seen.insert(url).second && parse_probe(url + derived_condition).ok())
@@ -222,9 +239,8 @@ Status resolve_target(const std::string& target, const std::string& namespace_,
   request.target.probes = target_probes(
       objects, [&](const std::string& service, int64_t port, const std::string& path) {
         const auto proxy = fmt::format("services/http:{}:{}/proxy{}", service, port, path);
-        const int status =
-            connections->send_any({.target = core_path(objects.namespace_, proxy)}).status;
-        return status >= 200 && status < 400;
+        return proxied_status(
+            connections->send_any({.target = core_path(objects.namespace_, proxy), .timeout = 3s}));
       });
   if (request.target.probes.size() > probes_max)
     return {

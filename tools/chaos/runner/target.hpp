@@ -16,16 +16,16 @@ struct TargetObjects {
   json::Array services, ingresses, routes;  // the last are HTTPRoutes
 };
 
-// Returns whether a GET of the path succeeds at this port of a Service.
-using AnswersHttp =
-    std::function<bool(const std::string& service, int64_t port, const std::string& path)>;
+// Returns the status of a GET of the path at this port of a Service, or 0 if none arrives.
+using HttpStatusOf =
+    std::function<int(const std::string& service, int64_t port, const std::string& path)>;
 
 // These two are pure.
-std::vector<std::string> target_probes(const TargetObjects& objects, const AnswersHttp& answers);
+std::vector<std::string> target_probes(const TargetObjects& objects, const HttpStatusOf& status_of);
 std::string target_game_day(const TargetObjects& objects, const std::string& name);
 
-// Reads the target, which is KIND/NAME, and sets `request.target`. An empty namespace means that of the context. bad_request or
-// not_found: there is no such target; conflict: it is not ready.
+// Reads the target, which is KIND/NAME, and sets `request.target`. An empty namespace means that of
+// the context. bad_request or not_found: there is no such target; conflict: it is not ready.
 Status resolve_target(const std::string& target, const std::string& namespace_,
                       RunRequest& request);
 

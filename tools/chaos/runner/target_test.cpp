@@ -37,12 +37,33 @@ TargetObjects shop_objects() {
 }
 
 TEST(ChaosTarget, probes_come_from_its_services_and_ingresses) {
-  const auto answers = [](const auto&, int64_t port, const auto&) { return port != 8080; };
+  const auto answers = [](const auto&, int64_t port, const auto&) {
+    return port == 8080 ? 0 : 200;
+  };
   EXPECT_EQ(target_probes(shop_objects(), answers),
             (std::vector<std::string>{"http://db.shop:80/ gap<6m", "http://db.shop:80/a gap<6m",
                                       "http://db.shop:80/b gap<6m", "tcp://db.shop:8080 gap<6m",
                                       "http://db.shop:90/ gap<6m", "http://db.shop:90/ready gap<6m",
                                       "tcp://db.shop:5432 gap<6m", "https://db.test/a gap<6m"}));
+}
+
+TEST(ChaosTarget, only_a_client_error_or_another_protocol_reduces_a_probe_to_tcp) {
+  const auto scheme = [](const std::string& port, int status) {
+    TargetObjects objects = shop_objects();
+    objects.ingresses = objects.routes = {};
+    objects.services = {
+        yaml::parse("{metadata: {name: db}, spec: {selector: {app: db}, ports: [" + port + "]}}")
+            .value()};
+    const auto probes = target_probes(objects, [&](const auto&...) { return status; });
+    return probes.at(0).substr(0, probes.at(0).find(':'));
+  };
+  for (const int status : {200, 302, 500, 503})
+    EXPECT_EQ(scheme("{name: api, port: 5000}", status), "http") << status;
+  for (const int status : {0, 404}) EXPECT_EQ(scheme("{name: api, port: 5000}", status), "tcp");
+  EXPECT_EQ(scheme("{name: http, port: 5000}", 0), "http");
+  for (const char* port : {"{name: redis, port: 7000}", "{name: api, port: 1, appProtocol: grpc}",
+                           "{name: db, port: 1, targetPort: 5432}"})
+    EXPECT_EQ(scheme(port, 200), "tcp") << port;
 }
 
 // Returns the selectors and the omissions, or the error.

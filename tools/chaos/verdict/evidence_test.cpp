@@ -128,6 +128,26 @@ TEST_F(Evidence, endpoints_that_were_not_asked_leave_the_recovery_in_doubt) {
   EXPECT_EQ(outcome(property::application_recovers), inconclusive);
 }
 
+TEST_F(Evidence, a_check_that_could_not_be_set_up_keeps_the_run_from_holding) {
+  run.workloads = {{"Deployment shop/web", {{0s, 3, 3}}}};
+  run.probes.push_back({.gap_max = 6min});
+  for (const char* id : {property::application_recovers, "probe-1"}) {
+    run.doubts = {{id, "no answer in time"}};
+    EXPECT_EQ(outcome(id), inconclusive);
+    EXPECT_EQ(report.result, RunResult::inconclusive);
+    EXPECT_NE(report_text(run, report).find("no answer in time"), std::string::npos);
+  }
+}
+
+TEST_F(Evidence, a_gap_that_has_not_ended_is_not_known_to_be_short) {
+  run.probes.push_back({.gap_max = 6min, .results = run.probes[0].results});
+  fail_attempts(run.probes[1], 10s, 20s);
+  run.probes[1].results.back().ok = false;
+  EXPECT_EQ(outcome("probe-1"), held);
+  fail_attempts(run.probes[1], 50s, 70s);
+  EXPECT_EQ(outcome("probe-1"), inconclusive);
+}
+
 TEST_F(Evidence, junit_counts_only_the_faults_that_had_an_effect) {
   run.plan = json::Members{{"explores", true}};
   for (const bool effect : {true, true, false})

@@ -155,6 +155,19 @@ std::string doubt_about_probe(const ProbeRecord& probe, const ProbeEvidence& evi
   return "";
 }
 
+// The length of an outage that has not ended is unknown. One failed attempt may be a busy machine.
+std::string doubt_about_last_gap(const std::vector<ProbeOutage>& outages, const Attempts& good) {
+  std::map<std::string, Duration> succeeded;  // last, by origin; the empty name stands for any
+  for (const ProbeResult* attempt : good)
+    for (const std::string& origin : {attempt->node, std::string()})
+      succeeded[origin] = std::max(succeeded[origin], attempt->asked);
+  for (const ProbeOutage& outage : outages)
+    if (outage.first != outage.last && succeeded[outage.last->node] < outage.last->asked)
+      return fmt::format("it had been failing for {} when the run ended: {}",
+                         short_duration(outage.length()), outage.last->error);
+  return "";
+}
+
 }  // namespace
 
 std::vector<Period> probe_gaps(const ProbeEvidence& evidence) {
@@ -232,8 +245,10 @@ Verdict judge_probe(const Run& run, const ProbeRecord& probe, size_t number) {
       fmt::format("{}, {:.2f}% succeeded, {}", count_of(verdict.checks, "attempt"), 100 * share,
                   outages.empty() ? "no gap" : "longest gap " + short_duration(longest)),
       "it made no attempt");
-  if (verdict.outcome == Outcome::held && run.end != RunEnd::running)
+  if (verdict.outcome == Outcome::held && run.end != RunEnd::running) {
+    if (probe.gap_max) verdict = with_doubt(verdict, doubt_about_last_gap(outages, good));
     return with_doubt(verdict, doubt_about_probe(probe, evidence, good, verdict.checks));
+  }
   return depends_on_speed(run, probe, evidence) ? unless_overloaded(verdict, run) : verdict;
 }
 

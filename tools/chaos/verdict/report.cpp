@@ -37,6 +37,8 @@ std::vector<Verdict> verdicts_of(const Run& run, const CallIndex& calls, RunBoth
   for (const ProbeRecord& probe : run.probes)
     if (!probe.built_in) verdicts.push_back(judge_probe(run, probe, ++probes));
   for (Verdict& verdict : verdicts) {
+    if (const auto doubt = run.doubts.find(verdict.id); doubt != run.doubts.end())
+      verdict = with_doubt(verdict, doubt->second);
     const auto reason = run.unavailable.find(verdict.id);
     if (verdict.outcome != Outcome::never_exercised) {
       verdict.expected = true;

@@ -29,6 +29,13 @@ std::string call_error(std::string_view code, std::string_view output) {
   return std::string(output.substr(0, call_error_bytes_max));
 }
 
+// wget prints "server returned error: HTTP/1.1 503 Service Unavailable".
+int status_in(const std::vector<std::string_view>& words) {
+  for (size_t i = 0; i + 1 < words.size(); ++i)
+    if (words[i].starts_with("HTTP/")) return parse_integer<int>(words[i + 1]).value_or(0);
+  return 0;
+}
+
 std::optional<CallerEvent> caller_event(std::string_view line,
                                         const std::vector<std::string_view>& words) {
   CallerEvent event;
@@ -45,6 +52,7 @@ std::optional<CallerEvent> caller_event(std::string_view line,
   event.result = {*asked, *answered, words[7] == "0"};
   const auto output = words.size() > 8 ? line.substr(words[8].data() - line.data()) : "";
   if (!event.result.ok) event.result.error = call_error(words[7], output);
+  event.status = status_in(words);
   return event;
 }
 

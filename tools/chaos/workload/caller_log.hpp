@@ -24,6 +24,7 @@ struct CallerEvent {
   Uid ran;  // the instance of the singleton that ran at result.asked; empty for a call
   size_t target = 0;
   ProbeResult result;  // without a node
+  int status = 0;      // of HTTP, if the call has failed with one
 };
 
 class CallerLog {

@@ -37,6 +37,18 @@ struct LoggingCaller {
   }
 };
 
+TEST(CallerLog, reads_the_status_of_a_failed_call) {
+  LoggingCaller caller;
+  caller.pass(3s);
+  const auto status_after = [&](const char* end) {
+    const auto line =
+        fmt::format("5000.00 {} 5003.00 call 1 5003.00 5003.00 {}", ++caller.number, end);
+    return caller.log.read(line, caller.now).at(0).status;
+  };
+  EXPECT_EQ(status_after("1 wget: server returned error: HTTP/1.0 500 Internal Server Error"), 500);
+  EXPECT_EQ(status_after("143"), 0);
+}
+
 TEST(CallerLog, dates_a_backlog_correctly) {
   LoggingCaller caller;
   caller.pass(20s, false);

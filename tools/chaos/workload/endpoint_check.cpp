@@ -15,6 +15,10 @@ std::string EndpointCheck::plan(const std::vector<Endpoint>& endpoints) {
   std::map<size_t, Trial> kept;
   std::vector<std::pair<uint64_t, size_t>> open;  // the attempts and the ID
   for (const Endpoint& endpoint : endpoints) {
+    const auto is_deeper = [&](const Endpoint& other) {
+      return !other.shallow && other.pod == endpoint.pod && other.port == endpoint.port;
+    };
+    if (endpoint.shallow && std::ranges::any_of(endpoints, is_deeper)) continue;
     const auto known = std::ranges::find_if(trials_, [&](const auto& entry) {
       const Endpoint& other = entry.second.endpoint;
       return other.probe == endpoint.probe && other.pod == endpoint.pod &&
@@ -39,10 +43,15 @@ void EndpointCheck::note(size_t id, const ProbeResult& result) {
   if (found == trials_.end()) return;
   Trial& trial = found->second;
   ++trial.attempts;
-  trial.score.add(result.ok);
+  const bool in_time = result.answered - result.asked < trial.endpoint.call.timeout * 9 / 10;
+  if (in_baseline_ && !result.ok && !in_time)
+    trial.score.add_timeout();
+  else
+    trial.score.add(result.ok);
   if (result.ok) return;
   ++trial.failures;
-  trial.refuses = result.answered - result.asked < trial.endpoint.call.timeout * 9 / 10;
+  trial.refuses = in_time;
+  trial.refusals += in_time;
   trial.error = result.error;
 }
 
@@ -50,7 +59,8 @@ EndpointState EndpointCheck::state() const {
   EndpointState state;
   std::map<size_t, size_t> excuses = may_fail_;
   for (const auto& [id, trial] : trials_) {
-    state.unasked += trial.failures == 0 && !trial.score.has_recovered();
+    const bool known_to_fail = in_baseline_ ? trial.earns_excuse() : trial.fails();
+    state.unasked += !known_to_fail && !trial.score.has_recovered();
     if (!trial.fails()) continue;
     if (size_t& left = excuses[trial.endpoint.probe]; left > 0) {
       --left;
@@ -65,7 +75,8 @@ EndpointState EndpointCheck::state() const {
 }
 
 void EndpointCheck::end_baseline() {
-  for (const auto& [id, trial] : trials_) may_fail_[trial.endpoint.probe] += trial.fails();
+  for (const auto& [id, trial] : trials_) may_fail_[trial.endpoint.probe] += trial.earns_excuse();
+  in_baseline_ = false;
 }
 
 size_t EndpointCheck::passed(size_t probe) const {

@@ -16,13 +16,17 @@ struct Endpoint {
   std::string pod;
   CallerTarget call;
   double usual_errors = 0;  // the share in the baseline of its probe
+  int64_t port = 0;
+  bool shallow = false;  // it is not asked if a deeper probe asks the same port of the pod
 };
 
 struct EndpointState {
   std::vector<std::string>
       failing;           // a sentence for each endpoint that the baseline does not excuse
   bool certain = false;  // one of them returns errors while others work, so it is not merely slow
-  size_t unasked = 0;    // endpoints without a failure that have not answered often enough yet
+  // Endpoints that have not answered often enough yet, and have no failure. In the baseline, they
+  // may have timeouts and a few errors.
+  size_t unasked = 0;
 };
 
 class EndpointCheck {
@@ -37,8 +41,8 @@ class EndpointCheck {
   void note(size_t id, const ProbeResult& result);
   EndpointState state() const;
 
-  // From now on, as many endpoints of each probe may fail as do now. Pods may be replaced, so their
-  // names do not matter.
+  // From now on, as many endpoints of each probe may fail as keep returning errors now. Pods may
+  // be replaced, so their names do not matter.
   void end_baseline();
   // Returns how many endpoints of the probe have passed since the last reset.
   size_t passed(size_t probe) const;
@@ -48,13 +52,16 @@ class EndpointCheck {
     Endpoint endpoint;
     RecoveryScore score;
     uint64_t attempts = 0, failures = 0;
-    bool refuses = false;  // its last failure was no timeout
+    uint64_t refusals = 0;  // the failures that were no timeouts
+    bool refuses = false;   // its last failure was no timeout
     std::string error;
 
     bool fails() const { return failures > 0 && !score.has_recovered(); }
+    bool earns_excuse() const { return fails() && refusals >= 3; }
   };
   std::map<size_t, Trial> trials_;  // by ID
   size_t next_id_ = first_id;
+  bool in_baseline_ = true;
   std::map<size_t, size_t> may_fail_;  // by probe
 };
 

@@ -59,6 +59,23 @@ TEST_F(AskedEndpoints, errors_as_in_the_baseline_are_tolerated) {
   EXPECT_FALSE(recover([](int replica) { return replica > 1; }));
 }
 
+TEST_F(AskedEndpoints, timeouts_or_one_error_in_the_baseline_earn_no_excuse) {
+  check.plan({{1, "web-0", {"0", "web", 250ms, 1s}}, {1, "web-1", {"1", "web", 250ms, 1s}}});
+  for (int i = 0; i < 10; ++i) check.note(EndpointCheck::first_id, {0s, 1s, false});
+  check.note(EndpointCheck::first_id + 1, {0s, 1ms, false});
+  EXPECT_EQ(check.state().unasked, 2u);
+  check.end_baseline();
+  EXPECT_FALSE(recover([](int replica) { return replica != 5; }));
+}
+
+TEST_F(AskedEndpoints, a_port_of_a_pod_is_asked_only_at_its_deepest_path) {
+  const std::string list = check.plan({{1, "web-0", {"/health"}, 0, 80, true},
+                                       {2, "web-0", {"/shop"}, 0, 80, false},
+                                       {3, "web-0", {"tcp"}, 0, 5432, true}});
+  EXPECT_EQ(list.find("/health"), list.npos);
+  for (const char* url : {"/shop", "tcp"}) EXPECT_NE(list.find(url), list.npos) << url;
+}
+
 TEST_F(AskedEndpoints, an_endpoint_without_answers_has_not_recovered) {
   check.plan({{1, "web-0"}});
   check.reset();

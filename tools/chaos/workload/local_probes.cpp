@@ -146,13 +146,13 @@ Result<int> fetch_status(http::Client& client, const Probe& probe, const std::st
 }  // namespace
 
 Attempt command_attempt(const Probe& probe) {
-  return [probe](const std::stop_token& stop) { return run_command(probe, stop); };
+  return [probe](const std::stop_token& stop) { return AttemptResult{run_command(probe, stop)}; };
 }
 
 Result<Attempt> url_attempt(const ReadApi& read, const Probe& probe) {
   auto addresses = ingress_addresses(read, probe.host);
   if (addresses.empty() && probe.derived)
-    return Attempt([](const auto&) { return "found no address of its Ingress"; });
+    return Attempt([](const auto&) { return AttemptResult{"found no address of its Ingress"}; });
   if (addresses.empty() ||
       (!probe.derived && (std::ranges::count(addresses, probe.host) ||
                           !local::is_namespace_address(parse_ipv4(addresses.front()).value_or(0)))))
@@ -179,7 +179,7 @@ Result<Attempt> url_attempt(const ReadApi& read, const Probe& probe) {
                                 : *status == usual ? ""
                                                    : status_failure(*status);
     next += !failure.empty();
-    return failure;
+    return AttemptResult{failure, status.ok() ? *status : 0};
   });
 }
 
@@ -190,8 +190,14 @@ Attempt api_attempt(Connections& connections, std::string target, Duration timeo
     const Reply reply = connections.send(routes[route % routes.size()],
                                          {.target = target, .timeout = timeout, .stop = stop});
     if (reply.status == 0 || reply.status >= 500) ++route;
-    return reply.status == 0 ? reply.body : status_failure(reply.status);
+    return AttemptResult{reply.status == 0 ? reply.body : status_failure(reply.status),
+                         proxied_status(reply)};
   };
+}
+
+int proxied_status(const Reply& reply) {
+  const bool of_api = json::text_at(json::parse_or_null(reply.body), "kind") == "Status";
+  return of_api && reply.status >= 500 ? 0 : reply.status;
 }
 
 }  // namespace shoal::chaos

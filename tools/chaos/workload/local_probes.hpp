@@ -10,8 +10,11 @@
 
 namespace shoal::chaos {
 
-// Returns why the attempt has failed, in a few words, or an empty string.
-using Attempt = std::function<std::string(const std::stop_token&)>;
+struct AttemptResult {
+  std::string error;  // in a few words; empty after a success
+  int status = 0;     // of HTTP, if the application has answered
+};
+using Attempt = std::function<AttemptResult(const std::stop_token&)>;
 
 // Returns the object or the list at a path of the API, or null.
 using ReadApi = std::function<json::Value(const std::string& path)>;
@@ -25,5 +28,8 @@ Attempt command_attempt(const Probe& probe);
 Result<Attempt> url_attempt(const ReadApi& read, const Probe& probe);
 // The same for a path of the API, such as the proxy of a Service, on any node.
 Attempt api_attempt(Connections& connections, std::string target, Duration timeout);
+// Returns the application's status in a reply of the Service proxy. Returns 0 if the error is the
+// proxy's own, as for a port that cannot be reached or speaks no HTTP.
+int proxied_status(const Reply& reply);
 
 }  // namespace shoal::chaos

@@ -20,7 +20,7 @@ struct Probe {
   std::string command;  // empty for a URL
   bool tls = false;
   bool tcp = false;      // it only opens a connection
-  bool derived = false;  // from --target: it is left out if it fails before any fault
+  bool derived = false;  // from --target: it may be left out if it never works
   std::string host;
   uint16_t port = 0;  // 0 if the URL has none
   std::string path;   // with the query

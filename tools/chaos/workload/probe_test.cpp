@@ -36,7 +36,7 @@ TEST(Probe, is_parsed_or_refused_with_advice) {
 }
 
 std::string attempt_command(const std::string& text, const std::stop_token& stop = {}) {
-  return command_attempt(*parse_probe(text))(stop);
+  return command_attempt(*parse_probe(text))(stop).error;
 }
 
 TEST(Probe, reports_how_a_command_has_failed) {
@@ -65,9 +65,15 @@ TEST(Probe, takes_a_status_from_400_for_a_failure) {
         fmt::format("http://127.0.0.1:{}/{} timeout=1m", server.server->port(), status);
     return url_attempt([](const auto&) { return json::Value(); }, *parse_probe(text)).value()({});
   };
-  EXPECT_EQ(attempt(200), "");
-  EXPECT_EQ(attempt(302), "");
-  EXPECT_EQ(attempt(503), "HTTP 503");
+  EXPECT_EQ(attempt(200).error, "");
+  EXPECT_EQ(attempt(302).error, "");
+  EXPECT_EQ(attempt(503).error, "HTTP 503");
+  EXPECT_EQ(attempt(503).status, 503);
+}
+
+TEST(Probe, tells_the_errors_of_the_service_proxy_from_those_of_the_application) {
+  EXPECT_EQ(proxied_status({.status = 503, .body = "no database"}), 503);
+  EXPECT_EQ(proxied_status({.status = 503, .body = R"({"kind": "Status", "code": 503})"}), 0);
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
 #include "tools/chaos/run/run.hpp"
+#include "tools/chaos/verdict/report.hpp"
 #include "tools/chaos/workload/observer.hpp"
 #include "tools/chaos/workload/trackers.hpp"
 
@@ -17,6 +18,7 @@ namespace {
 
 constexpr Duration first_success_max = 5s;
 constexpr Duration endpoints_settle_in = 5s, endpoints_measured_in = 30s;
+constexpr Duration time_per_endpoint = 1s;  // in addition to endpoints_measured_in
 // A probe that has failed again must work for this share of the limit of the recovery.
 constexpr double relapse_debt_share = 0.1;
 // A machine that has lost power never closes its log stream, so the stream needs a time limit.
@@ -60,10 +62,10 @@ bool is_health_path(const json::Value& pods, const std::string& path) {
   return false;
 }
 
-std::string depth_of_service_probe(const Probe& probe, const json::Value& pods) {
+std::string depth_of_service_probe(const Probe& probe, bool of_health) {
   if (probe.tcp) return "only that a TCP connection opens";
-  return is_health_path(pods, probe.path) ? "only the readiness or liveness path of the pods"
-                                          : "the HTTP status of a path for users";
+  return of_health ? "only the readiness or liveness path of the pods"
+                   : "the HTTP status of a path for users";
 }
 
 std::string caller_url(const Probe& probe, const std::string& address, int64_t port) {
@@ -138,11 +140,14 @@ Status Probes::resolve_one(Target& target, const std::string& default_namespace,
       name->namespace_,
       "pods?resourceVersion=0&labelSelector=" +
           http::percent_encode(labels_query(json::at(service, {"spec", "selector"})), false)));
-  target.depth = depth_of_service_probe(probe, json::parse_or_null(pods.body));
+  const bool of_health = is_health_path(json::parse_or_null(pods.body), probe.path);
+  target.depth = depth_of_service_probe(probe, of_health);
+  target.shallow = probe.derived && (probe.tcp || of_health);
   const auto proxy = fmt::format("services/{}:{}:{}/proxy{}", probe.tls ? "https" : "http",
                                  name->name, port, probe.path);
   target.attempt = api_attempt(connections_, core_path(name->namespace_, proxy), probe.timeout);
-  if (probe.tcp) target.attempt = [](const auto&) { return "tcp:// needs the caller pods"; };
+  if (probe.tcp)
+    target.attempt = [](const auto&) { return AttemptResult{"tcp:// needs the caller pods"}; };
   if (probe.tls) return {};  // not every busybox has TLS
   auto address = json::text_at(json::at(service, "spec"), "clusterIP");
   if (!parse_ipv4(address)) address = fmt::format("{}.{}.svc", name->name, name->namespace_);
@@ -237,14 +242,17 @@ void Probes::note(const std::string& node, CallerEvent event) {
   if (event.target == 0 && result.ok) callers_[node].reached_web = result.asked;
   if (event.target == 0) callers_[node].error = result.ok ? "its log has ended" : result.error;
   result.node = node;
-  note_result(target, std::move(result));
+  note_result(target, std::move(result), event.status);
 }
 
 // Call this with mutex_ held.
-void Probes::note_result(Target& target, ProbeResult result) {
+void Probes::note_result(Target& target, ProbeResult result, int status) {
   if (target.left_out) return;
   target.has_succeeded = target.has_succeeded || result.ok;
-  if (!result.ok) target.error = result.error;
+  if (!result.ok) {
+    target.error = result.error;
+    target.status = status;
+  }
   if (!recording_since_ || result.asked < *recording_since_) return;
   if (const Duration took = result.answered - result.asked; result.asked >= wait_began_) {
     auto& score =
@@ -267,11 +275,12 @@ void Probes::run_local(Target& target, const std::stop_token& stop) {
   ProbeResult result;
   do {
     result.asked = recorder_.now();
-    result.error = target.attempt(stop);
+    const auto [error, status] = target.attempt(stop);
+    result.error = error;
     result.answered = recorder_.now();
     result.ok = result.error.empty();
     const std::lock_guard lock(mutex_);
-    if (!stop.stop_requested()) note_result(target, result);
+    if (!stop.stop_requested()) note_result(target, result, status);
   } while (recorder_.sleep_until(result.asked + target.probe.every, stop));
 }
 
@@ -290,13 +299,12 @@ Status Probes::try_all(const std::stop_token& interrupt) {
         }))
       continue;
     const std::lock_guard lock(mutex_);
-    target.left_out = target.probe.derived;
+    target.left_out = target.probe.derived && target.status < 500;
     if (target.left_out && !std::ranges::all_of(std::span(targets_).subspan(1), &Target::left_out))
       continue;
     return {Code::bad_request,
             fmt::format("the probe '{}' fails before any fault was injected: {}{}",
-                        target.probe.text, target.error,
-                        target.inside ? "; it is called from pods in another namespace" : "")};
+                        target.probe.text, target.error, target.remedy())};
   }
   return {};
 }
@@ -310,9 +318,11 @@ void Probes::record() {
       run.probes.push_back(probe_record(targets_[i].probe));
       run.probes.back().built_in = i == 0;
       run.probes.back().depth = targets_[i].depth;
+      // A client error only shows that the path was a wrong guess.
+      auto& reasons = targets_[i].status / 100 == 4 ? run.unavailable : run.doubts;
       if (targets_[i].left_out)
-        run.unavailable[fmt::format("probe-{}", i)] =
-            "it failed before any fault: " + targets_[i].error;
+        reasons[fmt::format("probe-{}", i)] =
+            "it failed before any fault: " + targets_[i].error + targets_[i].remedy();
     }
   });
 }
@@ -320,6 +330,14 @@ void Probes::record() {
 // One point stands for the pause between two attempts.
 RecoveryScore Probes::Target::new_score(Duration limit) const {
   return {1.0 * steady_after / probe.every, relapse_debt_share * limit / probe.every, usual_errors};
+}
+
+std::string Probes::Target::remedy() const {
+  if (!inside || status != 0) return "";
+  return fmt::format(
+      "; it is called from pods in another namespace, so NetworkPolicies must admit "
+      "the namespaces with the label {}",
+      workload_label);
 }
 
 bool Probes::Target::is_steady() const {
@@ -348,13 +366,22 @@ Status Probes::end_baseline(bool tolerant) {
 
 bool Probes::measure_endpoints(const std::stop_token& stop) {
   const Duration began = recorder_.now();
-  asks_endpoints_ = recorder_.wait_for(endpoints_measured_in, 100ms, stop, [&] {
+  const int64_t count = std::ssize(read_endpoints(stop).value_or(std::vector<Endpoint>()));
+  const Duration limit = endpoints_measured_in + count * time_per_endpoint;
+  asks_endpoints_ = recorder_.wait_for(limit, 100ms, stop, [&] {
     const EndpointState state = ask_endpoints(stop);
     return state.unasked == 0 &&
            (state.failing.empty() || recorder_.now() - began >= endpoints_settle_in);
   });
   end_wait(stop);
   const std::lock_guard lock(mutex_);
+  if (const auto failing = endpoints_.state().failing; !asks_endpoints_)
+    recorder_.with([&](Run& run) {
+      run.doubts[property::application_recovers] = fmt::format(
+          "its endpoints were not checked, because not all answered within {} s before the first "
+          "fault{}",
+          limit / 1s, failing.empty() ? "" : "; " + failing.front());
+    });
   endpoints_.end_baseline();
   for (size_t i = 1; i < targets_.size(); ++i)
     if (const size_t passed = endpoints_.passed(i); passed > 0 && asks_endpoints_)
@@ -396,8 +423,9 @@ std::optional<std::vector<Endpoint>> Probes::read_endpoints(const std::stop_toke
     if (!reply.ok()) return std::nullopt;
     for (const auto& [pod, address, port] :
          ready_endpoints(json::parse_or_null(reply.body), target.port_name)) {
-      found.push_back({i, pod, *target.inside, target.usual_errors});
-      found.back().call.url = caller_url(target.probe, address, port ? port : target.port);
+      found.push_back(
+          {i, pod, *target.inside, target.usual_errors, port ? port : target.port, target.shallow});
+      found.back().call.url = caller_url(target.probe, address, found.back().port);
     }
   }
   return found;

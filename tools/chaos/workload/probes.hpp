@@ -30,16 +30,17 @@ class Probes {
   // Call this if there are no callers, or if they cannot reach the Service web. The user's Services
   // are then called through the proxy of the API server.
   void give_up_callers();
-  // Waits until each of the user's probes has succeeded once. bad_request: one keeps failing. It
-  // may also be called before there are callers, and leaves their probes out then.
+  // Waits until each of the user's probes has succeeded once. bad_request: one keeps failing. A
+  // derived one is left out instead, unless it gets a server error. It may also be called before
+  // there are callers, and skips their probes then.
   Status try_all(const std::stop_token& interrupt);
   // Results are recorded from now on.
   void record();
   // bad_request: a probe does not work steadily. With `tolerant`, one that sets errors< may have
   // errors. Can be repeated.
   Status end_baseline(bool tolerant);
-  // Finds out how many endpoints of the probed Services work. Returns false if the callers cannot
-  // ask them all, and leaves the endpoints alone from then on.
+  // Finds out how many endpoints of the probed Services work. If the callers cannot ask them all,
+  // it records a doubt, returns false, and leaves the endpoints alone from then on.
   bool measure_endpoints(const std::stop_token& stop);
 
   // Only later attempts count for the recovery, which may take as long as `limit`.
@@ -66,10 +67,12 @@ class Probes {
     bool runs_here = false;              // its thread has been started
     bool has_succeeded = false;
     std::string error = "its callers have reported nothing";  // the last one
+    int status = 0;                                           // of HTTP, in that error
     Moment succeeded;                                         // when its last good attempt began
     std::map<std::string, RecoveryScore> scores;              // by origin, in the current wait
     double usual_errors = 0;  // the share in the baseline, if the probe has a condition errors<
     std::string depth;
+    bool shallow = false;  // it is derived, and only connects or asks for a health path
     // With `inside`: the path that lists the EndpointSlices of its Service, and the port in them.
     std::string slices, port_name;
     int64_t port = 0;
@@ -77,6 +80,7 @@ class Probes {
 
     RecoveryScore new_score(Duration limit) const;
     bool is_steady() const;
+    std::string remedy() const;  // to be appended to `error`
   };
   struct Caller {
     Moment reached_web;
@@ -89,7 +93,7 @@ class Probes {
   void tell_callers(const std::string& list, const std::stop_token& stop);
   void follow_caller(const std::string& node, const std::stop_token& stop);
   void note(const std::string& node, CallerEvent event);
-  void note_result(Target& target, ProbeResult result);
+  void note_result(Target& target, ProbeResult result, int status);
   void run_local(Target& target, const std::stop_token& stop);
 
   Connections& connections_;

@@ -254,6 +254,7 @@ void RunningWorkload::fill(Run& run) const {
     run.host_paths = own.host_paths;
     run.convergences = own.convergences;
     run.unavailable = own.unavailable;
+    run.doubts = own.doubts;
     run.baseline = own.baseline;
     run.workloads = own.workloads;
     run.deaths = own.deaths;
