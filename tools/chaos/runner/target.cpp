@@ -117,10 +117,16 @@ void add_service_urls(const json::Value& service, const json::Value& pod,
   }
 }
 
-// A rule without a host is reached at the first address of its Ingress.
+const json::Array& addresses_of_ingress(const json::Value& ingress) {
+  return json::list_at(ingress, {"status", "loadBalancer", "ingress"});
+}
+
+// A rule without a host is reached at the first address of its Ingress. Without an address, DNS
+// would lead the probe to another installation, such as the one in production.
 void add_ingress_urls(const json::Value& ingress, const std::set<std::string>& services,
                       std::vector<std::string>& urls) {
-  const auto& addresses = json::list_at(ingress, {"status", "loadBalancer", "ingress"});
+  const auto& addresses = addresses_of_ingress(ingress);
+  if (addresses.empty()) return;
   const auto add = [&](std::string host, const std::string& path, const json::Value& backend) {
     if (!services.contains(json::text_at(backend, {"service", "name"}))) return;
     const bool tls =
@@ -128,7 +134,7 @@ void add_ingress_urls(const json::Value& ingress, const std::set<std::string>& s
           return std::ranges::count(json::texts_at(entry, {"hosts"}), host) > 0;
         });
     if (host.starts_with('*')) host.replace(0, 1, "chaos");
-    if (host.empty() && !addresses.empty()) host = json::text_at(addresses.front(), "ip");
+    if (host.empty()) host = json::text_at(addresses.front(), "ip");
     if (!host.empty()) urls.push_back(fmt::format("{}://{}{}", tls ? "https" : "http", host, path));
   };
   const auto& rules = json::list_at(ingress, {"spec", "rules"});
@@ -190,6 +196,11 @@ Result<TargetObjects> fetch_target(Connections& connections, const std::string& 
                list_items(connections, core_path(objects.namespace_, "services")));
   SHOAL_ASSIGN(objects.ingresses, list_items(connections, "/apis/networking.k8s.io/v1/namespaces/" +
                                                               objects.namespace_ + "/ingresses"));
+  for (const auto& ingress : objects.ingresses)
+    if (addresses_of_ingress(ingress).empty())
+      left_out.push_back("probes through the Ingress " +
+                         json::text_at(ingress, {"metadata", "name"}) +
+                         ": it has no address, so only its Services are probed");
   auto routes = list_items(connections, "/apis/gateway.networking.k8s.io/v1/namespaces/" +
                                             objects.namespace_ + "/httproutes");
   if (routes.ok())

@@ -26,7 +26,9 @@ TargetObjects shop_objects() {
             {port: 53, protocol: UDP}]
 - {metadata: {name: other}, spec: {selector: {app: other}, ports: [{port: 80}]}})"),
           list(R"(
-- spec:
+- spec: {rules: [{host: unserved.test, http: {paths: [{backend: {service: {name: db}}}]}}]}
+- status: {loadBalancer: {ingress: [{ip: 192.0.2.1}]}}
+  spec:
     tls: [{hosts: [db.test]}]
     rules:
     - host: db.test
