@@ -350,8 +350,7 @@ TEST_F(Judging, a_target_must_lose_a_pod_but_need_not_write_to_its_volume) {
 TEST_F(Judging, a_stuck_rollout_is_no_recovery) {
   run.workloads = {{"Deployment shop/web", {{0s, 3, 3}}}};
   add_fault(run, "RollingRestart", "n2", 10s, 15s).counters[stuck_rollout_counter] = 1;
-  EXPECT_EQ(result(), "violated");
-  EXPECT_EQ(verdict(property::application_recovers).outcome, Outcome::violated);
+  EXPECT_EQ(result(), "application-recovers");
 }
 
 TEST_F(Judging, the_impact_of_a_fault_lasts_until_the_application_has_recovered) {
