@@ -38,6 +38,9 @@ spec:
 ---
 {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed, namespace: shop}, spec: {podSelector: {}}}
 ---
+{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web, namespace: shop},
+ spec: {rules: [{host: shop.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}}
+---
 {apiVersion: v1, kind: Namespace, metadata: {name: shop}}
 ---
 apiVersion: apiextensions.k8s.io/v1
@@ -103,6 +106,7 @@ class FreshCluster(unittest.TestCase):
         print(report["reasons"])
         self.assertIn(code, (0, 3))  # the latter under overload
         self.assertEqual({each["id"]: each["outcome"] for each in report["verdicts"]}["application-recovers"], "held")
+        self.assertEqual([each["outcome"] for each in report["verdicts"] if each["id"].startswith("probe-")], ["held", "held"])
         faults = json.loads((self.folder / "out/run.json").read_text())["faults"]
         self.assertEqual([fault["type"] for fault in faults if fault.get("hadEffect")], ["DeletePod", "EvictPod", "DrainNode", "RollingRestart"])
         self.assertTrue(list(xml.etree.ElementTree.parse(self.folder / "out/junit.xml").iter("testcase")))
@@ -116,8 +120,9 @@ class FreshCluster(unittest.TestCase):
             {fault: RollingRestart, pods: app=full, duration: 1s}]}""")
         code, output, _ = self.chaos("test", "-f", "slow.yaml", "day.yaml", "--nodes", "1", "-o", "json")
         [recovery] = [each for each in json.loads(output)["verdicts"] if each["id"] == "application-recovers"]
-        self.assertEqual(code, 1)
-        self.assertEqual([finding["summary"].split(" after ")[0] for finding in recovery["findings"]], ["the rollout of full was stuck"])
+        self.assertIn(code, (1, 3))  # the latter under overload
+        self.assertLessEqual(len(recovery["findings"]), 1)
+        self.assertIn("the rollout of full was stuck", json.dumps(recovery))
 
     def test_mistakes_are_found_before_a_cluster_starts(self):
         (self.folder / "bad.yaml").write_text("steps: [{fault: DeletePod, workload: web, duration: 1s}]")

@@ -20,6 +20,8 @@ constexpr Duration ready_for = 1s, ready_with_operators_for = 5s;
 // A missing image or kind gets this long. It covers two retries of a pull.
 constexpr Duration missing_part_patience = 40s;
 constexpr Duration install_progress_gap = 10s;
+// The requests of the Ingress come from the nodes (tools/machines/local/plan.cpp).
+constexpr const char* local_nodes_range = "10.77.0.0/16";
 
 struct AwaitedKind {
   const char *kind, *path;
@@ -115,10 +117,12 @@ Status Applier::admit_callers() {
     SHOAL_TRY(apply(json::parse_or_null(fmt::format(
         R"({{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy",)"
         R"("metadata":{{"name":"shoal-chaos-{}","namespace":"{}"}},"spec":{{"podSelector":{},)"
-        R"("ingress":[{{"from":[{{"namespaceSelector":{{"matchLabels":{{"{}":"true"}}}}}}]}}]}}}})",
+        R"("ingress":[{{"from":[{{"ipBlock":{{"cidr":"{}"}}}},)"
+        R"({{"namespaceSelector":{{"matchLabels":{{"{}":"true"}}}}}}]}}]}}}})",
         json::text_at(policy, {"metadata", "uid"}),
         json::text_at(policy, {"metadata", "namespace"}),
-        json::print(json::at(policy, {"spec", "podSelector"})), workload_label))));
+        json::print(json::at(policy, {"spec", "podSelector"})), local_nodes_range,
+        workload_label))));
   }
   return {};
 }

@@ -63,8 +63,7 @@ Status exceeds(std::string message) {
   return {Code::forbidden, std::move(message)};
 }
 
-// Whether the fault takes the pod out of service, as opposed to slowing it down. A drain does not
-// count, because the API checks the budgets for each of its evictions.
+// Whether the fault takes the pod out of service, as opposed to slowing it down.
 bool disrupts(const live::FaultSpec& spec, const InventoryPod& pod) {
   if (spec.pod)
     return spec.pod->namespace_ == pod.namespace_ && spec.pod->name == pod.name &&
@@ -78,8 +77,11 @@ Status check_budgets(const std::vector<FaultTarget>& targets, const ClusterInven
   for (const auto& [name, needed, ready] : cluster.budgets) {
     const int64_t spared = std::ranges::count_if(ready, [&](const InventoryPod& pod) {
       return std::ranges::none_of(targets, [&](const auto& target) {
-        const bool evicts = target.spec.type == "EvictPod";
-        return (evicts || !cluster.disposable) && disrupts(target.spec, pod);
+        if (cluster.disposable && target.spec.type != "EvictPod") return false;
+        // The API checks the evictions of a drain, but does not know what other faults take away.
+        if (target.spec.type == "DrainNode")
+          return targets.size() > 1 && target.spec.node == pod.node;
+        return disrupts(target.spec, pod);
       });
     });
     if (spared < std::ssize(ready) && spared < needed)

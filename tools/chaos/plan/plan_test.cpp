@@ -158,6 +158,24 @@ TEST(ChaosPlan, limits_and_budgets_count_what_is_already_down) {
   EXPECT_FALSE(allows("PauseNode", {.nodes = 1}, true));
 }
 
+TEST(ChaosPlan, a_budget_leaves_a_drain_to_the_api_and_a_disposable_cluster_to_the_faults) {
+  ClusterInventory cluster = cluster_of("Leader Voter Voter");
+  cluster.budgets = {{"shop/web", 2, cluster.pods}};
+  const auto allows = [&](const std::string& step) {
+    const auto targets =
+        choose_targets(parse_game_day("steps: [" + step + "]")->steps[0], cluster, 1);
+    return check_damage(targets.value(), cluster, {}, false).ok();
+  };
+  const std::string drain = "{fault: DrainNode, node: n2, duration: 5s}";
+  const std::string kill = "{fault: KillPod, pod: web-3, namespace: shop, duration: 5s}";
+  EXPECT_FALSE(allows("{parallel: [" + drain + ", " + kill + "]}"));
+  cluster.budgets[0].needed = 3;
+  EXPECT_TRUE(allows(drain));
+  EXPECT_FALSE(allows(kill));
+  cluster.disposable = true;
+  EXPECT_TRUE(allows(kill));
+}
+
 TEST(ChaosPlan, presets_take_the_node_of_the_singleton_away_in_their_first_minute) {
   for (const char* name : {"leader", "network", "all"}) {
     ChaosPlan plan{*preset_game_day(name), 1};

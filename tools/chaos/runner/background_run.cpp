@@ -196,6 +196,7 @@ Result<std::unique_ptr<Workload>> Runner::start_workload(const ClusterInventory&
   for (const auto& text : plan_.day.probes) {
     SHOAL_ASSIGN(options.probes.emplace_back(), parse_probe(text));
     options.probes.back().derived = std::ranges::count(request_.target.probes, text) > 0;
+    options.probes.back().redirects = std::ranges::count(request_.target.redirecting, text) > 0;
   }
   auto workload = Workload::start(*connections_, std::move(options), control_.halted());
   if (workload.ok()) return workload;

@@ -15,8 +15,9 @@ struct RunTarget {
   std::string name;  // KIND/NAME
   std::string namespace_;
   std::vector<std::string> probes;
-  std::vector<std::string> left_out;  // its parts that are not tested, each with the reason
-  std::string game_day;               // the faults for its pods, their volumes and their nodes
+  std::vector<std::string> redirecting;  // those of the probes that get a redirect
+  std::vector<std::string> left_out;     // its parts that are not tested, each with the reason
+  std::string game_day;                  // the faults for its pods, their volumes and their nodes
 };
 
 struct RunRequest {

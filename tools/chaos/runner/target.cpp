@@ -26,10 +26,9 @@ constexpr int64_t ports_without_http[] = {22,   25,   53,   443,  1433, 1883, 21
                                           5432, 5672, 6379, 8443, 9042, 9092, 11211, 26379, 27017};
 // The same for the beginning of a port's name or appProtocol.
 constexpr std::string_view protocols_without_http[] = {
-    "amqp",     "cql",     "dns",      "gossip", "grpc", "https", "kafka", "kubernetes.io/h2c",
-    "ldap",     "mariadb", "memcache", "mongo",  "mqtt", "mysql", "nats",  "postgres",
-    "raft",     "redis",   "sentinel", "smtp",   "ssh",  "tcp",   "tls",   "valkey",
-    "zookeeper"};
+    "amqp", "cql",     "dns",      "gossip", "grpc", "https", "kafka",  "kubernetes.io/h2c",
+    "ldap", "mariadb", "memcache", "mongo",  "mqtt", "mysql", "nats",   "postgres",
+    "raft", "redis",   "sentinel", "smtp",   "ssh",  "tls",   "valkey", "zookeeper"};
 
 // A Service may select only some pods of a workload, such as the primary of a database.
 bool selects_workload(const json::Value& service, const TargetWorkload& workload) {
@@ -106,7 +105,7 @@ void add_service_urls(const json::Value& service, const json::Value& pod,
     // A path with a server error stays, and so does one that should answer but does not.
     std::erase_if(paths, [&](const std::string& path) {
       const int status = status_of(name, number, path);
-      return status / 100 == 4 || (status == 0 && speaks != SpeaksHttp::yes);
+      return is_wrong_guess(status) || (status == 0 && speaks != SpeaksHttp::yes);
     });
     // If the root fails, the report says so.
     if (!health.empty() && paths.empty()) paths.insert("/");
@@ -250,8 +249,12 @@ Status resolve_target(const std::string& target, const std::string& namespace_,
   request.target.probes = target_probes(
       objects, [&](const std::string& service, int64_t port, const std::string& path) {
         const auto proxy = fmt::format("services/http:{}:{}/proxy{}", service, port, path);
-        return proxied_status(
+        const int status = proxied_status(
             connections->send_any({.target = core_path(objects.namespace_, proxy), .timeout = 3s}));
+        if (status / 100 == 3)
+          request.target.redirecting.push_back(fmt::format(
+              "http://{}.{}:{}{}{}", service, objects.namespace_, port, path, derived_condition));
+        return status;
       });
   if (request.target.probes.size() > probes_max)
     return {

@@ -61,7 +61,9 @@ TEST(ChaosTarget, only_a_client_error_or_another_protocol_reduces_a_probe_to_tcp
   };
   for (const int status : {200, 302, 500, 503})
     EXPECT_EQ(scheme("{name: api, port: 5000}", status), "http") << status;
-  for (const int status : {0, 404}) EXPECT_EQ(scheme("{name: api, port: 5000}", status), "tcp");
+  for (const int status : {0, 404, 501})
+    EXPECT_EQ(scheme("{name: api, port: 5000}", status), "tcp");
+  EXPECT_EQ(scheme("{name: tcp, port: 80}", 200), "http");
   EXPECT_EQ(scheme("{name: http, port: 5000}", 0), "http");
   for (const char* port : {"{name: redis, port: 7000}", "{name: api, port: 1, appProtocol: grpc}",
                            "{name: db, port: 1, targetPort: 5432}"})

@@ -113,6 +113,15 @@ Finding failed_recovery(const Convergence& wait, const Run& run) {
   return finding;
 }
 
+// Looks at the second half of the last time limit of the fault.
+bool was_disturbed_at_end(const FaultRecord& fault, const Run& run) {
+  const Duration to = fault.ended.value_or(run.elapsed), from = to - fault.duration / 2;
+  return was_overloaded(run, {from, to}) ||
+         std::ranges::any_of(run.faults, [&](const FaultRecord& other) {
+           return &other != &fault && may_be_active(other, from, to);
+         });
+}
+
 }  // namespace
 
 bool has_application(const Run& run) {
@@ -136,11 +145,15 @@ Verdict judge_application_recovery(const Run& run) {
     if (wait.unasked) doubt = "the callers could not ask every endpoint within limits.recovery";
   }
   // The old pods of a stuck rollout keep serving, so no wait shows it.
-  for (const FaultRecord& fault : run.faults)
-    if (fault.counters.contains(stuck_rollout_counter))
+  for (const FaultRecord& fault : run.faults) {
+    if (!fault.counters.contains(stuck_rollout_counter)) continue;
+    if (was_disturbed_at_end(fault, run))
+      doubt = fault.evidence + ", but overload or another fault may have delayed it";
+    else
       add_finding(
           verdict,
           {fault.ended, fault.evidence, {{fault.requested, "fault: " + fault_label(fault)}}});
+  }
   verdict = concluded(verdict, count_of(verdict.checks, "wait"), "the run did not wait for it");
   if (verdict.outcome == Outcome::violated || run.convergences.empty()) return verdict;
   bool has_worked = std::ranges::any_of(run.probes, [](const ProbeRecord& probe) {

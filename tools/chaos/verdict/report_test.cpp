@@ -351,6 +351,8 @@ TEST_F(Judging, a_stuck_rollout_is_no_recovery) {
   run.workloads = {{"Deployment shop/web", {{0s, 3, 3}}}};
   add_fault(run, "RollingRestart", "n2", 10s, 15s).counters[stuck_rollout_counter] = 1;
   EXPECT_EQ(result(), "application-recovers");
+  run.overloads = {{13s, 15s}};
+  EXPECT_EQ(result(), "inconclusive");
 }
 
 TEST_F(Judging, the_impact_of_a_fault_lasts_until_the_application_has_recovered) {

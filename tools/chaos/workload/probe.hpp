@@ -19,8 +19,9 @@ struct Probe {
   std::string text;     // as the user wrote it
   std::string command;  // empty for a URL
   bool tls = false;
-  bool tcp = false;      // it only opens a connection
-  bool derived = false;  // from --target: it may be left out if it never works
+  bool tcp = false;        // it only opens a connection
+  bool derived = false;    // from --target: it may be left out if it never works
+  bool redirects = false;  // it is derived, and its path was seen to answer with a redirect
   std::string host;
   uint16_t port = 0;  // 0 if the URL has none
   std::string path;   // with the query
@@ -37,5 +38,11 @@ struct Probe {
 
 // bad_request: the message quotes the text and says how to correct it.
 Result<Probe> parse_probe(std::string_view text);
+
+// Whether the status only shows that a derived path was a wrong guess. 501 is the answer of a
+// server that has no GET.
+inline bool is_wrong_guess(int status) {
+  return status / 100 == 4 || status == 501;
+}
 
 }  // namespace shoal::chaos

@@ -299,7 +299,8 @@ Status Probes::try_all(const std::stop_token& interrupt) {
         }))
       continue;
     const std::lock_guard lock(mutex_);
-    target.left_out = target.probe.derived && target.status < 500;
+    target.left_out =
+        target.probe.derived && (target.status < 500 || is_wrong_guess(target.status));
     if (target.left_out && !std::ranges::all_of(std::span(targets_).subspan(1), &Target::left_out))
       continue;
     return {Code::bad_request,
@@ -318,8 +319,10 @@ void Probes::record() {
       run.probes.push_back(probe_record(targets_[i].probe));
       run.probes.back().built_in = i == 0;
       run.probes.back().depth = targets_[i].depth;
-      // A client error only shows that the path was a wrong guess.
-      auto& reasons = targets_[i].status / 100 == 4 ? run.unavailable : run.doubts;
+      // A redirect may lead out of the cluster, for example to a login page.
+      auto& reasons = is_wrong_guess(targets_[i].status) || targets_[i].probe.redirects
+                          ? run.unavailable
+                          : run.doubts;
       if (targets_[i].left_out)
         reasons[fmt::format("probe-{}", i)] =
             "it failed before any fault: " + targets_[i].error + targets_[i].remedy();
