@@ -18,7 +18,7 @@ struct Backup {
   std::string node;
   bool tried = true;  // a trial restore has succeeded; otherwise the name ends in .untried
   uint64_t bytes = 0;
-  // Of the state when the backup began. Unlike a clock, it never goes back. 0: the name lacks it.
+  // The revision at which the backup began; 0 if the name lacks it. It never goes back.
   uint64_t revision = 0;
 
   // A greater rank means a newer state.
