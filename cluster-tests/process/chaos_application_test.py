@@ -136,7 +136,7 @@ class ChaosApplication(unittest.TestCase):
         self.deploy("shop", 2, SERVE)
         self.api.call("POST", "/api/v1/namespaces/default/services", {"metadata": {"name": "shop"}, "spec": {
             "selector": {"app": "shop"},
-            "ports": [{"name": "http", "port": 80, "targetPort": 8080}, {"name": "tcp-raw", "port": 99, "targetPort": 8080}]}})
+            "ports": [{"name": "http", "port": 80, "targetPort": 8080}, {"name": "redis", "port": 99, "targetPort": 8080}]}})
         ingresses = "/apis/networking.k8s.io/v1/namespaces/default/ingresses"
         backend = {"service": {"name": "shop", "port": {"number": 80}}}
         self.api.call("POST", ingresses, {"metadata": {"name": "shop"}, "spec": {"tls": [{"hosts": ["shop.test"]}], "rules": [
