@@ -22,6 +22,9 @@ from shoal_ceph.system import (BLOCK_BYTES, LIBC, Failure, await_daemon, enter, 
 
 SOCKET = "/proc/self/cwd/socket"  # the real path may be too long for a socket
 SNAPSHOT_LOCK = "snapshot.lock"  # see snapshots.py
+# Every node must be able to check a volume, but newer systems enable features by default that e2fsck 1.46 refuses.
+EXT4_FEATURES = ("none,64bit,dir_index,dir_nlink,ext_attr,extent,extra_isize,filetype,flex_bg,has_journal,huge_file,large_file,"
+                 "metadata_csum,resize_inode,sparse_super")
 # From the kernel's headers.
 LOOP_CTL_GET_FREE, LOOP_CONFIGURE, LO_FLAGS_AUTOCLEAR, LO_FLAGS_DIRECT_IO = 0x4C82, 0x4C0A, 4, 16
 FIFREEZE, FITHAW = 0xC0045877, 0xC0045878
@@ -132,13 +135,19 @@ def is_too_small(device, request):
     return file_system_bytes(device) < request.bytes - (4 << 20)  # ext4 drops a last group that has no room for data
 
 
+def make_file_system(device, size):
+    """The device must be full of zeros. Before version 1.47, mkfs.ext4 can rely on that only for the journal."""
+    version = tuple(map(int, re.search(r"(\d+)\.(\d+)", run("mkfs.ext4", "-V")).groups()))
+    zeroed = "assume_storage_prezeroed=1" if version >= (1, 47) else "lazy_journal_init=1"
+    run("mkfs.ext4", "-q", "-b", BLOCK_BYTES, "-m", 0, "-T", "default", "-O", EXT4_FEATURES, "-e", "remount-ro",
+        "-E", f"nodiscard,{zeroed}", device, size // BLOCK_BYTES)
+
+
 def prepare_file_system(device, request):
     if not file_system_bytes(device):
         if not request.is_new:
             raise Failure("the volume has lost its file system; use `shoal volume restore --to`")
-        # The image is full of zeros.
-        run("mkfs.ext4", "-q", "-b", BLOCK_BYTES, "-m", 0, "-T", "default", "-e", "remount-ro",
-            "-E", "nodiscard,assume_storage_prezeroed=1", device, request.bytes // BLOCK_BYTES)
+        make_file_system(device, request.bytes)
         return
     grow_now = is_too_small(device, request) and not grows_while_mounted()
     try:
