@@ -388,7 +388,8 @@ class Images(ContainerTest):
             cluster.output(self.pod_of("once", "once"))
             left = until("the image removed", lambda: cluster.on_node("ctr -n k8s.io images ls -q"),
                          lambda names: "/once" not in names and "/huge" not in names)
-        self.assertLessEqual({BUSYBOX, "local.test/pause:1"}, set(left.split()))
+        self.assertIn(BUSYBOX, left.split())
+        self.assertIn("/pause:3.", left)
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <termios.h>
 #include <unistd.h>
@@ -16,6 +17,7 @@
 #include "node/base/spawn/spawn.hpp"
 #include "node/runtime/cri/pod_files.hpp"
 #include "node/runtime/shim/host/files.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
@@ -35,7 +37,15 @@ std::string snapshotter_flag(const CtrCall& call) {
   return "--snapshotter=" + call.snapshotter;
 }
 
-// CtrProcess runs one ctr command. The destructor kills the process if it is still running.
+node::Spawn ctr_command(const CtrCall& call, const std::vector<std::string>& words) {
+  // ctr gets its own timeout, so that it also ends if shoald dies.
+  const std::string limit = "--timeout=" + std::to_string(call.timeout / 1s + 1) + "s";
+  std::vector<std::string> all = {"ctr", "--address=" + call.socket, "--namespace=k8s.io", limit};
+  all.insert(all.end(), words.begin(), words.end());
+  return {.command = all, .environment = call.environment};
+}
+
+// CtrProcess runs one command of ctr or containerd. The destructor kills it if it is still running.
 class CtrProcess {
  public:
   explicit CtrProcess(const CtrCall& call)
@@ -46,18 +56,13 @@ class CtrProcess {
     TEMP_FAILURE_RETRY(waitpid(pid_, nullptr, 0));
   }
 
-  Status start(const std::vector<std::string>& words, CtrFiles files) {
+  Status start(node::Spawn spawn, CtrFiles files) {
     if (!errors_) return ctr_error("cannot run ctr");
-    // ctr gets its own timeout, so that it also ends if shoald dies.
-    const std::string limit = "--timeout=" + std::to_string(call_.timeout / 1s + 1) + "s";
-    std::vector<std::string> all = {"ctr", "--address=" + call_.socket, "--namespace=k8s.io",
-                                    limit};
-    all.insert(all.end(), words.begin(), words.end());
-    const auto pid = node::spawn_program({.command = all,
-                                          .files = {files.input, files.output, errors_.get()},
-                                          .environment = call_.environment});
+    spawn.files = {files.input, files.output, errors_.get()};
+    const auto pid = node::spawn_program(spawn);
     if (!pid.ok())
-      return {Code::internal, "cannot run ctr, a program of containerd: " + pid.status().message()};
+      return {Code::internal, "cannot run " + spawn.command.front() +
+                                  ", a program of containerd: " + pid.status().message()};
     pid_ = *pid;
     return {};
   }
@@ -131,7 +136,8 @@ Result<Terminal> terminal_with(std::string password) {
     return Status(Code::invalid, "the password of the registry is longer than 4,000 bytes");
   // A line break would end the password. Some registries take a JSON document as the password, and
   // JSON treats line breaks like spaces.
-  std::ranges::replace_if(password, [](char c) { return c == '\n' || c == '\r'; }, ' ');
+  std::ranges::replace_if(
+      password, [](char c) { return c == '\n' || c == '\r'; }, ' ');
   password += '\n';
   Terminal terminal;
   terminal.keyboard.reset(posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC));
@@ -148,15 +154,48 @@ Result<Terminal> terminal_with(std::string password) {
   return terminal;
 }
 
+Result<std::string> output_of(const CtrCall& call, const node::Spawn& spawn) {
+  const Fd output(memfd_create("ctr", MFD_CLOEXEC));
+  if (!output) return ctr_error("cannot run ctr");
+  CtrProcess process(call);
+  SHOAL_TRY(process.start(spawn, {.output = output.get()}));
+  SHOAL_TRY(process.finish());
+  const auto size = size_t(lseek(output.get(), 0, SEEK_END));
+  if (size > ctr_output_bytes_max) return Status(Code::too_large, "ctr has printed too much");
+  std::string text(size, '\0');
+  if (pread(output.get(), text.data(), size, 0) != ssize_t(size))
+    return ctr_error("cannot read the output of ctr");
+  return text;
+}
+
+// Reads a file of /proc in which each word ends with a zero byte.
+std::optional<std::vector<std::string>> words_in(const std::string& path) {
+  const std::string text = shim::read_file(path);
+  if (text.empty()) return std::nullopt;
+  const auto words = split_at(std::string_view(text).substr(0, text.size() - 1), '\0');
+  return std::vector<std::string>(words.begin(), words.end());
+}
+
+// By default, ctr 2 leaves pulls and imports to containerd's transfer service, which has its own
+// settings for registries and snapshotters. ctr 1.6 lacks the flag that prevents this.
+Result<std::vector<std::string>> local_transfer(const CtrCall& call, const std::string& verb) {
+  SHOAL_ASSIGN(const std::string help, ctr_output(call, {"images", verb, "--help"}));
+  std::vector<std::string> words = {"images", verb, snapshotter_flag(call)};
+  if (help.find("--local ") != help.npos) words.push_back("--local");
+  return words;
+}
+
 }  // namespace
 
 Status ctr_import(const CtrCall& call, const oci::Loadable& image) {
+  SHOAL_ASSIGN(auto words, local_transfer(call, "import"));
+  words.push_back("-");
   int ends[2];
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
     return ctr_error("cannot run ctr");
   Fd own(ends[0]), other(ends[1]);
   CtrProcess ctr(call);
-  SHOAL_TRY(ctr.start({"images", "import", snapshotter_flag(call), "-"}, {.input = other.get()}));
+  SHOAL_TRY(ctr.start(ctr_command(call, words), {.input = other.get()}));
   other.reset();
   for (const oci::TarFile& file : image) {
     SHOAL_TRY(ctr.send(own.get(), oci::tar_header(file)));
@@ -166,6 +205,11 @@ Status ctr_import(const CtrCall& call, const oci::Loadable& image) {
   SHOAL_TRY(ctr.send(own.get(), oci::tar_end()));
   own.reset();
   return ctr.finish();
+}
+
+Status import_program(const std::string& program, const std::string& name, const CtrCall& call) {
+  SHOAL_ASSIGN(std::string content, read_whole_file(program));
+  return ctr_import(call, oci::pause_image(name, std::move(content)));
 }
 
 Status ctr_pull(const CtrCall& call, const CtrPull& pull) {
@@ -178,11 +222,8 @@ Status ctr_pull(const CtrCall& call, const CtrPull& pull) {
       SHOAL_TRY(write_driver_file(hosts + "/_default", "ca.crt", files.ca, 0600));
     SHOAL_TRY(write_driver_file(hosts + "/_default", "hosts.toml", files.hosts, 0600));
   }
-  std::vector<std::string> words = {"images", "pull", snapshotter_flag(call),
-                                    "--hosts-dir=" + hosts, name};
-  // By default, ctr 2 leaves the pull to containerd's transfer service. ctr 1.6 lacks the flag.
-  SHOAL_ASSIGN(const std::string help, ctr_output(call, {"images", "pull", "--help"}));
-  if (help.find("--local ") != help.npos) words.insert(words.end() - 1, "--local");
+  SHOAL_ASSIGN(auto words, local_transfer(call, "pull"));
+  words.insert(words.end(), {"--hosts-dir=" + hosts, name});
   if (login.username.empty()) return run_ctr(call, words);
   SHOAL_ASSIGN(const Terminal terminal, terminal_with(login.password));
   words.insert(words.end() - 1, "--user=" + login.username);
@@ -206,20 +247,49 @@ Status find_snapshot(const CtrCall& call, const std::string& chain_id) {
 
 Status run_ctr(const CtrCall& call, const std::vector<std::string>& words, CtrFiles files) {
   CtrProcess ctr(call);
-  SHOAL_TRY(ctr.start(words, files));
+  SHOAL_TRY(ctr.start(ctr_command(call, words), files));
   return ctr.finish();
 }
 
 Result<std::string> ctr_output(const CtrCall& call, const std::vector<std::string>& words) {
-  const Fd output(memfd_create("ctr", MFD_CLOEXEC));
-  if (!output) return ctr_error("cannot run ctr");
-  SHOAL_TRY(run_ctr(call, words, {.output = output.get()}));
-  const auto size = size_t(lseek(output.get(), 0, SEEK_END));
-  if (size > ctr_output_bytes_max) return Status(Code::too_large, "ctr has printed too much");
-  std::string text(size, '\0');
-  if (pread(output.get(), text.data(), size, 0) != ssize_t(size))
-    return ctr_error("cannot read the output of ctr");
-  return text;
+  return output_of(call, ctr_command(call, words));
+}
+
+pid_t process_behind(const std::string& path) {
+  sockaddr_un address{.sun_family = AF_UNIX};
+  path.copy(address.sun_path, sizeof address.sun_path - 1);
+  const Fd link(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  ucred peer{};
+  socklen_t size = sizeof peer;
+  if (connect(link.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||
+      getsockopt(link.get(), SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0)
+    return 0;
+  return peer.pid > 1 && peer.uid == geteuid() ? peer.pid : 0;
+}
+
+std::optional<std::vector<std::string>> environment_behind(const std::string& socket) {
+  return words_in("/proc/" + std::to_string(process_behind(socket)) + "/environ");
+}
+
+Result<ContainerdSettings> read_settings(const std::string& socket) {
+  const std::string process = "/proc/" + std::to_string(process_behind(socket));
+  node::Spawn dump{.command = {"containerd"}};
+  // The running program may be older than the installed one, and may have the flag --config.
+  if (const auto words = words_in(process + "/cmdline");
+      words && shim::read_file(process + "/comm") == "containerd\n")
+    dump = {.command = *words, .path = process + "/exe", .folder = process + "/cwd"};
+  dump.command.insert(dump.command.end(), {"config", "dump"});
+  const CtrCall call{socket, "", 30s, [] { return false; }};
+  auto text = output_of(call, dump);
+  // containerd 1 runs without a file, but refuses to dump its settings then.
+  if (text.status().message().ends_with("no such file or directory")) {
+    dump.command.back() = "default";
+    text = output_of(call, dump);
+  }
+  if (text.ok()) return parse_config_dump(*text);
+  if (text.status().code() == Code::timeout)
+    return Status(Code::timeout, "`containerd config dump` has not ended within 30 seconds");
+  return Status(Code::invalid, "`containerd config dump` fails: " + text.status().message());
 }
 
 }  // namespace shoal::runtime::cri

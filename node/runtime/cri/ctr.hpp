@@ -4,6 +4,7 @@
 // All functions block. Errors contain ctr's message.
 
 #include "node/base/spawn/spawn.hpp"
+#include "node/runtime/cri/messages/settings.hpp"
 #include "node/runtime/image_source.hpp"
 #include "node/runtime/spec.hpp"
 
@@ -18,6 +19,8 @@ struct CtrCall {
 };
 
 Status ctr_import(const CtrCall& call, const oci::Loadable& image);
+// Imports an image that contains only this program, which must be linked statically.
+Status import_program(const std::string& program, const std::string& name, const CtrCall& call);
 
 struct CtrPull {
   std::string name;  // with the registry
@@ -38,5 +41,14 @@ struct CtrFiles {
 };
 Status run_ctr(const CtrCall& call, const std::vector<std::string>& words, CtrFiles files = {});
 Result<std::string> ctr_output(const CtrCall& call, const std::vector<std::string>& words);
+
+// Returns the process that listens on the socket, without blocking. Returns 0 if it is unknown, or
+// belongs to another user.
+pid_t process_behind(const std::string& socket);
+std::optional<std::vector<std::string>> environment_behind(const std::string& socket);
+
+// Returns the settings of the containerd that listens on the socket, or else of the installed one.
+// The error is `invalid` if containerd rejects its files.
+Result<ContainerdSettings> read_settings(const std::string& socket);
 
 }  // namespace shoal::runtime::cri

@@ -7,7 +7,6 @@
 #include "actors/runtime/tasks/waits.hpp"
 #include "node/runtime/cri/messages/image_names.hpp"
 #include "node/runtime/shim/host/files.hpp"
-#include "schema/base/files.hpp"
 
 namespace shoal::runtime::cri {
 namespace {
@@ -24,11 +23,6 @@ Result<ImageDisk> measure_space(const std::string& folder) {
 // With this code, the agent reports ErrImagePull and backs off.
 Status as_failed_pull(const std::string& prefix, const Status& failure) {
   return {Code::invalid, prefix + failure.message()};
-}
-
-Status import_program(const std::string& program, const std::string& name, const CtrCall& call) {
-  SHOAL_ASSIGN(std::string content, read_whole_file(program));
-  return ctr_import(call, oci::pause_image(name, std::move(content)));
 }
 
 Status import_pushed(const PushedImage& image, const CtrCall& call) {
@@ -60,11 +54,27 @@ Task<Result<Image>> Images::find_for(ImageRequest request) {
   co_return stored.image;
 }
 
+Task<Result<ContainerdSettings>> Images::settings() {
+  SHOAL_CO_TRY(co_await client_.refresh_version());
+  if (!client_.is_containerd()) co_return ContainerdSettings();
+  const pid_t process = process_behind(options_.socket);
+  if (settings_process_ == process) co_return settings_;
+  auto reading = in_pool(client_.loop(), *options_.pool, {"containerd-settings"},
+                         std::bind_front(read_settings, options_.socket));
+  const auto fresh = co_await reading;
+  // A mistake in a file that containerd has not loaded yet must not keep pods from starting.
+  if (fresh.status().code() == Code::invalid) co_return settings_;
+  SHOAL_CO_TRY(fresh.status());
+  settings_ = *fresh;
+  settings_process_ = process;
+  co_return settings_;
+}
+
 Task<Status> Images::run_job(std::string kind, CtrJob job) {
-  SHOAL_CO_ASSIGN(const auto status, co_await client_.status(true));
+  SHOAL_CO_ASSIGN(const auto configured, co_await settings());
   const auto ended = std::make_shared<std::atomic<bool>>(false);
   const AtEnd cancel{[ended] { *ended = true; }};
-  const CtrCall call{options_.socket, read_snapshotter(status), options_.pull_timeout,
+  const CtrCall call{options_.socket, configured.snapshotter, options_.pull_timeout,
                      [ended] { return ended->load(); }};
   auto running = in_pool(client_.loop(), *options_.pool, {kind}, std::bind_front(job, call));
   co_return co_await running;
@@ -117,8 +127,8 @@ Task<Result<StoredImage>> Images::import_pause(std::string name) {
 }
 
 Task<Status> Images::provide_sandbox_image() {
-  SHOAL_CO_ASSIGN(const auto status, co_await client_.status(true));
-  const std::string name = read_sandbox_image(status);
+  SHOAL_CO_ASSIGN(const auto configured, co_await settings());
+  const std::string name = configured.sandbox_image;
   if (name.empty()) co_return Status();
   const auto found = co_await find(name);
   if (found.status().code() != Code::not_found) co_return found.status();
@@ -229,8 +239,8 @@ Task<Result<ImageDisk>> Images::measure() {
   SHOAL_CO_ASSIGN(const auto used, co_await pods_.used_images(Uid()));
   disk.in_use.insert(used.begin(), used.end());
   // containerd 1.6 does not pin the image of its sandboxes.
-  SHOAL_CO_ASSIGN(const auto status, co_await client_.status(true));
-  const auto pause = co_await find(read_sandbox_image(status));
+  SHOAL_CO_ASSIGN(const auto configured, co_await settings());
+  const auto pause = co_await find(configured.sandbox_image);
   if (pause.ok()) disk.in_use.insert(pause->id);
   disk.in_use.insert(pulls_.unverified().begin(), pulls_.unverified().end());
   co_return std::move(disk);

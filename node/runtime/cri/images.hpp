@@ -49,6 +49,7 @@ class Images {
   Task<Result<std::vector<StoredImage>>> stored() { return listing_.all(); }
   std::set<std::string> unfinished_pulls() const { return access_.records().unfinished_names(); }
   Task<Result<oci::Name>> full_name(std::string image);
+  Task<Result<ContainerdSettings>> settings();  // empty for other runtimes
   // Runs the job in the pool.
   Task<Status> run_job(std::string kind, CtrJob job);
   // Like run_job(), and returns the image that the job has created.
@@ -72,6 +73,9 @@ class Images {
   std::map<std::string, MonoTime> last_used_;
   std::set<std::string> loading_;  // ids of pushed images
   std::string default_registry_;
+  // The settings are read once for each process of containerd, which loads them when it starts.
+  ContainerdSettings settings_;
+  std::optional<pid_t> settings_process_;
 };
 
 }  // namespace shoal::runtime::cri

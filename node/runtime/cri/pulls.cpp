@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 #include <signal.h>
-#include <sys/socket.h>
-#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -38,22 +36,6 @@ fs::path sockets_beside(const std::string& socket) {
 void remove_folders(std::initializer_list<fs::path> folders) {
   std::error_code ignored;
   for (const auto& each : folders) fs::remove_all(each, ignored);
-}
-
-// Returns the environment of the process that listens on the socket, if it can be read.
-std::optional<std::vector<std::string>> environment_behind(const std::string& path) {
-  sockaddr_un address{.sun_family = AF_UNIX};
-  path.copy(address.sun_path, sizeof address.sun_path - 1);
-  const Fd link(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  ucred peer{};
-  socklen_t size = sizeof peer;
-  if (connect(link.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||
-      getsockopt(link.get(), SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0 || peer.pid <= 1)
-    return std::nullopt;
-  const std::string text = shim::read_file(fmt::format("/proc/{}/environ", peer.pid));
-  if (text.empty()) return std::nullopt;
-  const auto variables = split_at(std::string_view(text).substr(0, text.size() - 1), '\0');
-  return std::vector<std::string>(variables.begin(), variables.end());
 }
 
 class TemporaryContainerd {
@@ -204,16 +186,16 @@ Task<Result<Image>> Pulls::download_by_ctr(CtrPull pull) {
 
 Task<Result<IsolatedPull>> Pulls::plan_isolated(Attempt attempt) {
   SHOAL_CO_ASSIGN(const oci::Name name, co_await images_.full_name(attempt.request.image));
-  SHOAL_CO_ASSIGN(const auto status, co_await client_.status(true));
+  SHOAL_CO_ASSIGN(const auto settings, co_await images_.settings());
   SHOAL_CO_ASSIGN(const std::string folder, co_await isolated_folder());
   IsolatedPull plan{{name.text(), attempt.login, {}, options_.registries_dir}, folder};
   if (attempt.files) {
     plan.pull.files = *attempt.files;
   } else {
     plan.replaces_cri = true;
-    if (attempt.login == RegistryLogin()) plan.pull.login = read_login(status, name.registry);
-    plan.pull.files.hosts = read_hosts_file(status, name.registry);
-    plan.pull.hosts_dir = read_hosts_folder(status);
+    if (attempt.login == RegistryLogin()) plan.pull.login = settings.login(name.registry);
+    plan.pull.files.hosts = settings.hosts_file(name.registry);
+    plan.pull.hosts_dir = settings.hosts_dir;
   }
   co_return std::move(plan);
 }

@@ -8,6 +8,7 @@ MATCH = re.compile(r'(?:\.|->)(?:message(?:\(\))?|what\(\))\s*(?:\.(?:r?find|sta
 # The files that may match, by reason.
 ALLOWED = {
     "the text is that of containerd or of the C library": [
+        "node/runtime/cri/ctr.cpp",
         "node/runtime/cri/images.cpp",
         "node/runtime/cri/messages/responses.cpp",
     ],

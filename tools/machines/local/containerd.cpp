@@ -39,7 +39,6 @@ disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.snapshotter.
 [debug]
 level = "warn"
 [plugins."io.containerd.grpc.v1.cri"]
-sandbox_image = "local.test/pause:1"
 restrict_oom_score_adj = true
 enable_unprivileged_ports = true
 [plugins."io.containerd.grpc.v1.cri".cni]

@@ -193,22 +193,6 @@ TEST(CriImages, that_were_pushed_keep_their_id_on_the_node) {
   EXPECT_EQ(read_image(found)->image.digest, "sha256:12");
 }
 
-TEST(CriPulls, get_the_registry_settings_of_containerd) {
-  const v1::StatusResponse status{.info = {{"config", R"({"registry": {
-      "mirrors": {"*": {"endpoint": ["https://m.test/v2"]}},
-      "configs": {"m.test": {"tls": {"caFile": "/ca"}}, "r.test": {
-          "tls": {"insecure_skip_verify": true}, "auth": {"auth": "YTpiOmM="}}}}})"}}};
-  EXPECT_EQ(read_hosts_file(status, "r.test"),
-            "skip_verify = true\n[host]\n[host.\"https://m.test/v2\"]\nca = '/ca'\n");
-  EXPECT_TRUE(
-      read_hosts_file(status, "localhost:5000").ends_with("[host.\"http://localhost:5000\"]\n"));
-  EXPECT_EQ(read_hosts_file({.info = {{"config", "{}"}}}, "localhost:5000"), "");
-  EXPECT_EQ(read_login(status, "r.test"), (RegistryLogin{"a", "b:c"}));
-  EXPECT_EQ(read_login(status, "r.test:1"), RegistryLogin());
-  EXPECT_EQ(read_hosts_folder(status), "");
-  EXPECT_EQ(read_hosts_folder({.info = {{"config", "{}"}}}), "/etc/containerd/certs.d");
-}
-
 TEST(CriPulls, tell_their_failures_apart) {
   const auto failure = [](const std::string& text) {
     return Status(Code::internal, R"(failed to pull and unpack image "r.test/a:1": )" + text);

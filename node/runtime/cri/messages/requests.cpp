@@ -299,7 +299,8 @@ std::string cni_config(const std::string& pod_cidr, const std::string& address_f
     if (mtu != 0) plugin->set("mtu", int64_t{mtu});
     return *plugin == before ? present : json::print(*network) + "\n";
   }
-  return R"({"cniVersion": "1.0.0", "name": "shoal", "plugins": [
+  // The CNI plugins 0.9 know no later version of the format.
+  return R"({"cniVersion": "0.4.0", "name": "shoal", "plugins": [
   {"type": "ptp", )" +
          (mtu != 0 ? "\"mtu\": " + std::to_string(mtu) + ", " : "") +
          R"("ipam": {"type": "host-local", "routes": [{"dst": "0.0.0.0/0"}],

@@ -4,7 +4,6 @@
 
 #include "node/runtime/cri/messages/image_names.hpp"
 #include "node/runtime/cri/messages/requests.hpp"
-#include "schema/base/base64.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
 #include "schema/codec/oci/digest.hpp"
@@ -58,18 +57,6 @@ StoredImage stored_image(const v1::ImageDetails& details) {
   image.user = details.userName.empty() ? std::to_string(details.uid.value)
                                         : details.userName.substr(0, image_user_bytes_max + 1);
   return stored;
-}
-
-// Translates the TLS settings of a host in registry.configs into lines of hosts.toml.
-std::string tls_lines(const json::Value& config, std::string_view host) {
-  const auto& tls = json::at(json::at(json::at(config, "configs"), host), "tls");
-  const auto file = [&](auto key) { return std::string(json::at(tls, key).text_or_empty()); };
-  std::string text;
-  if (json::at(tls, "insecure_skip_verify") == json::Value(true)) text += "skip_verify = true\n";
-  if (!file("caFile").empty()) text += "ca = '" + file("caFile") + "'\n";
-  if (!file("certFile").empty())
-    text += "client = [['" + file("certFile") + "', '" + file("keyFile") + "']]\n";
-  return text;
 }
 
 }  // namespace
@@ -204,55 +191,6 @@ bool lacks_disk_space(const Status& failure) {
 
 std::string read_image_folder(const v1::ImageDisks& disks) {
   return disks.fileSystems.empty() ? "" : disks.fileSystems.front().fileSystem.folder;
-}
-
-std::string read_sandbox_image(const v1::StatusResponse& verbose_status) {
-  return std::string(verbose_value(verbose_status.info, "config", "sandboxImage").text_or_empty());
-}
-
-std::string read_snapshotter(const v1::StatusResponse& verbose_status) {
-  const json::Value config = verbose_value(verbose_status.info, "config", "containerd");
-  const json::Value* name = config.find("snapshotter");
-  return std::string(name ? name->text_or_empty() : "");
-}
-
-std::string read_hosts_folder(const v1::StatusResponse& verbose_status) {
-  const json::Value config = verbose_value(verbose_status.info, "config", "registry");
-  if (config.is_null()) return "/etc/containerd/certs.d";
-  const std::string_view folders = json::at(config, "configPath").text_or_empty();
-  return std::string(folders.substr(0, folders.find(':')));
-}
-
-std::string read_hosts_file(const v1::StatusResponse& verbose_status, const std::string& registry) {
-  const json::Value config = verbose_value(verbose_status.info, "config", "registry");
-  const json::Value& mirrors = json::at(config, "mirrors");
-  const json::Value& entry = json::at(mirrors, mirrors.find(registry) ? registry : "*");
-  std::string hosts;
-  for (const json::Value& endpoint : json::list_at(entry, "endpoint")) {
-    const std::string url(endpoint.text_or_empty());
-    const std::string rest = url.substr(url.find("//") == url.npos ? 0 : url.find("//") + 2);
-    hosts += "[host.\"" + url + "\"]\n" + tls_lines(config, rest.substr(0, rest.find('/')));
-  }
-  const std::string own = tls_lines(config, registry);
-  // CRI reaches a registry on this machine without TLS, unless it has a folder of hosts files. The
-  // fallback of ctr from TLS to plain HTTP does not work in Debian's version 1.7.
-  const std::string_view name = std::string_view(registry).substr(0, registry.find(':'));
-  if ((name == "localhost" || name == "127.0.0.1") && own.empty() &&
-      read_hosts_folder(verbose_status).empty())
-    hosts += "[host.\"http://" + registry + "\"]\n";
-  return own.empty() ? hosts : own + "[host]\n" + hosts;  // containerd 1.6 needs the table
-}
-
-RegistryLogin read_login(const v1::StatusResponse& verbose_status, const std::string& registry) {
-  const json::Value config = verbose_value(verbose_status.info, "config", "registry");
-  const auto& entry = json::at(json::at(config, "configs"), registry);
-  const auto field = [&](auto key) {
-    return std::string(json::at(json::at(entry, "auth"), key).text_or_empty());
-  };
-  const auto pair = decode_base64(field("auth"));
-  const size_t colon = pair.ok() ? pair->find(':') : std::string::npos;
-  if (colon == std::string::npos) return {field("username"), field("password")};
-  return {pair->substr(0, colon), pair->substr(colon + 1)};
 }
 
 std::optional<CgroupDriver> read_cgroup_driver(const v1::StatusResponse& verbose_status,

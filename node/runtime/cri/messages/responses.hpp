@@ -59,15 +59,6 @@ std::string read_pulled_name(std::string_view error);
 bool has_not_resolved(const Status& failure);
 bool lacks_disk_space(const Status& failure);
 std::string read_image_folder(const v1::ImageDisks& disks);
-// Returns an empty string if the runtime does not report the image.
-std::string read_sandbox_image(const v1::StatusResponse& verbose_status);
-std::string read_snapshotter(const v1::StatusResponse& verbose_status);  // likewise
-// These return the settings of registries in containerd's own configuration: its first folder for
-// hosts.toml files, the mirrors and TLS settings of a registry as such a file, and its login.
-// Empty if there are none. containerd 2 reports none of them, and gets its default folder.
-std::string read_hosts_folder(const v1::StatusResponse& verbose_status);
-std::string read_hosts_file(const v1::StatusResponse& verbose_status, const std::string& registry);
-RegistryLogin read_login(const v1::StatusResponse& verbose_status, const std::string& registry);
 
 // Returns the driver that containerd uses for a handler (empty: the default one). Returns nothing
 // for other runtimes, and for handlers that do not use the shim of runc.
