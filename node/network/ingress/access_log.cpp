@@ -17,6 +17,7 @@ constexpr std::string_view routine_messages[] = {" stopped (cumulated conns",
                                                  "[NOTICE]",
                                                  "no SSL certificate specified",
                                                  "FD limit",
+                                                 "] ingress/",  // a failed handshake in 2.4
                                                  " changed its ",
                                                  "has no server available"};
 

@@ -21,8 +21,11 @@ constexpr Refusal too_many_rules{503, "This route or its host has too many rules
 constexpr std::string_view shared_route_line =
     "  http-request set-var(txn.route) var(txn.target),word(2,|)\n";
 
+// HAProxy 2.4 lacks set-var-fmt. In hexadecimal, no character can end the argument of the fetch.
 std::string set_text(std::string_view variable, std::string_view text) {
-  return fmt::format("  http-request set-var-fmt(txn.{}) {}\n", variable, word(in_format(text)));
+  const bool is_safe = text.empty() || is_plain(text, "/:._-");
+  return fmt::format("  http-request set-var(txn.{}) {}\n", variable,
+                     is_safe ? fmt::format("str({})", text) : "bin(" + to_hex(text) + "),concat()");
 }
 
 std::string refusal_line(int status, std::string_view reason) {
@@ -60,10 +63,12 @@ std::string path_lines(const routing::UrlChange& change, const routing::Match& m
   if (change.only_prefix && path.ends_with('/')) path.pop_back();
   if (!path.starts_with('/') && !(change.only_prefix && path.empty())) path.insert(0, "/");
   if (!change.only_prefix) return set_text("new_path", path);
-  return fmt::format(
-      "  http-request set-var-fmt(txn.new_path) {}\n"
-      "  http-request set-var(txn.new_path) str(/) if {{ var(txn.new_path) -m len 0 }}\n",
-      word(fmt::format("{}%[path,lua.without_prefix({})]", in_format(path), match.path.size())));
+  return set_text("new_path", path) +
+         fmt::format(
+             "  http-request set-var(txn.rest) path,lua.without_prefix({})\n"
+             "  http-request set-var(txn.new_path) var(txn.new_path),concat(,txn.rest)\n"
+             "  http-request set-var(txn.new_path) str(/) if {{ var(txn.new_path) -m len 0 }}\n",
+             match.path.size());
 }
 
 std::string redirect_lines(const routing::UrlChange& change, const routing::Match& match) {

@@ -30,6 +30,9 @@ constexpr std::string_view global_section = R"(global
   ssl-default-bind-options ssl-min-ver TLSv1.2
   ssl-default-server-ciphers DEFAULT:!kDHE:!aDSS
   ssl-load-extra-files none
+.if version_atleast(3.2)
+  tune.lua.bool-sample-conversion normal
+.endif
   lua-load-per-thread requests.lua
   lua-load-per-thread access.lua
 )";
@@ -65,7 +68,9 @@ constexpr std::string_view logging_lines =
     "  log global\n"
     "  option dontlognull\n"
     "  option http-ignore-probes\n"
+    ".if version_atleast(2.4.14)\n"
     "  option idle-close-on-response\n"
+    ".endif\n"
     "  log-format '{\"time\":\"%[date,utime(%Y-%m-%dT%H:%M:%SZ)]\","
     "\"status\":%ST,\"duration_ms\":%Ta,\"route\":\"%[var(txn.route)]\",\"client\":\"%ci\","
     "\"method\":\"%[var(txn.method),bytes(0,32),json(utf8s)]\","
@@ -74,8 +79,10 @@ constexpr std::string_view logging_lines =
     "\"endpoint\":\"%si:%sp\",\"retries\":\"%rc\","
     "\"received_bytes\":%U,\"sent_bytes\":%B,\"end\":\"%ts\","
     "\"user_agent\":\"%[var(txn.agent),json(utf8s)]\"}'\n"
+    ".if version_atleast(2.6)\n"
     "  error-log-format '{\"time\":\"%[date,utime(%Y-%m-%dT%H:%M:%SZ)]\",\"client\":\"%ci\","
     "\"end\":\"%ts\",\"error\":\"%[fc_err_str,json(utf8s)]\"}'\n"
+    ".endif\n"
     "  http-request set-var(txn.method) method,concat()\n"
     "  http-request set-var(txn.logged_path) path,bytes(0,1024)\n"
     "  http-request set-var(txn.agent) req.fhdr(user-agent),bytes(0,256)\n";
@@ -159,9 +166,10 @@ end)
 
 // A PROXY header also replaces the destination, by which the maps find the Gateway.
 std::string connection_lines(const Settings& settings) {
+  // HAProxy 2.4 lacks the action set-var at this stage, so a condition that never holds sets them.
   std::string out =
-      "  tcp-request connection set-var(sess.destination) dst\n"
-      "  tcp-request connection set-var(sess.is_local) dst_is_local\n";
+      "  tcp-request connection reject if { dst,set-var(sess.destination) -m found } "
+      "{ dst_is_local,set-var(sess.is_local) -m found } FALSE\n";
   if (settings.proxies.empty()) return out;
   for (const auto& range : settings.proxies) out += "  acl from_proxy src " + word(range) + "\n";
   return out + "  tcp-request connection expect-proxy layer4 if from_proxy\n";

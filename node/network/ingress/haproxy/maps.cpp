@@ -24,8 +24,9 @@ std::string map_file(std::string_view name, uint64_t generation) {
 constexpr std::string_view lookups_in_one_set =
     "  http-request set-var(txn.address) var(sess.destination),map_ip(addresses-{0}.map) "
     "if set{0}\n"
-    "  http-request set-var-fmt(txn.key) %[var(txn.host)]/%[so_name]%[var(txn.address),word(1,|)] "
-    "if set{0}\n"
+    "  http-request set-var(txn.tag) var(txn.address),word(1,|) if set{0}\n"
+    "  http-request set-var(txn.listener) so_name,concat(,txn.tag) if set{0}\n"
+    "  http-request set-var(txn.key) str(),concat(,txn.host),concat(/,txn.listener) if set{0}\n"
     "  http-request set-var(txn.sites) var(txn.key),map_str(hosts-{0}.map) if set{0}\n"
     "  http-request set-var(txn.sites) 'var(txn.key),regsub(\"^[^./]+\",*),"
     "map_str(hosts-{0}.map)' if set{0} !has_site\n"
