@@ -159,15 +159,18 @@ class FrontendItems {
     items_.element(fmt::format("{}-services", scope), key_, verdict);
   }
 
-  // All frontends with the same number of backends share one chain and one map. A single map for
-  // all would do, but nft 1.0.6 cannot add a rule for a map of this type that already exists.
+  // All frontends with the same number of backends share one chain and one map.
+  //
+  // nft 1.0.2 refuses numgen in a concatenation, so the number passes through the priority of the
+  // connection's first packet. Unlike a mark, the priority does not affect routes.
   std::string pick_at_random(std::string_view scope, const std::vector<Address>& backends) {
     const auto chain = fmt::format("{}-pick-{}", scope, backends.size());
     const auto map = fmt::format("{}-endpoints-{}", scope, backends.size());
-    const auto lookup = fmt::format("{} . numgen random mod {}", destination, backends.size());
-    items_.map(map, "typeof " + lookup + " : ip daddr . th dport");
+    items_.map(map,
+               "type ipv4_addr . inet_proto . inet_service . classid : ipv4_addr . inet_service");
     auto rules = first_rules(scope);
-    rules.push_back("dnat ip to " + lookup + " map @" + map);
+    rules.push_back(fmt::format("meta priority set numgen random mod {}", backends.size()));
+    rules.push_back(fmt::format("dnat ip to {} . meta priority map @{}", destination, map));
     rules.push_back("drop");
     items_.chain(chain, std::move(rules));
     for (size_t i = 0; i < backends.size(); ++i)
