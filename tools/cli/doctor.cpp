@@ -149,9 +149,10 @@ Command doctor_command() {
       .usage = "[--peer IP]... [--advertise IP] [-o json]",
       .summary = "Says what is wrong with a machine or a cluster's nodes, and how to fix it",
       .help =
-          "As root, it examines this machine, with or without a node: programs, containerd,\n"
-          "memory, ports, firewalls, networks that overlap those of pods or Services, and CNI\n"
-          "files. It changes nothing. With --peer, it also tests the way to other machines.\n\n"
+          "As root, it examines this machine, with or without a node: programs and their\n"
+          "versions, memory, ports, firewalls, networks that overlap those of pods or Services,\n"
+          "and CNI files. It starts a sandbox in containerd and removes it again, and changes\n"
+          "nothing else. With --peer, it also tests the way to other machines.\n\n"
           "Each node tests its network with real packets all the time. If a node runs here, or\n"
           "if you name a cluster, doctor prints what the nodes have found.\n\n"
           "The exit code is 1 if a finding is an error, and 2 if doctor could not run.\n\n"

@@ -1,6 +1,6 @@
 # Real containers on a local cluster with containerd. Needs root.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-foreach(topic backups certificates device_plugins drivers worker fields full_disk images kills monitoring node_contract nodes pressure)
+foreach(topic backups certificates device_plugins doctor drivers worker fields full_disk images kills monitoring node_contract nodes pressure)
   add_test(NAME container_${topic} COMMAND ${Python3_EXECUTABLE} -B ${topic}_test.py $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(container_${topic} PROPERTIES TIMEOUT 1200)
@@ -24,7 +24,9 @@ set_tests_properties(upstream_drivers PROPERTIES FIXTURES_REQUIRED upstream_driv
 
 shoal_long_tests(container_backups container_certificates container_device_plugins container_drivers container_fields container_full_disk
                  container_images container_kills container_monitoring container_node_contract container_nodes
-                 container_pressure container_streams)
+                 container_doctor container_pressure container_streams)
+shoal_sample_test(container_doctor COMMAND ${Python3_EXECUTABLE} -B doctor_test.py $<TARGET_FILE:shoal>
+                  Doctor.test_a_machine_without_a_node_keeps_no_image Doctor.test_ok_needs_a_sandbox_that_has_run)
 shoal_sample_test(container_fields COMMAND ${Python3_EXECUTABLE} -B fields_test.py $<TARGET_FILE:shoal>
                   Fields.test_command_environment_and_exit Fields.test_a_restricted_container
                   Fields.test_a_sub_path_cannot_leave_its_volume)

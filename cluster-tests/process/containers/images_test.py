@@ -88,7 +88,7 @@ class Images(ContainerTest):
                                     {"volumeMounts": [{"name": "v", "mountPath": "/v", "subPath": "etc"}]},
                                     restartPolicy="Never", volumes=[{"name": "v", "image": {"reference": image}}]))
         self.assertIn('"local.test/absent:1"', self.waiting("no-volume", "ImagePullBackOff"))
-        if "://1." in self.cluster.api.get("/api/v1/nodes/n1")["status"]["nodeInfo"]["containerRuntimeVersion"]:
+        if re.search(r"://v?(1|2\.[01])\.", self.cluster.api.get("/api/v1/nodes/n1")["status"]["nodeInfo"]["containerRuntimeVersion"]):
             self.assertIn("need containerd 2.2", self.waiting("volume", "CreateContainerError"))
         else:
             self.assertEqual((1, "root"), (self.terminated("volume")["exitCode"], self.cluster.logs("volume")))
@@ -96,7 +96,7 @@ class Images(ContainerTest):
     def test_credentials(self):
         self.publish("private", "inside\n")
         self.cluster.create(self.pod_of("anonymous", "private"))
-        self.cluster.wait_event("anonymous", "Failed", "failed to resolve reference")
+        self.cluster.wait_event("anonymous", "Failed", "failed to resolve ")
         logins = {f"{REGISTRY}/private": {"username": "ann", "password": "outdated"}, REGISTRY: {"auth": LOGIN}}
         self.cluster.create({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "login"},
                              "type": "kubernetes.io/dockerconfigjson",

@@ -11,6 +11,9 @@
 #include "node/network/probe/probe.hpp"
 #include "node/operations/doctor/rules/host.hpp"
 #include "node/operations/doctor/rules/reachability.hpp"
+#include "node/operations/doctor/rules/versions.hpp"
+#include "node/runtime/cri/ctr.hpp"
+#include "node/runtime/cri/trial.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/replicated/replicated_names.hpp"
@@ -58,18 +61,57 @@ Findings check_programs(const options::Options& options) {
       findings.push_back({"programs", Level::error, fmt::format("{} is not installed", program),
                           fmt::format("apt-get install {}", package)});
   if (findings.empty()) findings.push_back({"programs", Level::ok, "All programs are installed"});
-  if (containers && options.containers.socket == options::ContainerOptions().socket)
-    append(findings,
-           check_containerd(containerd_config, read_file(containerd_config),
-                            {options.containers.cni_config_dir,
-                             options.containers.cgroup_driver == runtime::CgroupDriver::systemd},
-                            [](const std::string& file) { return !access(file.c_str(), X_OK); }));
   return findings;
+}
+
+// Skips the programs that are missing, or that the node does not use.
+Findings check_versions(const options::Options& options) {
+  Findings findings;
+  for (const TestedProgram& tested : tested_programs) {
+    const std::string program = tested.program;
+    if (network::find_tool(program).empty() ||
+        (program == "haproxy" && !options.serves_ingress()) ||
+        (program == "containerd" && options.runtime != options::RuntimeChoice::cri))
+      continue;
+    const auto output = network::run_tool(
+        {"timeout", "--signal=KILL", "10", network::find_tool(program), tested.version_flag});
+    findings.push_back(check_version(tested, output.ok() ? *output : ""));
+  }
+  return findings;
+}
+
+// The socket may also be that of another runtime, such as CRI-O.
+bool uses_containerd(const options::Options& options) {
+  return options.runtime == options::RuntimeChoice::cri &&
+         !network::find_tool("containerd").empty() &&
+         options.containers.socket.find("containerd") != std::string::npos;
+}
+
+Findings examine_containerd(const options::ContainerOptions& options, bool has_node) {
+  const auto settings = runtime::cri::read_settings(options.socket);
+  if (!settings.ok())
+    return {{"containerd", Level::error, settings.status().message(),
+             fmt::format("correct {} and the files that it imports", containerd_config)}};
+  Findings findings = check_containerd(
+      containerd_config, *settings,
+      {options.cni_config_dir, options.cgroup_driver == runtime::CgroupDriver::systemd},
+      [](const std::string& file) { return !access(file.c_str(), X_OK); });
+  if (!findings.empty() && !has_node)
+    findings.push_back({"containerd", Level::note,
+                        "`shoal create`, `shoal init` and `shoal join` enable the plugin cri, and "
+                        "set the folder of the CNI plugins and the cgroup driver"});
+  if (!findings.empty()) return findings;
+  const path pause = path(target_of("/proc/self/exe")).replace_filename("shoal-pause");
+  const Status trial = runtime::cri::try_sandbox({options.socket, *settings, pause, has_node});
+  if (trial.ok())
+    return {{"containerd", Level::ok, "containerd has started and removed a sandbox"}};
+  return {{"containerd", Level::error, "containerd cannot run a sandbox: " + trial.message(),
+           "read `journalctl -u containerd`, and run `systemctl restart containerd`"}};
 }
 
 Finding check_memory(const options::Options& options) {
   constexpr int64_t mib = 1 << 20, enough_mib = 900;
-  struct sysinfo machine{};
+  struct sysinfo machine {};
   sysinfo(&machine);
   const int64_t total_mib = int64_t(machine.totalram) * machine.mem_unit / mib;
   const std::string amounts =
@@ -221,7 +263,12 @@ Result<Examination> examine(const options::Options& options, bool is_running,
   for (const auto& each : used) result.networks.push_back(each.range);
   Findings& findings = result.findings;
   findings = check_programs(options);
-  if (!options.witness) findings.push_back(check_memory(options));
+  if (!options.witness) {
+    append(findings, check_versions(options));
+    if (uses_containerd(options))
+      append(findings, examine_containerd(options.containers, is_running));
+    findings.push_back(check_memory(options));
+  }
   findings.push_back(find_address(options, is_running, peers, cards, result));
   if (!is_running) append(findings, check_ports(options));
   if (options.manage_network) {

@@ -1,5 +1,5 @@
 #pragma once
-// Examines a machine that runs a node or will run one. Only check_cni() can change anything. All
+// Examines a machine that runs a node or will run one. Only check_cni() leaves a change. All
 // functions block.
 
 #include "node/operations/doctor/rules/finding.hpp"

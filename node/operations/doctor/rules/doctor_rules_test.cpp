@@ -4,6 +4,7 @@
 #include "node/operations/doctor/rules/host.hpp"
 #include "node/operations/doctor/rules/ranges.hpp"
 #include "node/operations/doctor/rules/reachability.hpp"
+#include "node/operations/doctor/rules/versions.hpp"
 
 namespace shoal::doctor {
 namespace {
@@ -77,16 +78,38 @@ TEST(Cni, the_link_yields_only_to_a_file_that_builds_on_the_network_of_shoal) {
 }
 
 TEST(Containerd, must_serve_the_cri_and_find_the_network) {
-  const auto check = [](const std::string& more) {
-    return to_text(check_containerd(
-        "config.toml", more + "\n  bin_dir = \"/usr/lib/cni\" # Debian", {"/etc/cni/net.d"},
-        [](const std::string& path) { return path == "/usr/lib/cni/ptp"; }));
+  const auto check = [](const runtime::cri::ContainerdSettings& settings) {
+    return to_text(
+        check_containerd("config.toml", settings, {"/etc/cni/net.d"},
+                         [](const std::string& path) { return path == "/usr/lib/cni/ptp"; }));
   };
-  EXPECT_PRED_FORMAT2(IsSubstring, "suits", check("#disabled_plugins = [\"cri\"]"));
-  EXPECT_PRED_FORMAT2(IsSubstring, "disabled_plugins", check("disabled_plugins = [\"cri\"]"));
-  EXPECT_PRED_FORMAT2(IsSubstring, "cgroup-driver = systemd", check("SystemdCgroup = true"));
-  EXPECT_PRED_FORMAT2(IsSubstring, "cni-config-dir = /k3s`", check("conf_dir = '/k3s/'"));
-  EXPECT_PRED_FORMAT2(IsSubstring, "lacks ptp", check("bin_dir = \"/opt/cni/bin\""));
+  EXPECT_EQ(check({.cni_config_dir = "/etc/cni/net.d", .cni_plugin_dirs = {"/a", "/usr/lib/cni"}}),
+            "");
+  EXPECT_PRED_FORMAT2(IsSubstring, "disabled_plugins", check({.serves_cri = false}));
+  EXPECT_PRED_FORMAT2(IsSubstring, "cgroup-driver = systemd", check({.systemd_cgroups = true}));
+  EXPECT_PRED_FORMAT2(IsSubstring, "cni-config-dir = /k3s`", check({.cni_config_dir = "/k3s/"}));
+  EXPECT_PRED_FORMAT2(IsSubstring, "/a:/b, which lacks ptp",
+                      check({.cni_plugin_dirs = {"/a", "/b"}}));
+}
+
+TEST(Versions, are_compared_with_the_tested_range) {
+  using enum Finding::Level;
+  const auto& [containerd, haproxy, restic, ceph] = tested_programs;
+  for (const auto& [program, output, level, text] :
+       {std::tuple(containerd, "containerd a.test/containerd 1.6.20~ds1 1.6", ok, "1.6.20~ds1 is"),
+        {containerd, "containerd a.test/containerd/v2 2.1.9+unknown \n", ok, "2.1.9"},
+        {containerd, "containerd containerd.io v2.10.0 1c44", warning, "2.10.0 is newer"},
+        {containerd, "containerd a.test 1.5.9-0ubuntu3", error, "install containerd 1.6 to"},
+        {haproxy, "HAProxy version 2.4.24-0ubuntu0.22.04.1 2023/10/31", ok, "2.4.24"},
+        {haproxy, "HA-Proxy version 2.2.9-2", error, "older"},
+        {haproxy, "HAProxy\nRunning on: Linux 3.0", warning, "prints no version"},
+        {restic, "restic 0.9.6 compiled with go1.12.12", warning, "for volume backups, install"},
+        {ceph, "ceph version 17.2.7 (b122) quincy (stable)", ok, "17.2.7"},
+        {ceph, "", warning, "`ceph-mon --version` fails"}}) {
+    const Finding found = check_version(program, output);
+    EXPECT_EQ(found.level, level) << output;
+    EXPECT_PRED_FORMAT2(IsSubstring, text, to_text({found}));
+  }
 }
 
 TEST(Listeners, are_read_from_the_tables_of_the_kernel) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <cstdio>
 
 #include "schema/base/text.hpp"
@@ -10,23 +11,8 @@
 #include "node/network/firewall/rules/firewalld.hpp"
 
 namespace shoal::doctor {
-namespace {
 
-// Returns the value of the first setting with this name in any section, without quotes.
-std::string setting_in(std::string_view config, std::string_view name) {
-  for (const auto line : split_at(config, '\n')) {
-    const auto parts = split_at(line.substr(0, line.find('#')), '=');
-    if (parts.size() != 2 || trim(parts[0]) != name) continue;
-    std::string value(trim(parts[1]));
-    std::erase_if(value, [](char c) { return c == '"' || c == '\''; });
-    return value;
-  }
-  return "";
-}
-
-}  // namespace
-
-Findings check_containerd(const std::string& path, std::string_view config,
+Findings check_containerd(const std::string& path, const runtime::cri::ContainerdSettings& settings,
                           const ContainerdNeeds& needs,
                           const std::function<bool(const std::string& path)>& exists) {
   Findings findings;
@@ -34,26 +20,27 @@ Findings check_containerd(const std::string& path, std::string_view config,
     findings.push_back({"containerd", Finding::Level::error, std::move(message), std::move(fix)});
   };
   const std::string restart = ", and run `systemctl restart containerd`";
-  if (setting_in(config, "disabled_plugins").find("cri") != std::string::npos)
+  if (!settings.serves_cri) {
     add(path + " disables the plugin cri, as Docker's package of containerd does",
         "remove it from disabled_plugins" + restart);
-  if (const bool systemd = setting_in(config, "SystemdCgroup") == "true";
-      systemd != needs.systemd_cgroups)
+    return findings;  // containerd 1 prints no settings of a disabled plugin
+  }
+  if (const bool systemd = settings.systemd_cgroups; systemd != needs.systemd_cgroups)
     add(fmt::format("{} has SystemdCgroup = {}, but shoald uses the other driver", path, systemd),
         fmt::format("add `cgroup-driver = {}` to the settings of shoald",
                     systemd ? "systemd" : "cgroupfs"));
-  std::string networks = setting_in(config, "conf_dir"), plugins = setting_in(config, "bin_dir");
+  std::string networks = settings.cni_config_dir;
   while (networks.ends_with('/')) networks.pop_back();
-  if (networks.empty()) networks = "/etc/cni/net.d";
   if (networks != needs.cni_config_dir)
     add("containerd reads the network of pods from " + networks + ", but shoald writes it to " +
             needs.cni_config_dir,
         "add `cni-config-dir = " + networks + "` to the settings of shoald");
-  if (plugins.empty() && setting_in(config, "bin_dirs").empty()) plugins = "/opt/cni/bin";
-  if (!plugins.empty() && !exists(plugins + "/ptp"))
-    add("containerd looks for the CNI plugins in " + plugins + ", which lacks ptp",
-        "install containernetworking-plugins, set bin_dir = \"/usr/lib/cni\" in " + path + restart);
-  if (findings.empty()) return {{"containerd", Finding::Level::ok, path + " suits shoald"}};
+  const auto& folders = settings.cni_plugin_dirs;
+  if (std::ranges::none_of(folders, [&](const auto& each) { return exists(each + "/ptp"); }))
+    add(fmt::format("containerd looks for the CNI plugins in {}, which lacks ptp",
+                    fmt::join(folders, ":")),
+        "install containernetworking-plugins, name /usr/lib/cni in bin_dir or bin_dirs of " + path +
+            restart);
   return findings;
 }
 

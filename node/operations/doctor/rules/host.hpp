@@ -5,6 +5,7 @@
 
 #include "node/network/firewall/rules/filter.hpp"
 #include "node/operations/doctor/rules/finding.hpp"
+#include "node/runtime/cri/messages/settings.hpp"
 
 namespace shoal::doctor {
 
@@ -12,8 +13,8 @@ struct ContainerdNeeds {
   std::string cni_config_dir;
   bool systemd_cgroups = false;
 };
-// `config` is the text of the file at `path`; empty if there is none.
-Findings check_containerd(const std::string& path, std::string_view config,
+// Returns only errors. `path` is the file in which the administrator can change the settings.
+Findings check_containerd(const std::string& path, const runtime::cri::ContainerdSettings& settings,
                           const ContainerdNeeds& needs,
                           const std::function<bool(const std::string& path)>& exists);
 
