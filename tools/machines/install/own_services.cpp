@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "actors/cluster/rules/join.hpp"
+#include "node/runtime/cri/ctr.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/text.hpp"
 #include "tools/machines/install/own_machine.hpp"
@@ -85,7 +86,8 @@ Result<bool> prepare_containerd(const ProgressCallback& say) {
   SHOAL_TRY(systemctl({"enable", "containerd"}));
   SHOAL_TRY(systemctl({restart ? "restart" : "start", "containerd"}));
   std::filesystem::remove(folder + "/containerd.restart", error);
-  return uses_systemd_cgroups(after);
+  SHOAL_ASSIGN(const auto settings, runtime::cri::read_settings("/run/containerd/containerd.sock"));
+  return settings.systemd_cgroups;
 }
 
 Status wait_for_node(const std::function<Status()>& is_ready) {

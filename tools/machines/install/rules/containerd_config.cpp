@@ -23,6 +23,14 @@ Lines::iterator find_line(Lines& lines, std::string_view beginning) {
       lines, [&](const std::string& line) { return normalized(line).starts_with(beginning); });
 }
 
+// Returns the normalized value of a key; empty if the table lacks it.
+std::string value_in(Lines& lines, const std::string& table, const std::string& key) {
+  auto at = find_line(lines, "[" + table + "]");
+  while (at != lines.end() && ++at != lines.end() && !normalized(*at).starts_with('['))
+    if (normalized(*at).starts_with(key + "=")) return normalized(*at).substr(key.size() + 1);
+  return "";
+}
+
 // `unset` is a line that only spells out the default, as `containerd config default` does.
 void set_key(Lines& lines, const std::string& table, const std::string& key,
              const std::string& value, std::string_view unset) {
@@ -60,22 +68,25 @@ std::string adapt_containerd_config(std::string_view file, const ContainerdNeeds
   if (!has("version=") && !has("[plugins") &&
       (needs.restricted_oom_score || !needs.cni_folder.empty()))
     lines.insert(lines.begin(), "version = 2");
-  const std::string table = has("version=3")   ? R"(plugins."io.containerd.cri.v1.runtime")"
+  const bool is_old = !has("version=") || has("version=1");
+  const std::string table = is_old             ? "plugins.cri"
                             : has("version=2") ? R"(plugins."io.containerd.grpc.v1.cri")"
-                                               : "plugins.cri";
+                                               : R"(plugins."io.containerd.cri.v1.runtime")";
   if (needs.restricted_oom_score) set_key(lines, table, "restrict_oom_score_adj", "true", "false");
-  if (!needs.cni_folder.empty() && !has("bin_dirs="))
-    set_key(lines, table + ".cni", "bin_dir", '"' + needs.cni_folder + '"', R"("/opt/cni/bin")");
+  if (!needs.cni_folder.empty()) {
+    // containerd 2.1 has replaced bin_dir with a list, and refuses a file that sets both.
+    const std::string folder = '"' + needs.cni_folder + '"', standard = R"("/opt/cni/bin")";
+    const std::string single = value_in(lines, table + ".cni", "bin_dir");
+    if (single.starts_with("\"/") || (!has("bin_dirs=") && !has("version=4")))
+      set_key(lines, table + ".cni", "bin_dir", folder, standard);
+    else
+      set_key(lines, table + ".cni", "bin_dirs", "[" + standard + ", " + folder + "]",
+              "[" + standard + "]");
+  }
   if (lines == before) return std::string(file);
   std::string text;
   for (const auto& line : lines) text += line + "\n";
   return text;
-}
-
-bool uses_systemd_cgroups(std::string_view file) {
-  return std::ranges::any_of(split_at(file, '\n'), [](std::string_view line) {
-    return normalized(line).ends_with("SystemdCgroup=true");
-  });
 }
 
 }  // namespace shoal::install

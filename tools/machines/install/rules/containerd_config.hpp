@@ -17,6 +17,4 @@ struct ContainerdNeeds {
 // sets, unless they are the defaults.
 std::string adapt_containerd_config(std::string_view file, const ContainerdNeeds& needs);
 
-bool uses_systemd_cgroups(std::string_view file);
-
 }  // namespace shoal::install
