@@ -5,6 +5,7 @@
 """
 import concurrent.futures
 import contextlib
+import itertools
 import os
 import shutil
 import subprocess
@@ -13,18 +14,15 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from guest import ROOT, output
 from harness.api import Api, tls_of
 from harness.containers import is_ready
+from harness.programs import ROOT
 from harness.waiting import until
-from machine import GATEWAY, NAME, STATE, Machine, cpu_weights, make_cgroup, remove_cgroup, workstation_cgroups
+from machine import GATEWAY, NAME, STATE, Machine, cpu_weights, machine_named, make_cgroup, remove_cgroup, workstation_cgroups
+from systems import output, own_architecture
 
 NODES_MAX = 8
 HOME = STATE / "home"
-SSH_CONFIG = f"""IdentityFile {STATE}/image/key
-GlobalKnownHostsFile {STATE}/image/known_hosts
-UserKnownHostsFile /dev/null
-"""
 
 
 def in_parallel(function, items):
@@ -33,25 +31,30 @@ def in_parallel(function, items):
 
 
 def all_machines():
-    return [Machine(chr(ord("a") + i), f"10.88.0.{11 + i}") for i in range(NODES_MAX + 1)]
+    return [machine_named(chr(ord("a") + i), f"10.88.0.{11 + i}") for i in range(NODES_MAX + 1)]
 
 
-def start_workstation(image, package, own_package, nodes):
-    """Creates what is missing. The machines of another image are discarded. `package` is for the machines. The
-    workstation runs the programs of `own_package`, which is for the Debian release of this host."""
-    if (STATE / "image").is_symlink() and (STATE / "image").readlink().name != image.name:
+def start_workstation(images, packages, nodes):
+    """Creates what is missing. The machines get the `images` in turn; if they have others, they are discarded.
+    `packages` has a file for each architecture."""
+    links = dict(zip((each.image for each in all_machines()), itertools.cycle(images)))
+    if any(link.resolve() != image.resolve() for link, image in links.items()):
         stop_all()
-    (STATE / "ssh").mkdir(parents=True, exist_ok=True)
-    HOME.mkdir(exist_ok=True)
-    (STATE / "image").unlink(missing_ok=True)
-    (STATE / "image").symlink_to(image)
+        (STATE / "ssh").mkdir(parents=True)
+        HOME.mkdir()
+        for link, image in links.items():
+            link.symlink_to(image)
     (STATE / "nodes").write_text(str(nodes))
-    (STATE / "ssh/ssh_config").write_text(SSH_CONFIG)
+    (STATE / "ssh/ssh_known_hosts").write_text("".join((each / "known_hosts").read_text() for each in set(images)))
+    (STATE / "ssh/ssh_config").write_text("UserKnownHostsFile /dev/null\n" + "".join(
+        f"Host {each.name} {each.address}\nIdentityFile {each.image}/key\n" for each in all_machines())
+        + f"Host *\nIdentityFile {images[0]}/key\n")
     (STATE / "hosts").write_text(f"127.0.0.1 localhost\n{GATEWAY} workstation\n{Fleet.API_ADDRESS} app.example.com\n"
                                  + "".join(f"{each.address} {each.name}\n" for each in all_machines()))
     shutil.rmtree(STATE / "usr", ignore_errors=True)
-    output("sh", "-ec", 'dpkg-deb --fsys-tarfile "$0" | tar -x ./usr/bin', own_package, cwd=STATE)
-    shutil.copy(package, Fleet.package)
+    output("sh", "-ec", 'dpkg-deb --fsys-tarfile "$0" | tar -x ./usr/bin ./usr/lib', packages[own_architecture()], cwd=STATE)
+    for architecture, package in packages.items():
+        shutil.copy(package, STATE / f"usr/shoal_{architecture}.deb")
     (STATE / "usr/bin/kubectl").write_text(f'#!/bin/sh\nexec {ROOT}/tools/kubectl "$@"\n')
     (STATE / "usr/bin/kubectl").chmod(0o755)
     output(ROOT / "tools/kubectl", "version", "--client")  # fetches it while there is a network
@@ -83,7 +86,7 @@ def stop_all():
 
 class Fleet:
     API_ADDRESS = "10.88.0.100"
-    package = STATE / "usr/shoal.deb"  # where the workstation's `shoal create` finds it
+    package = STATE / f"usr/shoal_{own_architecture()}.deb"  # where the workstation's `shoal create` finds it
     kubeconfig = HOME / ".kube/config"
 
     def __init__(self):
@@ -165,16 +168,16 @@ class Fleet:
     def install(self, machine):
         """Installs the current package, unless the machine has it or has none."""
         installed = machine.attempt("dpkg-query -W -f '${Version}' shoal").stdout
-        if installed not in ("", output("dpkg-deb", "--field", self.package, "Version")):
-            machine.copy(self.package, "/tmp/shoal.deb")
+        if installed not in ("", output("dpkg-deb", "--field", machine.package(), "Version")):
+            machine.copy(machine.package(), "/tmp/shoal.deb")
             machine.run("dpkg --force-unsafe-io --install /tmp/shoal.deb; rm /tmp/shoal.deb")
 
-    def repackage(self, version, edit=lambda folder: None):
+    def repackage(self, version, edit=lambda folder: None, original=package):
         """Returns the path of a package with another version, whose unpacked files `edit` may change."""
-        package = STATE / f"shoal-{version}.deb"
+        package = STATE / f"{original.stem}-{version}.deb"
         with tempfile.TemporaryDirectory() as work:
             folder = Path(work, "files")
-            output("dpkg-deb", "--raw-extract", self.package, folder)
+            output("dpkg-deb", "--raw-extract", original, folder)
             output("sed", "-i", f"s/^Version: .*/Version: {version}/", folder / "DEBIAN/control")
             edit(folder)
             output("dpkg-deb", "--root-owner-group", "-Zzstd", "-z1", "--build", folder, package)

@@ -7,9 +7,9 @@ from base64 import b64decode
 from pathlib import Path
 
 from fleet import ClusterTest
-from guest import output
 from harness.archives import Image, busybox_layer, write_archive
 from harness.waiting import until
+from systems import output
 
 SERVE = ["httpd", "-f", "-p", "8080", "-h", "/www"]
 HOST = "images.example.com"  # has no DNS record

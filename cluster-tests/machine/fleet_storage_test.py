@@ -9,10 +9,10 @@ import unittest
 from pathlib import Path
 
 from fleet import HOME, Fleet, in_parallel
-from guest import output
 from harness.s3_server import BUCKET, CREDENTIALS, S3Server
 from harness.waiting import until
 from machine import GATEWAY
+from systems import output
 
 # Only the documented ports are open, so shoald must open those of Ceph.
 FIREWALL = """nft 'table inet admin { chain input { type filter hook input priority 0; policy drop;

@@ -6,9 +6,9 @@ import json
 import unittest
 
 from fleet_upgrade_test import Load, WithApplication
-from guest import output
 from harness.waiting import until
 from machine import GATEWAY
+from systems import output
 
 LOAD_BALANCER_POOL = "10.88.0.200-10.88.0.219"
 

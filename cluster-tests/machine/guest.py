@@ -3,143 +3,35 @@
 The guest cannot open connections to anything outside. The host reaches its SSH server and its
 Kubernetes API through ports on the loopback address.
 """
-import hashlib
 import json
 import os
-import platform
-import re
-import shutil
 import signal
 import socket
 import subprocess
-import sys
-import tempfile
-from pathlib import Path
 
 from harness.processes import pids_of
-from harness.programs import ROOT
-from harness.waiting import CommandFailed, until
+from harness.waiting import until
+from systems import CACHE, COMMAND_TIMEOUT_S, dependencies_of, output, system_image
 
-CACHE = ROOT / ".cache/machine"
 ADDRESS = "10.0.2.15"
-COMMAND_TIMEOUT_S = 600
-CODENAMES = {"12": "bookworm", "13": "trixie"}
 GUEST_PACKAGES = ["linux-image-cloud-amd64", "systemd-sysv", "systemd-resolved", "udev", "openssh-server",
                   "iproute2", "procps", "busybox-static", "zstd", "nfs-kernel-server"]
 
 # Runs in the root folder of the new system. Like Debian's installer, it provides swap.
 CONFIGURE = f"""
 echo n1 > etc/hostname
-echo '127.0.0.1 localhost' > etc/hosts
 printf '/dev/vda / ext4 defaults\\n/dev/vdb none swap x-systemd.makefs\\n' > etc/fstab
 printf '[Match]\\nName=en*\\n[Network]\\nAddress={ADDRESS}/24\\nGateway=10.0.2.2\\nDNS=10.0.2.3\\n' \\
   > etc/systemd/network/wired.network
 ln -sf ../run/systemd/resolve/stub-resolv.conf etc/resolv.conf
 chroot . systemctl -q enable systemd-networkd systemd-resolved
 chroot . systemctl -q disable nfs-server
-rm etc/systemd/system/timers.target.wants/*
-ssh-keygen -q -t ed25519 -N '' -f ../key
-install -D -m 600 ../key.pub root/.ssh/authorized_keys
-echo "* $(cat etc/ssh/ssh_host_ed25519_key.pub)" > ../known_hosts
-cp vmlinuz initrd.img ..
-mke2fs -q -t ext4 -d . ../disk 6G
 truncate -s 256M ../swap
 """
 
 
-class Failed(CommandFailed, OSError):
-    """until() repeats a command that raises it."""
-
-
-def output(*command, timeout=COMMAND_TIMEOUT_S, stdin=subprocess.DEVNULL, **options):
-    result = subprocess.run(command, capture_output=True, text=True, timeout=timeout, stdin=stdin, **options)
-    if result.returncode != 0:
-        raise Failed(f"{command[0]} ... {command[-1]}: exit code {result.returncode}\n"
-                     f"{result.stdout[-2000:]}{result.stderr[-2000:]}")
-    return result.stdout.strip()
-
-
-def prepare_host(virtual):
-    if os.geteuid() != 0 or (virtual and platform.machine() != "x86_64"):
-        raise OSError("this test needs root on Debian, and the virtual machine needs amd64")
-    for purpose in ["machines", "qemu"] if virtual else ["machines"]:
-        if subprocess.run([ROOT / "tools/setup", "--for", purpose], stdout=sys.stderr, check=False).returncode != 0:
-            raise OSError("packages are missing; install those that tools/setup has named")
-    CACHE.mkdir(mode=0o700, parents=True, exist_ok=True)
-
-
-def own_release():
-    return platform.freedesktop_os_release().get("VERSION_ID")
-
-
-def release_of(package):
-    """Returns the number of the Debian release for which the package was built."""
-    release = output("dpkg-deb", "--field", package, "Debian-Release")
-    if release not in CODENAMES:
-        raise OSError(f"{package} was not built on Debian {' or '.join(CODENAMES)}")
-    return release
-
-
-def apt_sources(codename):
-    """Returns the sources of this host, changed to another release."""
-    lines = output("apt-get", "indextargets", "--format", "deb $(REPO_URI) $(RELEASE) main",
-                   "Origin: Debian", "Component: main").splitlines()
-    if not lines:
-        raise OSError("apt knows no source of Debian packages; run: apt-get update")
-    own = platform.freedesktop_os_release()["VERSION_CODENAME"]
-    return sorted({line.replace(f" {own}", f" {codename}") for line in lines})
-
-
-def build_package_on(release, package, flags):
-    """Builds the package in a chroot with that release of Debian. The objects stay in build-debianRELEASE/."""
-    system = CACHE / f"builder-{release}"
-    if not system.exists():
-        print(f"machine: installing Debian into {system}", file=sys.stderr)
-        with tempfile.TemporaryDirectory(dir=CACHE) as work:
-            output("unshare", "--mount", "mmdebstrap", "--variant=apt", "--include=ca-certificates", CODENAMES[release],
-                   f"{work}/root", *apt_sources(CODENAMES[release]), timeout=3600)
-            Path(work, "root").rename(system)
-    script = f"""mkdir -p source
-        mount --bind "$0" source
-        mount --rbind /dev dev
-        mount -t proc proc proc
-        cp --remove-destination /etc/resolv.conf /etc/hosts etc
-        printf '#!/bin/sh\\nexit 101\\n' > usr/sbin/policy-rc.d  # packages must not start their services
-        chmod +x usr/sbin/policy-rc.d
-        export SHOAL_BUILD_DIR=build-debian{release} HOME=/root TMPDIR=/tmp LC_ALL=C.UTF-8
-        chroot . /source/tools/setup
-        chroot . /source/tools/package {" ".join(flags)} "/source/$1" """
-    if subprocess.call(["unshare", "--mount", "sh", "-ec", script, ROOT, package.relative_to(ROOT)], cwd=system,
-                       stdin=subprocess.DEVNULL, stdout=sys.stderr) != 0:
-        raise OSError(f"cannot build the package on Debian {release}; see the messages above")
-    return package
-
-
-def dependencies_of(package):
-    """Includes those of the package shoal-storage."""
-    storage = re.search("Depends: (.*)", (ROOT / "tools/packaging/debian/storage.control").read_text())[1]
-    needs = output("dpkg-deb", "--show", "--showformat", "${Depends}, ${Recommends}, " + storage, package)
-    return set(re.findall(r"(?:^|, )([^ ,]+)", needs))
-
-
-def system_image(package):
-    """Returns the folder of a system image that has the dependencies of shoal's package, but not shoal."""
-    packages = ",".join(sorted({*GUEST_PACKAGES, *dependencies_of(package)}))
-    release = CODENAMES[release_of(package)]
-    image = CACHE / f"{release}-{hashlib.sha256((packages + CONFIGURE).encode()).hexdigest()[:12]}"
-    if image.exists():
-        return image
-    print(f"machine: installing Debian into {image}", file=sys.stderr)
-    with tempfile.TemporaryDirectory(dir=CACHE) as work:
-        root = Path(work) / "image/root"
-        root.parent.mkdir()
-        # In a namespace of its own, an interrupted installation leaves no mounts behind.
-        output("unshare", "--mount", "mmdebstrap", "--variant=apt", "--include", packages, release, root,
-               *apt_sources(release), timeout=3600)
-        output("sh", "-ec", CONFIGURE, cwd=root)
-        shutil.rmtree(root)
-        root.parent.rename(image)
-    return image
+def guest_image(release, package):
+    return system_image(release, "amd64", GUEST_PACKAGES, CONFIGURE, dependencies_of(package))
 
 
 def free_ports():

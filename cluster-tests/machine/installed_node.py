@@ -1,10 +1,12 @@
 """Sets up a node in the guest from the package's configuration file."""
 import tempfile
 
-from guest import ADDRESS, CACHE, ROOT, output
+from guest import ADDRESS
 from harness.api import Api, tls_of
 from harness.containers import BUSYBOX, ContainerCluster, DEFAULT, is_ready
+from harness.programs import ROOT
 from harness.waiting import until
+from systems import CACHE, output
 
 DATA = "/var/lib/shoal"
 SYSTEMD_CGROUP = """

@@ -1,17 +1,14 @@
-"""A server for tests: a container with its own disk, network card, cgroups, systemd and sshd."""
-import hashlib
+"""A server for tests, with its own disk, network card, cgroups, systemd and sshd: a container, or an emulated arm64 machine."""
 import os
-import shutil
+import shlex
 import signal
 import subprocess
-import sys
-import tempfile
 import time
 from pathlib import Path
 
-from guest import CACHE, CODENAMES, apt_sources, dependencies_of, output, release_of
 from harness.processes import pids_of, process_runs
 from harness.waiting import until
+from systems import COMMAND_TIMEOUT_S, architecture_of, dependencies_of, output, own_architecture, system_image
 
 # The name of the workstation's network namespace, and of the cgroups.
 NAME = os.environ.get("SHOAL_MACHINES", "shoal-machines")
@@ -23,46 +20,28 @@ PASSWORD = "correct horse"
 
 # Runs in the root folder of the new system. The user admin has a password and may use sudo.
 CONFIGURE = f"""
-echo '127.0.0.1 localhost' > etc/hosts
 echo 'nameserver {GATEWAY}' > etc/resolv.conf
-: > etc/machine-id
-rm -f etc/systemd/system/timers.target.wants/* var/lib/dbus/machine-id etc/apt/apt.conf.d/99mmdebstrap
-chroot . systemctl -q mask systemd-sysctl systemd-modules-load systemd-binfmt systemd-pstore \\
-  console-getty systemd-remount-fs apparmor
 chroot . useradd --create-home admin
 echo 'admin:{PASSWORD}' | chroot . chpasswd
 echo 'admin ALL=(ALL) NOPASSWD: ALL' > etc/sudoers.d/admin
-ssh-keygen -q -t ed25519 -N '' -f ../key
-install -D -m 600 ../key.pub root/.ssh/authorized_keys
-echo "* $(cat etc/ssh/ssh_host_ed25519_key.pub)" > ../known_hosts
-mke2fs -q -t ext4 -m 0 -E lazy_itable_init=0 -d . ../disk 24G
-cd ../mirror
-dpkg-scanpackages . > Packages
 """
+CONFIGURE_CONTAINER = CONFIGURE + """
+chroot . systemctl -q mask systemd-sysctl systemd-modules-load systemd-binfmt systemd-pstore \\
+  console-getty systemd-remount-fs apparmor
+"""
+# The name and the address come from the kernel's command line.
+CONFIGURE_EMULATED = CONFIGURE + """
+rm etc/hostname
+chroot . systemctl -q enable systemd-networkd systemd-network-generator
+"""
+EMULATED_PACKAGES = PACKAGES | {"linux-image-cloud-arm64", "udev", "libnss-myhostname", "zstd"}
 
 
-def system_image(package):
-    """Returns the folder of a disk image that has the dependencies of shoal's package, but not shoal.
-
-    Its subfolder mirror/ is a repository for apt with all packages of the image."""
-    packages = sorted(PACKAGES | dependencies_of(package))
-    release = CODENAMES[release_of(package)]
-    image = CACHE / f"container-{release}-{hashlib.sha256(f'{packages}{CONFIGURE}'.encode()).hexdigest()[:12]}"
-    if image.exists():
-        return image
-    print(f"machine: installing Debian into {image}", file=sys.stderr)
-    with tempfile.TemporaryDirectory(dir=CACHE) as work:
-        root = Path(work) / "image/root"
-        mirror = root.with_name("mirror")
-        mirror.mkdir(parents=True)
-        output("unshare", "--mount", "mmdebstrap", "--variant=apt", "--include", ",".join(packages),
-               "--dpkgopt=path-exclude=/usr/share/locale/*", "--skip=essential/unlink",
-               f'--customize-hook=cp "$1"/var/cache/apt/archives/*.deb "{mirror}"',
-               release, root, *apt_sources(release), timeout=3600)
-        output("sh", "-ec", CONFIGURE, cwd=root)
-        shutil.rmtree(root)
-        root.parent.rename(image)
-    return image
+def image_for(release, package):
+    architecture = architecture_of(package)
+    if architecture == own_architecture():
+        return system_image(release, architecture, PACKAGES, CONFIGURE_CONTAINER, dependencies_of(package))
+    return system_image(release, architecture, EMULATED_PACKAGES, CONFIGURE_EMULATED, dependencies_of(package, storage=False))
 
 
 def hierarchies():
@@ -100,11 +79,17 @@ def remove_cgroup(path):
 
 class Machine:
     """Its state is on the host, so any process can use a machine that another one has started."""
+    BOOT_TIMEOUT_S = 120
 
     def __init__(self, name, address):
         self.name, self.address = name, address
         self.destination = f"root@{name}"
         self.disk = STATE / f"{name}.disk"
+        self.image = STATE / f"{name}.image"  # a link to the folder of its system
+        self.log = STATE / f"{name}.log"
+
+    def package(self):
+        return STATE / f"usr/shoal_{own_architecture()}.deb"
 
     def pid(self):
         """Returns the ID of the machine's systemd on the host, or None."""
@@ -120,7 +105,9 @@ class Machine:
         """Returns a command line that runs a program in the machine. It needs no network."""
         if not (pid := self.pid()):
             raise OSError(f"the machine {self.name} is off")
-        return ["nsenter", "--target", str(pid), "--all", "env", "-i", f"PATH={PATH}", "HOME=/root",
+        legacy = Path(f"/proc/{pid}/root/run/cgroup-v1")  # see the script `boot`
+        mounts = [f"--mount={legacy}"] if legacy.exists() else []
+        return ["nsenter", "--target", str(pid), "--all", *mounts, "env", "-i", f"PATH={PATH}", "HOME=/root",
                 "TERM=" + os.environ.get("TERM", "dumb"), *words]
 
     def run(self, script, **options):
@@ -145,16 +132,17 @@ class Machine:
             return
         self.power_off()  # it may have shut itself down
         if not self.disk.exists():
-            output("cp", "--sparse=always", STATE / "image/disk", f"{self.disk}.new")
+            output("cp", "--sparse=always", self.image / "disk", f"{self.disk}.new")
             os.rename(f"{self.disk}.new", self.disk)
         enter = "".join(f"echo $$ > {make_cgroup(path)}/cgroup.procs\n" for path in self.cgroups())
-        log = STATE / f"{self.name}.log"
-        with open(log, "w") as file:
-            subprocess.run(["setsid", "--fork", "sh", "-ec", enter + 'exec "$@"', "sh", "unshare", "--mount", "--uts",
-                            "--ipc", "--net", "--pid", "--cgroup", "--fork", Path(__file__).with_name("boot"),
-                            self.disk, self.name, f"{self.address}/24", GATEWAY, NAME],
+        with open(self.log, "w") as file:
+            subprocess.run(["setsid", "--fork", "sh", "-ec", enter + 'exec "$@"', "sh", *self.boot_command()],
                            stdin=subprocess.DEVNULL, stdout=file, stderr=file, cwd="/", check=True)
-        until(f"the boot of {self.name} (see {log})", self.has_booted, timeout_s=60, every_s=0.1)
+        until(f"the boot of {self.name} (see {self.log})", self.has_booted, timeout_s=self.BOOT_TIMEOUT_S, every_s=0.2)
+
+    def boot_command(self):
+        return ["unshare", "--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup", "--fork", Path(__file__).with_name("boot"),
+                self.disk, self.name, f"{self.address}/24", GATEWAY, NAME]
 
     def has_booted(self):
         pid = self.pid()
@@ -185,3 +173,41 @@ class Machine:
     def wipe(self):
         self.discard()
         self.power_on()
+
+
+class EmulatedMachine(Machine):
+    """An arm64 machine in QEMU, with Debian's kernel and cgroup v2, but without Ceph. Its commands need the network."""
+    BOOT_TIMEOUT_S = COMMAND_TIMEOUT_S
+
+    def package(self):
+        return STATE / "usr/shoal_arm64.deb"
+
+    def drive(self):
+        return f"file={self.disk},format=raw,if=virtio,cache=unsafe"
+
+    def pid(self):
+        return next(iter(pids_of(self.drive())), None)
+
+    def command(self, *words):
+        return ["ssh", "-oBatchMode=yes", "-oConnectTimeout=30", self.destination, shlex.join(words)]
+
+    def boot_command(self):
+        card = f"to-{self.name}"
+        mac = "02:00:" + bytes(map(int, self.address.split("."))).hex(":")
+        settings = (f"root=/dev/vda rw mitigations=off cryptomgr.notests net.ifnames=0 systemd.hostname={self.name} "
+                    f"ip={self.address}::{GATEWAY}:255.255.255.0::eth0:off")
+        # Newer CPU models authenticate pointers, which is slow to emulate.
+        return ["sh", "-ec", f'ip tuntap add {card} mode tap; ip link set {card} master lan up; exec "$@"', "sh",
+                "qemu-system-aarch64", "-machine", "virt", "-cpu", "cortex-a53", "-smp", "2", "-m", "2048", "-nodefaults",
+                "-display", "none", "-serial", "stdio", "-device", "virtio-rng-pci", "-drive", self.drive(),
+                "-kernel", self.image / "vmlinuz", "-initrd", self.image / "initrd.img", "-append", settings,
+                "-netdev", f"tap,id=lan,ifname={card},script=no,downscript=no",
+                "-device", f"virtio-net-pci,netdev=lan,mac={mac},romfile="]
+
+    def has_booted(self):
+        return self.attempt("systemctl is-active multi-user.target").returncode == 0
+
+
+def machine_named(name, address):
+    has_kernel = (Machine(name, address).image / "vmlinuz").exists()
+    return (EmulatedMachine if has_kernel else Machine)(name, address)
