@@ -6,8 +6,10 @@
 
 #include <cstdio>
 #include <cstring>
+#include <ctime>
 #include <memory>
 
+#include "actors/cluster/backup/rules/signature.hpp"
 #include "schema/base/base64.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
@@ -57,12 +59,13 @@ std::string quotable(std::string text) {
 class S3Request {
  public:
   // `target` follows the bucket. A query must be sorted and encoded, as signatures require.
-  S3Request(const Bucket& bucket, const char* method, const std::string& target)
+  S3Request(const Bucket& bucket, const char* method, const std::string& target,
+            const std::string& body_sha256 = sha256_hex(""))
       : S3Request(bucket, {method, bucket.endpoint + "/" + bucket.name + target}) {
     bytes_max_ = answer_bytes_max;
-    set(CURLOPT_AWS_SIGV4, ("aws:amz:" + bucket.region + ":s3").c_str());
-    set(CURLOPT_USERNAME, bucket.access_key_id.c_str());
-    set(CURLOPT_PASSWORD, bucket.secret_access_key.c_str());
+    for (const auto& line : signed_headers(bucket, method, "/" + bucket.name + target, body_sha256,
+                                           std::time(nullptr)))
+      add_header(line);
   }
   S3Request(const Bucket& bucket, const SignedRequest& request)
       : bucket_(bucket), method_(request.method) {
@@ -91,8 +94,7 @@ class S3Request {
   void write_to(FILE* file) { output_ = file; }
 
   // Returns the body of a successful answer, unless write_to() was called.
-  Result<std::string> send(const std::string& body_sha256 = sha256_hex("")) {
-    if (!body_sha256.empty()) add_header("x-amz-content-sha256: " + body_sha256);
+  Result<std::string> send() {
     set(CURLOPT_HTTPHEADER, headers_);
     const CURLcode result = curl_easy_perform(curl_);
     if (status() >= 300) return failure(refusal());
@@ -221,7 +223,7 @@ Result<std::string> send_signed(const Bucket& bucket, const SignedRequest& wante
     request.set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(wanted.body.size()));
     request.set(CURLOPT_POSTFIELDS, wanted.body.data());
   }
-  auto answer = request.send("");
+  auto answer = request.send();
   if (request.status() == 404) return Status(Code::not_found, answer.status().message());
   return answer;
 }
@@ -255,14 +257,14 @@ Result<Backup> upload_backup(const Bucket& bucket, Backup backup, const Pieces& 
     backup.bytes += piece.size();
   }
   UploadBody body{content};
-  S3Request request(bucket, "PUT", target_of(bucket, backup));
+  S3Request request(bucket, "PUT", target_of(bucket, backup), to_hex(sha.finish()));
   request.set(CURLOPT_UPLOAD, 1L);
   request.set(CURLOPT_READFUNCTION, &UploadBody::read);
   request.set(CURLOPT_READDATA, &body);
   request.set(CURLOPT_INFILESIZE_LARGE, static_cast<curl_off_t>(backup.bytes));
   // Buckets with Object Lock require this digest.
   request.add_header("content-md5: " + encode_base64(md5.finish()));
-  const auto answer = request.send(to_hex(sha.finish()));
+  const auto answer = request.send();
   SHOAL_TRY(body.piece);
   SHOAL_TRY(answer);
   return backup;

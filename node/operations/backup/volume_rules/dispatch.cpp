@@ -5,10 +5,10 @@
 #include <map>
 
 #include "actors/cluster/backup/rules/schedule.hpp"
+#include "actors/cluster/backup/rules/signature.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "actors/controllers/replicated/writer.hpp"
 #include "node/operations/backup/volume_rules/claim.hpp"
-#include "node/operations/backup/volume_rules/signed_url.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/sha256.hpp"

@@ -3,7 +3,6 @@
 
 #include "actors/controllers/testing/story.hpp"
 #include "node/operations/backup/volume_rules/dispatch.hpp"
-#include "node/operations/backup/volume_rules/signed_url.hpp"
 #include "node/operations/backup/volume_rules/snapshots.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
@@ -267,16 +266,6 @@ TEST(VolumeResult, is_bounded) {
   EXPECT_EQ(result.error, " " + std::string(499, 'x'));
   EXPECT_EQ(result.snapshots.size(), snapshots_listed_max);
   EXPECT_NE(result_in({}).error, "");
-}
-
-// The example in Amazon's documentation of presigned URLs.
-TEST(SignedUrl, has_the_documented_signature) {
-  const Bucket bucket{.endpoint = "https://examplebucket.s3.amazonaws.com:443",
-                      .region = "us-east-1",
-                      .access_key_id = "AKIAIOSFODNN7EXAMPLE",
-                      .secret_access_key = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY"};
-  EXPECT_TRUE(signed_url(bucket, "GET", "/test.txt", {}, 1369353600, 86400)
-                  .ends_with("=aeeed9bbccd4d02ee5c0109b86d86835f995330da4c265957d157751f604d404"));
 }
 
 TEST(VolumeSnapshots, are_chosen_by_time_and_grouped_by_folder) {
