@@ -196,6 +196,10 @@ Status Restic::create_repository() {
 Status failure_of(const std::string& command, const ResticRun& run) {
   std::string text(trim(run.errors).substr(0, quoted_error_bytes_max));
   std::erase_if(text, [](unsigned char c) { return c > '~'; });  // names of files need not be UTF-8
+  if (text.find("unsupported repository version") != text.npos)
+    text +=
+        "; a newer restic has created this repository, so put restic 0.14 or later into "
+        "/usr/local/bin on this node";
   return {Code::internal, command + " has failed: " + text};
 }
 
