@@ -6,6 +6,12 @@ shoal_module(cli
                    installer push deploy pool_overview cluster_health network_probe
              EXTERNAL options fmt)
 shoal_program(shoal SOURCES shoal_main.cpp LINKS cli)
+add_custom_target(commit BYPRODUCTS ${PROJECT_BINARY_DIR}/commit.c COMMENT "Checking the commit" VERBATIM
+                  COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DOUT=${PROJECT_BINARY_DIR} -DVERSION=${PROJECT_VERSION}
+                          -P ${PROJECT_SOURCE_DIR}/tools/dev/cmake/commit.cmake)
+add_library(commit_text OBJECT ${PROJECT_BINARY_DIR}/commit.c)
+set_target_properties(commit_text PROPERTIES COMPILE_OPTIONS "")  # ours are for C++
+target_link_libraries(shoal PRIVATE commit_text)
 shoal_subfolders()
 
 # shoal and the programs of the subfolders.
