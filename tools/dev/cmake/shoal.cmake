@@ -13,8 +13,9 @@ endif()
 set(CMAKE_CXX_FLAGS_DEVELOP "-Og -DNDEBUG -D_GLIBCXX_ASSERTIONS -fno-guess-branch-probability -fno-tree-fre \
 -fno-forward-propagate -fno-cprop-registers -fno-shrink-wrap -fno-reorder-blocks -fno-dce -fno-ipa-pure-const \
 -fno-ipa-reference -fno-ipa-profile")
-# CHECK stays on in every build type, so NDEBUG only removes the standard library's own asserts.
-set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG -fstack-protector-strong -D_FORTIFY_SOURCE=2 -D_GLIBCXX_ASSERTIONS")
+# CHECK stays on in every build type, so NDEBUG only removes the standard library's own asserts. -g1 gives the
+# package of debug symbols the files and lines for backtraces.
+set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 -DNDEBUG -fstack-protector-strong -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2 -D_GLIBCXX_ASSERTIONS")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
 # With the checks for null pointers, g++ cannot compare the address of a function at compile time. The other checks that
 # are off mostly repeat those of the address sanitizer.
@@ -111,6 +112,9 @@ shoal_precompile(standard_headers)
 shoal_precompile(common_headers ${SHOAL_COMMON_HEADERS})
 shoal_precompile(test_headers ${SHOAL_COMMON_HEADERS} <gtest/gtest.h>)
 target_link_libraries(test_headers PRIVATE GTest::gtest)
+# Optimizing the tests themselves would cost more time than it saves.
+set(SHOAL_TEST_OPTIONS $<$<CONFIG:Release>:-Og> $<$<CONFIG:Release>:-g0>)
+target_compile_options(test_headers PRIVATE ${SHOAL_TEST_OPTIONS})
 # Generating all files takes a few seconds, so everything but the schema compiler waits for all of them.
 add_custom_target(generated_files)
 add_dependencies(common_headers generated_files)
@@ -283,6 +287,7 @@ function(shoal_add_tests MODULE FILES MESSAGES LINKS)
     add_executable(${program})
     set_target_properties(${program} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
     target_precompile_headers(${program} REUSE_FROM test_headers)
+    target_compile_options(${program} PRIVATE ${SHOAL_TEST_OPTIONS})
     target_link_libraries(${program} PRIVATE test_main GTest::gtest)
     set_property(GLOBAL APPEND PROPERTY SHOAL_BATCHED_TARGETS ${program})
   endif()
@@ -361,9 +366,12 @@ function(shoal_program NAME)
   endif()
   if(P_SMALL)
     target_compile_options(${NAME} PRIVATE -Os -fno-rtti -fno-sanitize=all)
-    target_link_options(${NAME} PRIVATE -static -s -fno-sanitize=all)
+    target_link_options(${NAME} PRIVATE -static $<$<NOT:$<CONFIG:Release>>:-s> -fno-sanitize=all)
   else()
     shoal_use_precompiled_header(${NAME})
+    # The package has private libraries. Unlike the newer RUNPATH, RPATH also applies to the libraries that they load.
+    set_target_properties(${NAME} PROPERTIES INSTALL_RPATH $ORIGIN/../lib/shoal/lib BUILD_WITH_INSTALL_RPATH ON)
+    target_link_options(${NAME} PRIVATE -Wl,--disable-new-dtags)
   endif()
   set_target_properties(${NAME} PROPERTIES SHOAL_LINKS "${P_LINKS}")
   target_link_libraries(${NAME} PRIVATE ${P_LINKS} ${P_EXTERNAL})

@@ -25,7 +25,7 @@ CLEAN = "cgroup_root=absent; source ./clean_machine check; setup=/run/setup; "
 
 class Scripts(unittest.TestCase):
     def test_only_processes_of_the_machine_itself_are_killed(self):
-        for step in ("sh ./prerm remove", CLEAN + "kill_processes", CLEAN + "remove_containers"):
+        for step in ("sh ../../../debian/shoal.prerm remove", CLEAN + "kill_processes", CLEAN + "remove_containers"):
             with self.subTest(step):
                 done = subprocess.run(["unshare", "--pid", "--kill-child", "--mount-proc", "bash", "-ec", MACHINE, "bash", step],
                                       cwd=Path(__file__).parent, capture_output=True, text=True, timeout=300, check=False)

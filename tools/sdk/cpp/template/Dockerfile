@@ -1,6 +1,6 @@
-# Needs shoal-dev.deb in this folder, built for the same Debian release.
+# Needs shoal-dev_ARCH.deb in this folder.
 FROM debian:12 AS build
-COPY shoal-dev.deb /tmp/
+COPY shoal-dev_*.deb /tmp/shoal-dev.deb
 RUN apt-get update && apt-get install -y --no-install-recommends /tmp/shoal-dev.deb
 WORKDIR /source
 COPY CMakeLists.txt *.cpp *.hpp *.capnp ./
