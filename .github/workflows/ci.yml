@@ -34,7 +34,7 @@ jobs:
         debian: ["12", "13"]
         arch: [amd64, arm64]
     runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
-    # No judge has run on arm64, so a release neither waits for its success nor ships its packages.
+    # The tests with real processes have never run on arm64, so a release does not wait for their success.
     continue-on-error: ${{ matrix.arch == 'arm64' }}
     timeout-minutes: 340
     container:
@@ -47,6 +47,46 @@ jobs:
     steps:
       - name: Install git
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git zstd
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/cache@v4
+        with:
+          path: /var/cache/ccache
+          key: ccache-${{ matrix.debian }}-${{ matrix.arch }}-${{ github.sha }}
+          restore-keys: ccache-${{ matrix.debian }}-${{ matrix.arch }}-
+      - name: Test
+        env:
+          IS_LONG: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag' }}
+        run: |
+          git config --global --add safe.directory "$PWD"
+          if [ "$IS_LONG" = true ]; then tools/test --long; else tools/test; fi
+      - name: Build the site
+        if: matrix.debian == '12' && matrix.arch == 'amd64'
+        run: tools/docs
+      - uses: actions/upload-artifact@v4
+        if: matrix.debian == '12' && matrix.arch == 'amd64'
+        with:
+          name: site
+          path: build/site
+
+  packages:
+    if: github.event.schedule != '43 8 * * 6'
+    name: Packages, ${{ matrix.arch }}
+    strategy:
+      matrix:
+        arch: [amd64, arm64]
+    runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
+    timeout-minutes: 180
+    container:
+      image: debian:12
+      options: --privileged --init
+    env:
+      CCACHE_DIR: /var/cache/ccache
+      CCACHE_MAXSIZE: 1G
+    steps:
+      - name: Install git
+        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git lintian zstd
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
@@ -66,34 +106,67 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: /var/cache/ccache
-          key: ccache-${{ matrix.debian }}-${{ matrix.arch }}-${{ github.sha }}
-          restore-keys: ccache-${{ matrix.debian }}-${{ matrix.arch }}-
-      - name: Build the packages
+          key: ccache-packages-${{ matrix.arch }}-${{ github.sha }}
+          restore-keys: ccache-packages-${{ matrix.arch }}-
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Build and check the packages
         env:
-          PACKAGE: shoal-debian${{ matrix.debian }}-${{ matrix.arch }}.deb
           OPTIMIZE: ${{ github.ref_type == 'tag' && 'yes' || '' }}
         run: |
           git config --global --add safe.directory "$PWD"
-          tools/setup
-          mkdir -p build/packages
-          tools/package ${OPTIMIZE:+--optimize} "build/packages/$PACKAGE"
+          package=$(tools/package ${OPTIMIZE:+--optimize})
+          tools/package ${OPTIMIZE:+--optimize} --kit
+          SHOAL_PACKAGE=$package python3 tools/packaging/package_test.py
       - uses: actions/upload-artifact@v4
         with:
-          name: packages-debian${{ matrix.debian }}-${{ matrix.arch }}
-          path: build/packages/*.deb
+          name: packages-${{ matrix.arch }}
+          path: build/shoal*_${{ matrix.arch }}.*
           if-no-files-found: error
-      - name: Test
-        env:
-          IS_LONG: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag' }}
-        run: if [ "$IS_LONG" = true ]; then tools/test --long; else tools/test; fi
-      - name: Build the site
-        if: matrix.debian == '12' && matrix.arch == 'amd64'
-        run: tools/docs
-      - uses: actions/upload-artifact@v4
-        if: matrix.debian == '12' && matrix.arch == 'amd64'
+
+  install:
+    name: Install on ${{ matrix.runner }}
+    needs: packages
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-22.04, ubuntu-24.04, ubuntu-22.04-arm, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 20
+    steps:
+      - uses: actions/download-artifact@v4
         with:
-          name: site
-          path: build/site
+          name: packages-${{ endsWith(matrix.runner, '-arm') && 'arm64' || 'amd64' }}
+      - name: Install the package beside Docker
+        run: sudo apt-get update && sudo apt-get install -y --no-remove ./shoal_*.deb busybox-static
+      - name: Build an image
+        run: |
+          install -D "$(command -v busybox)" image/busybox
+          echo hello >image/index.html
+          tar -C image -c . | docker import --change 'CMD ["/busybox", "httpd", "-f", "-p", "8080"]' - app:1
+          docker save app:1 -o app.tar
+      - name: Run it behind the Ingress
+        run: |
+          shoal create localhost
+          sudo shoal doctor
+          echo "$(hostname -I | cut -d ' ' -f 1) app.example.com" | sudo tee -a /etc/hosts
+          shoal deploy ./app.tar --host app.example.com --port 8080
+          curl --fail --insecure --max-time 10 https://app.example.com | grep hello
+      - if: failure()
+        run: sudo journalctl --no-pager --unit shoal --unit containerd
+
+  readme:
+    name: The README's commands on Ubuntu
+    if: github.event.schedule == '17 2 * * *' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: sudo tools/quickstart
+      - run: sudo tools/test
 
   groups:
     name: List the judges
@@ -188,7 +261,7 @@ jobs:
 
   release:
     if: startsWith(github.ref, 'refs/tags/v')
-    needs: build
+    needs: [build, install]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
@@ -199,14 +272,21 @@ jobs:
           persist-credentials: false
       - uses: actions/download-artifact@v4
         with:
-          pattern: packages-*-amd64
+          pattern: packages-*
           path: packages
           merge-multiple: true
+      - name: Sign the release
+        env:
+          # The address of the releases. install.sh gets it from here.
+          RELEASES: ${{ github.server_url }}/${{ github.repository }}/releases/download
+          KEY: ${{ secrets.RELEASE_KEY }}
+        run: |
+          (umask 077 && printenv KEY >"$RUNNER_TEMP/key")
+          tools/packaging/sign-release packages "$RELEASES/$GITHUB_REF_NAME" "$RUNNER_TEMP/key"
       - name: Publish the release
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          (cd packages && sha256sum -- *.deb >SHA256SUMS)
           awk '/^## / { section++; next } section == 1' CHANGELOG.md |
             sed -E "s|\]\(([^):]+)\)|]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/\1)|g" >notes.md
           gh release create "$GITHUB_REF_NAME" --verify-tag --title "shoal ${GITHUB_REF_NAME#v}" --notes-file notes.md packages/*
