@@ -33,6 +33,9 @@ std::string keeper_file(const NodePlan& node) {
 }
 
 // restrict_oom_score_adj is needed where root lacks CAP_SYS_RESOURCE, as on many CI machines.
+//
+// containerd refuses mirrors unless config_path is empty, and 2.2.1 replaces a missing or empty one
+// with its default. It overlooks the key in capitals there, but its parser accepts it.
 constexpr std::string_view containerd_config = R"(version = 2
 root = {root}
 disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.snapshotter.v1.aufs"]
@@ -44,6 +47,8 @@ enable_unprivileged_ports = true
 [plugins."io.containerd.grpc.v1.cri".cni]
 bin_dir = "{plugins}"
 conf_dir = {networks}
+[plugins."io.containerd.grpc.v1.cri".registry]
+CONFIG_PATH = ""
 [plugins."io.containerd.grpc.v1.cri".registry.mirrors."*"]
 endpoint = ["http://{registry}"]
 )";
