@@ -13,6 +13,7 @@ import subprocess
 import tempfile
 import time
 import unittest
+import unittest.mock
 import urllib.error
 import urllib.request
 
@@ -174,6 +175,22 @@ class Environment(unittest.TestCase):
 
         print(f"stopped after {self.stop(server) * 1000:.0f} ms")
         self.stop(etcd)
+
+    @unittest.mock.patch.dict(os.environ, SHOAL_TEST_NODES="2")
+    def test_with_nodes_a_deployment_rolls_out_and_its_pods_are_collected(self):
+        self.start_etcd()
+        self.start_api_server()
+        deployments, labels = "/apis/apps/v1/namespaces/default/deployments", {"app": "web"}
+        # Each pod needs a node of its own, and more CPUs than this machine has.
+        container = {"name": "web", "image": "web", "resources": {"requests": {"cpu": "200"}}}
+        self.create("Deployment", "web", deployments, apiVersion="apps/v1", spec={
+            "replicas": 2, "selector": {"matchLabels": labels},
+            "template": {"metadata": {"labels": labels}, "spec": {"containers": [container]}}})
+        until("two ready pods", lambda: self.ask("GET", f"{deployments}/web")[1]["status"].get("readyReplicas") == 2)
+        self.assertEqual(len(self.ask("GET", "/api/v1/nodes")[1]["items"]), 2)
+        self.ask("DELETE", f"{deployments}/web")
+        until("no pods", lambda: not self.ask("GET", "/api/v1/pods")[1]["items"])
+        self.assertEqual({path.name for path in self.folder.glob("*etcd*")}, {"etcd", "etcd.log"})
 
     def test_objects_survive_a_restart_of_the_api_server(self):
         self.start_etcd()

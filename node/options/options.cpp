@@ -166,7 +166,7 @@ void add_simulation_flags(po::options_description& flags) {
   auto add = flags.add_options();
   add("simulated-nodes", po::value<uint32_t>(), "number of additional nodes to simulate");
   add("simulated-cpus", po::value<uint32_t>(),
-      "CPUs of each of them, with 8 GiB of memory for each CPU (default: as this machine)");
+      "CPUs of each simulated node, with 8 GiB of memory per CPU (default: as this machine)");
 }
 
 void add_worker_flags(po::options_description& flags) {
@@ -325,8 +325,9 @@ Status check(const Options& o) {
   if (o.simulated_nodes > 10000) return wrong("simulated-nodes", "at most 10000");
   if (o.worker_simulated_nodes_max > 10000)
     return wrong("worker-simulated-nodes-max", "at most 10000");
-  if (o.simulated_cpus > 0 && (o.simulated_nodes == 0 || o.simulated_cpus > 4096))
-    return wrong("simulated-cpus", "at most 4096, and only together with --simulated-nodes");
+  const bool simulates = o.simulated_nodes > 0 || o.runtime == RuntimeChoice::simulated;
+  if (o.simulated_cpus > 0 && (!simulates || o.simulated_cpus > 4096))
+    return wrong("simulated-cpus", "at most 4096, and only for simulated nodes");
   if (auto limits = disk_pressure::check_limits(o.disk_limits); !limits.ok())
     return wrong("disk-critical", limits.message());
   if (o.log_kept.bytes.value_or(log_kept_min) < log_kept_min)

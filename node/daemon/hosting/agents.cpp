@@ -170,6 +170,13 @@ ActorSpec fence_pods(agent::AgentSetup& setup) {
       guard::LeaseSetup{setup.node, setup.replica, setup.catch_up, leases});
 }
 
+// With 0, the node keeps the size of this machine.
+void set_simulated_size(agent::AgentSetup& setup, int64_t cpus) {
+  if (cpus == 0) return;
+  setup.facts.cpu = api::Quantity::of(cpus);
+  setup.facts.memory = api::Quantity::bytes(cpus * (int64_t{8} << 30));
+}
+
 }  // namespace
 
 Status choose_runtime(options::Options& options) {
@@ -243,6 +250,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const options::Options& options,
   agents->own_ = {setup, agent::make_agent()};
   SHOAL_ASSIGN(agents->runtime_actors_, common.open_runtime(*setup));
   if (!setup->runtime.ref) {
+    set_simulated_size(*setup, options.simulated_cpus);
     auto own = agent::make_simulated_node(*setup, options.name, common.pod_cidr, *common.clock);
     agents->own_ = {own.setup, own.agent};
   } else if (options.manage_network) {
@@ -255,10 +263,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const options::Options& options,
   host.facts.kubelet_port = 0;
   host.facts.taints.clear();
   host.facts.provider_id.clear();
-  if (const int64_t cpus = options.simulated_cpus; cpus > 0) {
-    host.facts.cpu = api::Quantity::of(cpus);
-    host.facts.memory = api::Quantity::bytes(cpus * (int64_t{8} << 30));
-  }
+  set_simulated_size(host, options.simulated_cpus);
   std::erase_if(host.facts.labels, [&](const auto& label) {
     return routing::is_ingress_label(label.first) || label.first == core::control_plane_label ||
            options.registration.labels.contains(label.first);

@@ -1,14 +1,16 @@
 #include "tools/sdk/envtest/api_server.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <cstdlib>
 #include <iterator>
 
 namespace shoal::envtest {
 namespace {
 
-// The name of the only node. It appears in paths of actors and in log lines.
-constexpr const char* node_name = "kube-apiserver";
+// The name of the first node. Those of further simulated nodes begin with it.
+constexpr const char* node_name = "node";
+constexpr unsigned nodes_max = 100;
 constexpr int debug_level = 4;
 
 // Flags that shoald has under the same name, with the same meaning.
@@ -41,6 +43,23 @@ Status check(const CommandLine& given) {
   return {};
 }
 
+Status add_nodes(std::string_view text, std::vector<std::string>& arguments) {
+  unsigned nodes = 0;
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), nodes);
+  if (!text.empty() && (error != std::errc() || end != text.end() || nodes > nodes_max))
+    return {Code::invalid, "SHOAL_TEST_NODES is '" + std::string(text) +
+                               "'; set it to a number from 0 to " + std::to_string(nodes_max)};
+  if (nodes == 0) {
+    arguments.push_back("--api-only");
+    return {};
+  }
+  // With a fixed size, the same pods fit on every machine that runs the tests.
+  arguments.insert(arguments.end(),
+                   {"--runtime=simulated", "--simulated-nodes=" + std::to_string(nodes - 1),
+                    "--simulated-cpus=256", "--listen-kubelet=none"});
+  return {};
+}
+
 void add_address(const CommandLine& given, std::vector<std::string>& arguments) {
   std::string ip = or_else(given.get("bind-address"), "0.0.0.0");
   if (ip == "::") ip = "0.0.0.0";
@@ -59,9 +78,10 @@ void add_certificate(const CommandLine& given, const FileExists& exists, ShoaldC
     certificate = folder + "/apiserver.crt";
     key = folder + "/apiserver.key";
     if (!exists(certificate)) {
-      command.warnings.push_back(certificate + " does not exist: the API has a certificate of an " +
-                                 "authority that shoald creates, identity/ca.crt in the data " +
-                                 "directory of etcd");
+      command.warnings.push_back(
+          certificate + " does not exist: the API has a certificate of an " +
+          "authority that shoald creates, shoal/identity/ca.crt in the data " +
+          "directory of etcd");
       return;
     }
   }
@@ -85,13 +105,15 @@ Result<EtcdAnswer> decode_etcd_answer(std::string_view text) {
 }
 
 Result<ShoaldCommand> shoald_command(const CommandLine& given, const EtcdAnswer& etcd,
-                                     const FileExists& exists) {
+                                     std::string_view nodes, const FileExists& exists) {
   SHOAL_TRY(check(given));
   ShoaldCommand command;
   auto& arguments = command.arguments;
+  SHOAL_TRY(add_nodes(nodes, arguments));
+  // shoald also writes beside its data directory, and envtest deletes only the folder of etcd.
   // The port for other nodes is any free one, because there are none.
-  arguments = {"--api-only", "--init",      "--no-guard",    "--name",     node_name,
-               "--data-dir", etcd.data_dir, "--listen-peer", "127.0.0.1:0"};
+  arguments.insert(arguments.end(), {"--init", "--no-guard", "--name", node_name, "--data-dir",
+                                     etcd.data_dir + "/shoal", "--listen-peer", "127.0.0.1:0"});
   if (etcd.unsafe_no_fsync) arguments.push_back("--unsafe-no-fsync");
   add_address(given, arguments);
   add_certificate(given, exists, command);

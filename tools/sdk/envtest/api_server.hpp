@@ -1,5 +1,5 @@
 #pragma once
-// Translates a command line of kube-apiserver into one of `shoald --api-only`. Pure.
+// Translates a command line of kube-apiserver into one of shoald. Pure.
 
 #include <functional>
 #include <span>
@@ -27,7 +27,8 @@ struct ShoaldCommand {
   std::vector<std::string> warnings;  // besides those of the command line
 };
 using FileExists = std::function<bool(const std::string& path)>;
+// `nodes` is the value of SHOAL_TEST_NODES. If it is empty or 0, shoald serves only the API.
 Result<ShoaldCommand> shoald_command(const CommandLine& given, const EtcdAnswer& etcd,
-                                     const FileExists& exists);
+                                     std::string_view nodes, const FileExists& exists);
 
 }  // namespace shoal::envtest

@@ -10,11 +10,12 @@ namespace {
 using Arguments = std::vector<std::string>;
 
 // Returns the command line of shoald, or the error; each warning is on a line of its own.
-std::string translated(const Arguments& arguments, bool has_certificate = true) {
+std::string translated(const Arguments& arguments, bool has_certificate = true,
+                       std::string_view nodes = "") {
   const auto given = read_flags(api_server_flags, arguments);
   if (!given.ok()) return given.status().message();
-  const auto command =
-      shoald_command(*given, {"/data", true}, [&](const std::string&) { return has_certificate; });
+  const auto command = shoald_command(*given, {"/data", true}, nodes,
+                                      [&](const std::string&) { return has_certificate; });
   if (!command.ok()) return command.status().message();
   std::string text;
   for (const auto& argument : command->arguments) text += (text.empty() ? "" : " ") + argument;
@@ -24,7 +25,7 @@ std::string translated(const Arguments& arguments, bool has_certificate = true) 
 }
 
 constexpr const char* always =
-    "--api-only --init --no-guard --name kube-apiserver --data-dir /data --listen-peer 127.0.0.1:0 "
+    "--api-only --init --no-guard --name node --data-dir /data/shoal --listen-peer 127.0.0.1:0 "
     "--unsafe-no-fsync ";
 
 TEST(ApiServer, flags_of_envtest_are_translated) {
@@ -40,6 +41,13 @@ TEST(ApiServer, flags_of_envtest_are_translated) {
           "/certs/apiserver.crt --tls-private-key-file /certs/apiserver.key --client-ca-file "
           "/ca.crt --disable-admission-plugins ServiceAccount --service-account-key-file /sa.crt "
           "--service-account-signing-key-file /sa.key --service-cluster-ip-range 10.0.0.0/24");
+}
+
+TEST(ApiServer, the_number_of_nodes_is_checked) {
+  EXPECT_TRUE(translated({}, true, "0").starts_with("--api-only "));
+  EXPECT_TRUE(translated({}, true, "100").starts_with("--runtime=simulated --simulated-nodes=99 "));
+  for (const char* wrong : {"true", "-1", "3 ", "101", "99999999999"})
+    EXPECT_TRUE(translated({}, true, wrong).starts_with("SHOAL_TEST_NODES is")) << wrong;
 }
 
 TEST(ApiServer, values_may_be_separate_arguments_and_switches_have_none) {

@@ -1,4 +1,4 @@
-// kube-apiserver for test environments: becomes a shoald that serves only the Kubernetes API.
+// kube-apiserver for test environments: becomes a shoald.
 
 #include <limits.h>
 #include <unistd.h>
@@ -21,7 +21,8 @@ constexpr std::string_view introduction =
 This program belongs to shoal. It translates the flags below for shoald, which then serves the
 Kubernetes API, version 1.37. As with the original program, no controllers run: a Deployment does
 not create pods. One exception helps tests: a deleted namespace disappears after 2 s, with its
-contents. For how to use it, see docs/how-to/testing-operators.md in the repository of shoal.
+contents. With SHOAL_TEST_NODES=3 in the environment, all controllers run, and pods become ready on
+three simulated nodes. README.md in the test kit says more.
 
   kube-apiserver --etcd-servers http://127.0.0.1:2379 --secure-port 6443 --cert-dir FOLDER
 
@@ -56,7 +57,9 @@ Status run_shoald(const CommandLine& given) {
     std::exit(0);
   }
   SHOAL_ASSIGN(auto etcd, ask_etcd(given.get("etcd-servers")));
-  SHOAL_ASSIGN(auto command, shoald_command(given, etcd, [](const std::string& path) {
+  const char* nodes = std::getenv("SHOAL_TEST_NODES");
+  SHOAL_ASSIGN(auto command,
+               shoald_command(given, etcd, nodes ? nodes : "", [](const std::string& path) {
                  return ::access(path.c_str(), F_OK) == 0;
                }));
   print_warnings(api_server_flags, command.warnings);
