@@ -1,2 +1,2 @@
 # The documents that describe the API to clients: discovery, version, OpenAPI. Pure.
-shoal_module(discovery PURE LINKS base descriptor kinds json)
+shoal_module(discovery PURE LINKS base descriptor kinds json oci)

@@ -3,10 +3,12 @@
 
 #include "actors/api/discovery/discovery.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/codec/oci/loadable.hpp"
 
 namespace shoal::api {
 
 std::string version_document(std::string_view shoal_version) {
+  const std::string platform = "linux/" + std::string(oci::own_architecture());
   const std::pair<std::string_view, std::string_view> fields[] = {
       {"major", "1"},
       {"minor", "37"},
@@ -20,7 +22,7 @@ std::string version_document(std::string_view shoal_version) {
       {"buildDate", "1970-01-01T00:00:00Z"},
       {"goVersion", ""},
       {"compiler", "g++"},
-      {"platform", "linux/amd64"},
+      {"platform", platform},
   };
   json::Writer out;
   out.begin_object();
