@@ -5,6 +5,7 @@
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/images/images.hpp"
 #include "schema/kinds/policy/disruption.hpp"
 #include "schema/kinds/resource/resource.hpp"
 #include "schema/kinds/storage/storage.hpp"
@@ -59,6 +60,7 @@ const std::vector<const schema::Kind*>& watched_kinds() {
       &View::kind_of<resource::DeviceTaintRule>(),
       &View::kind_of<resource::ResourceClaim>(),
       &View::kind_of<resource::ResourceSlice>(),
+      &View::kind_of<images::PushedImage>(),
   };
   return kinds;
 }
@@ -171,6 +173,10 @@ void SchedulerState::see(std::string_view key, const objects::BoxPtr& now_is, Mo
     const auto name = pod_key(parts.namespace_, parts.name);
     cluster.budgets.erase(name);
     if (now_is) cluster.budgets[name] = budget_of(now_is->as<policy::PodDisruptionBudget>());
+  } else if (parts.plural == "pushedimages") {
+    cluster.pushed_images.put(pod_key(parts.namespace_, parts.name),
+                              share<images::PushedImage>(now_is));
+    queue.activate(now);
   } else if (watched_kind(key)) {
     see_storage(cluster.storage, parts, now_is);
     see_devices(cluster.devices, parts, now_is);

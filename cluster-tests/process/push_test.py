@@ -47,6 +47,23 @@ class Push(unittest.TestCase):
                                env=self.cluster.environment, capture_output=True, check=True)
         self.assertRegex(piped.stdout, rb"^piped:latest@sha256:[0-9a-f]{64}\n$")
 
+    def test_a_pod_waits_for_an_image_that_its_node_can_run(self):
+        api, pods = self.cluster.api, "/api/v1/namespaces/mixed/pods"
+        self.namespace("mixed")
+        own = api.get("/api/v1/nodes")["items"][0]["status"]["nodeInfo"]["architecture"]
+        self.assertEqual(f"linux/{own}", api.get("/version")["platform"])
+        api.call("POST", "/api/v1/nodes", {"metadata": {"name": "other", "labels": {"kubernetes.io/arch": "s390x"}},
+                                           "status": {"nodeInfo": {"architecture": "s390x"}}})
+        foreign = Image({"a": "1"}, architecture="s390x")
+        self.push(self.archive(foreign.oci_files("mixed:1")))
+        api.call("DELETE", "/api/v1/nodes/other")
+        until("the pod", lambda: api.call("POST", pods, {"metadata": {"name": "p"},
+                                                         "spec": {"containers": [{"name": "c", "image": "mixed:1"}]}}))
+        until("the reason", lambda: str(api.get(f"{pods}/p")["status"]), lambda text: "a pushed image (s390x)" in text)
+        self.assertIn(f"mixed:1 is not built for linux/{own}", self.cluster.attempt("why", "pod/p", "-n", "mixed").stdout)
+        self.push(self.archive(Image({"a": "2"}).oci_files("mixed:1", foreign)))
+        until("the node", lambda: api.get(f"{pods}/p")["spec"].get("nodeName"))
+
     def test_a_bad_archive_changes_nothing(self):
         owner, image = self.namespace("bad"), Image({"a": "content"})
         docker, oci = image.docker_files("bad:1"), image.oci_files("bad:1")

@@ -18,6 +18,10 @@
 #include "actors/scheduler/model/storage.hpp"
 #include "actors/scheduler/model/work.hpp"
 
+namespace shoal::images {
+struct PushedImage;
+}
+
 namespace shoal::scheduler {
 
 struct PlacedPod {
@@ -89,6 +93,7 @@ class Cluster {
 
   Storage storage;
   Inventory devices;
+  ObjectTable<images::PushedImage> pushed_images;
   std::map<std::string, Budget> budgets;  // by namespace/name
   ClassTable& classes() { return classes_; }
   // The position at which the next search for nodes begins, so that all nodes are used in turn.

@@ -26,6 +26,7 @@ const Profile& default_profile() {
               {"NodeResourcesBalancedAllocation", 1, Scale::none, balanced_allocation_score},
           },
       .relations = {
+          {"ImageArchitecture", 0, Scale::none, image_architecture},
           {"VolumeRestrictions", 0, Scale::none, volume_restrictions},
           {"NodeVolumeLimits", 0, Scale::none, node_volume_limits},
           {"VolumeBinding", 1, Scale::none, volume_binding},

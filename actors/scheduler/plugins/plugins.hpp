@@ -16,6 +16,7 @@ Verdict node_resources_fit(const PodClass& pod, const NodeState& node);
 int64_t balanced_allocation_score(const PodClass& pod, const NodeState& node);
 std::unique_ptr<Relation> pod_topology_spread(const Cluster& cluster, const PodClass& pod);
 std::unique_ptr<Relation> inter_pod_affinity(const Cluster& cluster, const PodClass& pod);
+std::unique_ptr<Relation> image_architecture(const Cluster& cluster, const PodClass& pod);
 std::unique_ptr<Relation> image_locality(const Cluster& cluster, const PodClass& pod);
 std::unique_ptr<Relation> volume_restrictions(const Cluster& cluster, const PodClass& pod);
 std::unique_ptr<Relation> node_volume_limits(const Cluster& cluster, const PodClass& pod);

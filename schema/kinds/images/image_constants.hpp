@@ -10,6 +10,8 @@ namespace shoal::images {
 inline constexpr std::string_view config_name = "cluster";  // of the ImageConfig
 // The pods of all namespaces may run the images that were pushed to this namespace.
 inline constexpr std::string_view shared_namespace = "kube-public";
+// Lists the architectures of a PushedImage, as in "amd64,arm64". Without it, any node is tried.
+inline constexpr std::string_view architectures_annotation = "shoal.dev/architectures";
 
 inline constexpr size_t copies_wanted = 3;
 inline constexpr uint64_t blob_bytes_max = uint64_t{64} << 30;

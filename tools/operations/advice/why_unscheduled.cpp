@@ -28,6 +28,8 @@ constexpr Obstacle obstacles[] = {
      "Create a volume that matches the claim on a node where the pod may run."},
     {"PersistentVolume", "VolumeUnavailable", "can use its volumes",
      "Make room on the node that has the volume, or stop the pod that uses it."},
+    {"architecture of a pushed image", "ImageArchitecture", "can run its pushed images",
+     "Push an image for the architecture of the nodes, or add a node with that of the image."},
     {"Insufficient memory", "InsufficientMemory", "has enough memory",
      "Lower resources.requests.memory, remove other pods, or add a node."},
     {"Insufficient cpu", "InsufficientCPU", "has enough CPU",

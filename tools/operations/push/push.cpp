@@ -43,13 +43,16 @@ std::string object_json(const Image& image, const objects::View& present) {
   json::Array blobs;
   for (const oci::Blob& blob : image.blobs)
     blobs.emplace_back(json::Members{{"digest", blob.digest}, {"size", int64_t(blob.size)}});
-  return json::print(json::Members{{"apiVersion", "shoal.dev/v1alpha1"},
-                                   {"kind", "PushedImage"},
-                                   {"metadata", json::Members{{"name", name}}},
-                                   {"spec", json::Members{{"image", image.name.text()},
-                                                          {"digest", image.root.digest},
-                                                          {"blobs", blobs},
-                                                          {"sequence", sequence}}}});
+  const json::Members annotations{{std::string(images::architectures_annotation),
+                                   fmt::format("{}", fmt::join(image.architectures, ","))}};
+  return json::print(
+      json::Members{{"apiVersion", "shoal.dev/v1alpha1"},
+                    {"kind", "PushedImage"},
+                    {"metadata", json::Members{{"name", name}, {"annotations", annotations}}},
+                    {"spec", json::Members{{"image", image.name.text()},
+                                           {"digest", image.root.digest},
+                                           {"blobs", blobs},
+                                           {"sequence", sequence}}}});
 }
 
 // A user who may not list the nodes learns it from the status of the pods.

@@ -7,33 +7,11 @@
 #include "schema/kinds/apps/daemon_set.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/core/pod_checks.hpp"
+#include "schema/kinds/images/image_lookup.hpp"
 #include "schema/kinds/kinds.hpp"
 
 namespace shoal::images {
 namespace {
-
-auto precedence(const PushedImage& image) {
-  return std::tuple(!image.status.nodes.empty(), image.spec.sequence,
-                    std::string_view(image.metadata.name));
-}
-
-Version find_in(const objects::View& view, const std::string& namespace_, const oci::Name& asked) {
-  Version best;
-  oci::Fit best_fit = oci::Fit::none;
-  for (const Version& version : view.list<PushedImage>(namespace_)) {
-    const auto stored = oci::parse_name(version->spec.image);
-    if (!stored.ok()) continue;
-    if (asked.digest.empty() ? asked.tag != stored->tag : asked.digest != version->spec.digest)
-      continue;
-    const oci::Fit fit = oci::repository_fit(asked, *stored);
-    if (fit == oci::Fit::none || fit < best_fit) continue;
-    if (fit > best_fit || precedence(*version) > precedence(*best)) {
-      best = version;
-      best_fit = fit;
-    }
-  }
-  return best;
-}
 
 void add_digests(std::string_view text, std::set<std::string>& digests) {
   constexpr size_t digest_bytes = oci::digest_prefix.size() + 64;
@@ -86,8 +64,8 @@ std::set<std::string> image_names(const core::PodSpec& spec) {
 
 Version find_pushed(const objects::View& view, const std::string& namespace_,
                     const oci::Name& asked) {
-  const Version own = namespace_.empty() ? Version() : find_in(view, namespace_, asked);
-  return own ? own : find_in(view, std::string(shared_namespace), asked);
+  const auto list = [&](const std::string& owner) { return view.list<PushedImage>(owner); };
+  return find_version<Version>(list, namespace_, asked);
 }
 
 bool uses_blob(const objects::View& view, const std::vector<std::string>& nodes,

@@ -10,9 +10,7 @@ namespace shoal::images {
 
 using Version = objects::Typed<PushedImage>;
 
-// Returns the image that a pod of this namespace gets: one of its own namespace, or else a shared
-// one. Null: the name refers to a registry. A tag moves to a new version only when a node has all
-// of it, so an interrupted push breaks nothing.
+// Applies find_version() to the images of the view. Null: the name refers to a registry.
 Version find_pushed(const objects::View& view, const std::string& namespace_,
                     const oci::Name& asked);
 
