@@ -23,6 +23,14 @@ constexpr std::string_view marker = "shoal-output:";
 constexpr std::string_view preamble =
     "export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C\n"
     "unset KUBECONFIG; umask 022; cd /\n";
+// Prints the address of the host $0 if it is this machine. Debian gives its own name 127.0.1.1.
+// Without systemd, this is a container that only shares the network of that host.
+constexpr std::string_view own_address_script = R"sh(
+[ -d /run/systemd/system ]
+address=$(timeout 15 getent ahostsv4 "$0" | sed 's/ .*//; q')
+[ -n "$address" ] || { [ "$0" = "$(uname -n)" ]; exit; }
+case " 127.0.1.1 $(hostname -I) " in *" $address "*) printf %s "$address" ;; *) exit 1 ;; esac
+)sh";
 // Ctrl-C ends ssh, but neither the shell nor rm.
 constexpr std::string_view remove_folder_afterwards =
     R"(trap 'trap "" HUP INT TERM; rm -rf "$0"' EXIT; trap : HUP INT TERM; "$@")";
@@ -54,6 +62,10 @@ std::string shell_quoted(std::string_view word) {
   std::string quoted = "'";
   for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
   return quoted + "'";
+}
+
+bool is_localhost(std::string_view destination) {
+  return destination == "localhost" || destination.ends_with("@localhost");
 }
 
 Status login_error(const std::string& destination, const std::string& complaint) {
@@ -124,26 +136,58 @@ Result<std::string> Machine::wait_for_greeting() {
       return Status(Code::unavailable, "the login has not ended within 5 minutes");
   }
   SHOAL_ASSIGN(const auto finished, connection_.get());
-  if (finished.exit_code == ssh_failed) return login_error(destination_, finished.complaint());
-  return Status(Code::unavailable, "cannot run a command with ssh: " + finished.complaint());
+  if (finished.exit_code != ssh_failed)
+    return Status(Code::unavailable, "cannot run a command with ssh: " + finished.complaint());
+  const Status error = login_error(destination_, finished.complaint());
+  if (error.code() != Code::unauthorized || getenv("SSH_AUTH_SOCK") ||
+      (!getenv("SSH_CONNECTION") && !getenv("SUDO_USER")))
+    return error;
+  return Status(
+      error.code(),
+      error.message() +
+          ". To use the keys of your workstation, log in here with `ssh -A`, and omit sudo");
 }
 
 Result<std::unique_ptr<Machine>> Machine::connect(const std::string& destination,
                                                   const SshOptions& options) {
   SHOAL_TRY(check_destination(destination));
-  if (const auto version = run_program({"ssh", "-V"}); !version.ok())
-    return Status(Code::unavailable, version.status().message() + "; install openssh-client");
   std::unique_ptr<Machine> machine(new Machine);
   machine->destination_ = destination;
   machine->options_ = options;
+  if (machine->leads_here()) {
+    machine->is_local_ = true;
+    machine->needs_sudo_ = geteuid() != 0;
+    const Status root = machine->check_root();
+    if (root.ok()) return machine;
+    if (!destination.starts_with("root@")) return root;
+    machine->is_local_ = false;  // the user's key may admit it as root
+  }
+  if (const auto version = run_program({"ssh", "-V"}); !version.ok())
+    return Status(Code::unavailable, version.status().message() + "; install openssh-client");
   SHOAL_TRY(machine->open_connection());
   SHOAL_ASSIGN(const auto greeting, machine->wait_for_greeting());
   std::string user, client, client_port;
   std::istringstream(greeting) >> user >> client >> client_port >> machine->address_;
   machine->needs_sudo_ = user != "0";
-  if (!machine->needs_sudo_) return machine;
-  SHOAL_ASSIGN(const auto tried, machine->attempt("true"));
-  if (tried.exit_code == 0) return machine;
+  SHOAL_TRY(machine->check_root());
+  return machine;
+}
+
+// Behind a proxy or another port, an address of this machine can belong to another one.
+bool Machine::leads_here() {
+  const auto port = ssh_setting("port"), name = host();
+  if (!port.ok() || !name.ok()) return is_localhost(destination_);  // ssh may be missing
+  if (*port != "22" || ssh_setting("proxyjump").ok() || ssh_setting("proxycommand").ok())
+    return false;
+  const auto own = output_of({"sh", "-ec", std::string(own_address_script), *name});
+  if (own.ok()) address_ = *own;
+  return own.ok() || is_localhost(*name);
+}
+
+Status Machine::check_root() {
+  if (!needs_sudo_) return {};
+  SHOAL_ASSIGN(const auto tried, attempt("true"));
+  if (tried.exit_code == 0) return {};
   return Status(Code::forbidden,
                 fmt::format("the user cannot become root ({}); log in as root, or allow sudo "
                             "without a password",
@@ -160,23 +204,29 @@ Machine::~Machine() {
 }
 
 Result<std::string> Machine::host() const {
-  SHOAL_ASSIGN(const auto settings, output_of(ssh_command({"-G"})));
-  constexpr std::string_view key = "hostname ";
-  for (const auto line : split_at(settings, '\n'))
-    if (line.starts_with(key)) return std::string(line.substr(key.size()));
-  return Status(Code::not_found, "ssh does not name the host of " + destination_);
+  return ssh_setting("hostname");
 }
 
-// If the shared connection has ended, ssh opens one for this command.
+Result<std::string> Machine::ssh_setting(const std::string& name) const {
+  SHOAL_ASSIGN(const auto settings, output_of(ssh_command({"-G"})));
+  const std::string key = name + " ";
+  for (const auto line : split_at(settings, '\n'))
+    if (line.starts_with(key)) return std::string(line.substr(key.size()));
+  return Status(Code::not_found, "ssh does not name the " + name + " of " + destination_);
+}
+
+// If the shared connection has ended, ssh opens one for this command. A local script gets no
+// terminal either, and a parent that this user may kill after the timeout, unlike sudo.
 Result<Finished> Machine::attempt(const std::string& script, const RunOptions& options) {
-  auto command = ssh_command({"-oControlMaster=no", "-oBatchMode=yes"});
+  auto command = is_local_ ? std::vector<std::string>{"setsid", "-fw", "sh", "-c"}
+                           : ssh_command({"-oControlMaster=no", "-oBatchMode=yes"});
   const std::string mark = options.output_file.empty() ? fmt::format("printf {}\n", marker) : "";
   command.push_back(fmt::format("{}sh -ec {}", needs_sudo_ ? "sudo -n " : "",
                                 shell_quoted(std::string(preamble) + mark + script)));
   SHOAL_ASSIGN(auto finished, run_program(command, options));
   if (const size_t at = finished.out.find(marker); at != finished.out.npos)
     finished.out.erase(0, at + marker.size());
-  if (finished.exit_code != ssh_failed) return finished;
+  if (is_local_ || finished.exit_code != ssh_failed) return finished;
   return Status(Code::unavailable, "the connection was lost" +
                                        (finished.err.empty() ? "" : ": " + finished.complaint()));
 }

@@ -2,7 +2,7 @@
 // Machine runs shell scripts as root on another machine, through the user's own `ssh` with its
 // configuration, agent and prompts. All scripts share one connection, so a password is asked for
 // only once. A user other than root needs `sudo` without a password. Each Machine may be used by
-// one thread at a time.
+// one thread at a time. A destination that is this machine needs no ssh.
 
 #include <future>
 #include <memory>
@@ -28,7 +28,9 @@ class Machine {
   Machine(const Machine&) = delete;
 
   const std::string& destination() const { return destination_; }
+  bool is_local() const { return is_local_; }  // scripts run without ssh
   // The machine's own address of the connection. It differs from host() behind NAT.
+  // It may be empty.
   const std::string& address() const { return address_; }
   // Returns the name or address to which ssh connects, after its configuration is applied.
   Result<std::string> host() const;
@@ -43,6 +45,9 @@ class Machine {
  private:
   Machine() = default;
   std::vector<std::string> ssh_command(std::vector<std::string> flags) const;
+  Result<std::string> ssh_setting(const std::string& name) const;
+  bool leads_here();  // if so, it also sets address_
+  Status check_root();
   Status open_connection();
   Result<std::string> wait_for_greeting();
 
@@ -53,7 +58,11 @@ class Machine {
   Fd lifeline_;         // the connection ends when this pipe closes, also if this process is killed
   std::future<Result<Finished>> connection_;
   bool needs_sudo_ = false;
+  bool is_local_ = false;
 };
+
+// Whether the destination is [USER@]localhost, which means another machine on each machine.
+bool is_localhost(std::string_view destination);
 
 // Explains why ssh could not log in, from its stderr. Pure.
 Status login_error(const std::string& destination, const std::string& complaint);
