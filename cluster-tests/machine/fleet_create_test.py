@@ -166,9 +166,9 @@ class BadInput(BareMachines):
         with self.subTest("one machine twice"):
             self.assert_refused(["root@a", f"root@{self.a.address}"], "have the same name")
         with self.subTest("all problems at once"):
-            self.a.run("printf 'ID=ubuntu\\nVERSION_ID=24.04\\nPRETTY_NAME=Ubuntu\\n' > /etc/os-release")
+            self.a.run("echo PRETTY_NAME=Fedora > /etc/os-release; rm /usr/bin/apt-get")
             self.c.run("hostname B")
-            self.assert_refused(self.all, "root@a: it runs Ubuntu", "root@b and root@c have the same name, b")
+            self.assert_refused(self.all, "root@a: it runs Fedora", "root@b and root@c have the same name, b")
 
     def test_bad_flags(self):
         for flags, text, code in [(["--api-address", self.b.address], "is its own", 1),
@@ -195,7 +195,7 @@ class BadInput(BareMachines):
         def edit(pattern):
             return lambda folder: subprocess.run(["sed", "-i", pattern, folder / "DEBIAN/control"], check=True)
         other = self.fleet.repackage("1", edit("s/^Architecture:.*/Architecture: s390x/"))
-        self.assert_refused([*self.all, "--package", other], "this one is for s390x")
+        self.assert_refused([*self.all, "--package", other], "it needs a package for")
         needy = self.fleet.repackage("2", edit("s/^Depends:/& no-such-package,/"))
         self.assert_fails(self.fleet.try_shoal("create", "root@a", "--package", needy), "no-such-package")
 

@@ -85,13 +85,13 @@ std::vector<Command> upgrade_verbs() {
 Command upgrade_command() {
   return {
       .name = "upgrade",
-      .usage = "(apply FILE.deb | status | hold | finalize)",
+      .usage = "(apply FILE.deb... | status | hold | finalize)",
       .summary = "Upgrades the nodes one after another, and controls the feature level",
       .help =
           "Each version of shoald supports a range of feature levels. The cluster writes only the\n"
           "formats of its current level, so its nodes can run different versions for a while.\n"
           "`apply` does all steps. The other verbs are for upgrades with your own tools.\n\n"
-          "  shoal upgrade apply shoal.deb\n",
+          "  shoal upgrade apply shoal_amd64.deb\n",
       .verbs = upgrade_verbs};
 }
 

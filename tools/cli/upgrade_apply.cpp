@@ -33,20 +33,24 @@ std::string applied_text(const upgrade::UpgradeResult& result, const std::string
 Status run_upgrade_apply(const Arguments& arguments) {
   const auto& words = arguments.words();
   if (words.empty()) return {Code::bad_request, "specify the file of the package"};
-  upgrade::Request request{.destinations = {words.begin() + 1, words.end()},
+  std::vector<std::string> files = {words.front()}, destinations;
+  for (size_t i = 1; i < words.size(); ++i)
+    (words[i].ends_with(".deb") ? files : destinations).push_back(words[i]);
+  upgrade::Request request{.destinations = destinations,
                            .run_id = Random(Seed::from_kernel()).suffix(12),
                            .keep_hold = arguments.has("hold"),
                            .ignore_storage = arguments.has("ignore-storage")};
   for (const auto& name : arguments.all("skip")) request.skipped.insert(name);
   SHOAL_ASSIGN(request.timeout, timeout_of(arguments, std::chrono::minutes(25)));
-  SHOAL_ASSIGN(request.package, remote::read_package(words[0]));
+  SHOAL_ASSIGN(request.packages, remote::read_packages(files));
   request.connect = [&](const std::string& destination) {
     return upgrade::connect_machine(destination, ssh_options_of(arguments));
   };
   SHOAL_ASSIGN(auto session, ApiSession::open(arguments));
   advise_to_repeat_on_interrupt();
   SHOAL_ASSIGN(const auto result, upgrade::apply_upgrade(*control_of(session, arguments), request));
-  print((arguments.json() ? applied_json : applied_text)(result, request.package.version) + "\n");
+  print((arguments.json() ? applied_json : applied_text)(result, request.packages.front().version) +
+        "\n");
   return {};
 }
 
@@ -55,7 +59,7 @@ Status run_upgrade_apply(const Arguments& arguments) {
 Command upgrade_apply_command() {
   return {
       "upgrade apply",
-      "FILE.deb [DESTINATION...] [--timeout DURATION] [--skip NODE] [--hold] [-o json]",
+      "FILE.deb... [DESTINATION...] [--timeout DURATION] [--skip NODE] [--hold] [-o json]",
       "Installs a package on one node after another, and goes back if one fails",
       "The command checks the package, the cluster and all machines, and holds the feature level.\n"
       "Then it installs the package on each node, and waits until that node is healthy. Pods,\n"
@@ -64,9 +68,10 @@ Command upgrade_apply_command() {
       "exit code is 1. After an interruption, repeat the command. It also installs older "
       "packages.\n\n"
       "It logs in with your ssh: as `shoal create` did, or else as root at each node's address.\n"
-      "To reach some machines in another way, name their destinations.\n\n"
-      "  shoal upgrade apply shoal.deb\n"
-      "  shoal upgrade apply shoal.deb admin@a admin@b admin@c --hold\n",
+      "To reach some machines in another way, name their destinations. It also runs on a node.\n"
+      "Name a package for each architecture of the nodes, all of one version.\n\n"
+      "  shoal upgrade apply shoal_amd64.deb shoal_arm64.deb\n"
+      "  shoal upgrade apply shoal_amd64.deb admin@a admin@b admin@c --hold\n",
       with_cluster_options(with_ssh_options(
           {{"timeout", "DURATION", "how long a node may take to become healthy", "90s"},
            {"skip", "NODE", "leave this node as it is; may be repeated", "", true},

@@ -37,7 +37,7 @@ Status read_backup_options(const Arguments& arguments, install::CreateRequest& r
   if (request.backup.empty() && (arguments.has("from-backup") || arguments.has("recovery-key")))
     return {Code::bad_request, "name a backup with --from-backup"};
   if (request.backup.empty()) return {};
-  if (request.add || request.workers > 0 || !request.package.empty() ||
+  if (request.add || request.workers > 0 || !request.packages.empty() ||
       !request.init_words.empty() || !request.cluster_settings.empty() ||
       !request.node_settings.empty())
     return {Code::bad_request,
@@ -59,7 +59,7 @@ Result<install::CreateRequest> request_of(const Arguments& arguments) {
       return Status(Code::bad_request, destination + " is named twice");
   SHOAL_TRY(read_settings(arguments, request));
   request.ssh = ssh_options_of(arguments);
-  request.package = arguments.get("package");
+  request.packages = arguments.all("package");
   request.kubeconfig = arguments.get("kubeconfig");
   if (request.kubeconfig.empty()) request.kubeconfig = install::default_kubeconfig_path();
   request.api_host = arguments.get("api-address");
@@ -126,8 +126,10 @@ Command create_command() {
       "create",
       "[USER@]HOST... [--api-address IP] [--acme-email ADDRESS] [-o json]",
       create_program.summary,
-      "The machines need Debian 12 or 13 with systemd, and different host names. You log in as\n"
-      "root, or as a user who may use sudo without a password.\n"
+      "The machines need apt, systemd and different host names. The package is made for Debian "
+      "12,\n"
+      "Ubuntu 22.04 and later, on amd64 and arm64. You log in as root, or as a user who may use\n"
+      "sudo without a password. You can run this on one of the machines, after `ssh -A`.\n"
       "The command checks all machines before it changes any. Then it installs the package,\n"
       "starts the nodes, and adds a context to your kubeconfig, which becomes the current one.\n"
       "It ends with the checks of `shoal status`. If the network of a new cluster drops the\n"
@@ -142,8 +144,9 @@ Command create_command() {
       "  shoal create root@a root@b root@c --from-backup NAME\n",
       with_ssh_options(with_new_cluster_options(
           {{"package", "FILE",
-            "the package (default: shoal.deb near this program or in this folder, or else the "
-            "installed one)"},
+            "a package; repeat it for each architecture (default: shoal_ARCH.deb near this program "
+            "or in this folder, or else the installed one)",
+            "", true},
            {"kubeconfig", "FILE", "write to this file (default: $KUBECONFIG or ~/.kube/config)"},
            {"network", "RANGE", "the network between the nodes (default: one that they share)"},
            {"workers", "K", "the last K machines join as workers, which get no keys", "0"},

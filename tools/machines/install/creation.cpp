@@ -46,25 +46,6 @@ std::string error_of(const remote::Finished& finished) {
   return text.substr(last == text.npos ? 1 : last + 1 + prefix.size());
 }
 
-// The status shows no role for a member that is down, so the saved records are read too.
-Result<std::vector<ListedMember>> list_members(remote::Machine& first) {
-  SHOAL_ASSIGN(const auto saved, saved_members_of(first));
-  std::vector<ListedMember> members;
-  SHOAL_TRY(retry(status_patience, [&]() -> Status {
-    SHOAL_ASSIGN(const auto status, first.attempt("shoal status -o json"));
-    const json::Value tree = json::parse_or_null(status.out);
-    for (const auto& node : json::list_at(tree, "nodes")) {
-      const std::string name = json::text_at(node, "name"), role = json::text_at(node, "role");
-      const bool is_down = role == "Dead" || role == "Unknown";
-      members.push_back({name, is_down ? saved.contains(name) && saved.at(name).has_replica()
-                                       : role != "Worker" && role != "Witness"});
-    }
-    if (!members.empty()) return {};
-    return {Code::unavailable, "cannot list the members of the cluster: " + status.complaint()};
-  }));
-  return members;
-}
-
 class Creation {
  public:
   Creation(const CreateRequest& request, const ProgressCallback& say)
@@ -73,9 +54,7 @@ class Creation {
   // Changes no machine.
   Status prepare() {
     SHOAL_TRY(check_kubeconfig(request_.kubeconfig));
-    if (!request_.package.empty()) {
-      SHOAL_ASSIGN(package_, remote::read_package(request_.package));
-    }
+    SHOAL_ASSIGN(const auto given, remote::read_packages(request_.packages));
     SHOAL_TRY(connect());
     SHOAL_TRY(gather_facts());
     SHOAL_TRY(check_machines(facts_, request_.add));
@@ -85,9 +64,8 @@ class Creation {
     if (std::ranges::none_of(facts_, [](auto& each) { return each.addresses.empty(); }))
       SHOAL_TRY(plan_network());
     if (std::ranges::none_of(facts_, [](auto& each) { return each.cluster.empty(); })) return {};
-    SHOAL_ASSIGN(package_, find_package(package_, *machines_.front(), facts_.front()));
-    return check_package_fits(facts_, package_->architecture,
-                              package_->size_bytes + package_->installed_bytes);
+    SHOAL_ASSIGN(packages_, find_packages(given, machines_, facts_));
+    return {};
   }
 
   Status build() {
@@ -113,6 +91,12 @@ class Creation {
  private:
   std::string about(size_t i, const std::string& text) const {
     return request_.destinations[i] + ": " + text;
+  }
+  // An upgrade may run on another machine, where "localhost" would be wrong.
+  std::string reached_as(size_t i) const {
+    const std::string& named = request_.destinations[i];
+    if (!machines_[i]->is_local() || !remote::is_localhost(named)) return named;
+    return named.substr(0, named.rfind("localhost")) + addresses_[i];
   }
   bool restores() const { return !request_.backup.empty(); }
   bool is_new(size_t i) const { return facts_[i].cluster.empty(); }
@@ -179,16 +163,13 @@ class Creation {
   Status install(size_t i) {
     // The first node may need the votes of the others to become ready.
     if (is_configured(i)) return machines_[i]->run("systemctl start shoal").status();
-    if (!is_new(i) || facts_[i].version == package_->version) return {};
-    say_(about(i, "installing shoal " + package_->version));
-    SHOAL_ASSIGN(const auto path, remote::upload_package(*machines_[i], *package_));
+    if (!is_new(i) || !packages_[i]) return {};
+    say_(about(i, "installing shoal " + packages_[i]->version));
+    SHOAL_ASSIGN(const auto path, remote::upload_package(*machines_[i], *packages_[i]));
     const Status installed = remote::install_package(*machines_[i], path);
     (void)machines_[i]->run("rm -f " + path);
     if (installed.ok() || installed.code() != Code::internal) return installed;
-    return followed_by(
-        installed, fmt::format("The package was built for Debian {}, and the machine has Debian "
-                               "{}. apt must be able to fetch its dependencies",
-                               package_->release, facts_[i].release));
+    return followed_by(installed, "apt must be able to fetch the dependencies of the package");
   }
 
   Status install_storage(size_t i) {
@@ -266,9 +247,9 @@ class Creation {
     }
     for (const auto& setting : settings) words.push_back("--set=" + setting.to_string());
     if (request_.skip_checks) words.push_back("--skip-checks");
-    words.insert(words.end(), {"--reached-as=" + request_.destinations[i], "-o", "json"});
+    words.insert(words.end(), {"--reached-as=" + reached_as(i), "-o", "json"});
     SHOAL_ASSIGN(const auto printed, run_shoal(i, words, input));
-    cluster_.nodes.push_back({facts_[i].name(), addresses_[i], request_.destinations[i]});
+    cluster_.nodes.push_back({facts_[i].name(), addresses_[i], reached_as(i)});
     say_(about(i, fmt::format("the node {} is ready at {}", facts_[i].name(), addresses_[i])));
     return json::parse(printed);
   }
@@ -364,12 +345,12 @@ class Creation {
   const CreateRequest& request_;
   const ProgressCallback& say_;
   Settings settings_;  // for `shoal init`
-  std::optional<remote::Package> package_;
   // These have an element for each destination.
   Machines machines_;
   std::vector<MachineFacts> facts_;
   std::vector<std::string> addresses_;
-  std::vector<TokenChoice> former_roles_;  // only if restores()
+  std::vector<std::optional<remote::Package>> packages_;  // only if a machine is new
+  std::vector<TokenChoice> former_roles_;                 // only if restores()
   struct Token {
     std::string id, text;
   };
@@ -378,6 +359,25 @@ class Creation {
 };
 
 }  // namespace
+
+// The status shows no role for a member that is down, so the saved records are read too.
+Result<std::vector<ListedMember>> list_members(remote::Machine& first) {
+  SHOAL_ASSIGN(const auto saved, saved_members_of(first));
+  std::vector<ListedMember> members;
+  SHOAL_TRY(retry(status_patience, [&]() -> Status {
+    SHOAL_ASSIGN(const auto status, first.attempt("shoal status -o json"));
+    const json::Value tree = json::parse_or_null(status.out);
+    for (const auto& node : json::list_at(tree, "nodes")) {
+      const std::string name = json::text_at(node, "name"), role = json::text_at(node, "role");
+      const bool is_down = role == "Dead" || role == "Unknown";
+      members.push_back({name, is_down ? saved.contains(name) && saved.at(name).has_replica()
+                                       : role != "Worker" && role != "Witness"});
+    }
+    if (!members.empty()) return {};
+    return {Code::unavailable, "cannot list the members of the cluster: " + status.complaint()};
+  }));
+  return members;
+}
 
 Result<CreatedCluster> create_cluster(const CreateRequest& request, const ProgressCallback& say) {
   Creation creation(request, say);

@@ -13,9 +13,9 @@ namespace shoal::install {
 struct CreateRequest {
   std::vector<std::string> destinations;  // the first is a member, or creates the cluster
   remote::SshOptions ssh;
-  std::string package;     // a file; empty: see find_package()
-  std::string kubeconfig;  // the file that gets the context
-  std::string api_host;    // an IPv4 address or a DNS name; may be empty
+  std::vector<std::string> packages;  // files; see find_packages()
+  std::string kubeconfig;             // the file that gets the context
+  std::string api_host;               // an IPv4 address or a DNS name; may be empty
   std::optional<Ipv4Range> network;
   Settings cluster_settings;            // for `shoal init`; all nodes inherit them
   Settings node_settings;               // for every new node

@@ -10,24 +10,25 @@
 
 namespace shoal::install {
 
-// Finds the package that `shoal create` installs on new machines.
-// The first of these is used:
-//   1. `given`, which must have the version of the cluster if there is one;
-//   2. shoal.deb beside this program, one folder above it (build/shoal.deb), or in the current
-//      folder; it is skipped if the cluster has another version;
-//   3. the package that is installed on the first machine, if that is a node;
-//   4. the package that is installed on this machine, or else on the first one.
+using Machines = std::vector<std::unique_ptr<remote::Machine>>;
+
+// Returns the package for each machine. Nodes, and machines that have the right version, get none.
+// All have one version: that of the cluster, or else of the first package that is found. If none is
+// `given`, each architecture gets the first of these:
+//   1. shoal_ARCH.deb or shoal.deb beside this program, one folder above it (build/), or in the
+//      current folder;
+//   2. the package that is installed on this machine, on the first one, or on a replica.
 // A package that was rebuilt from installed files is kept in memory until this process ends.
-Result<remote::Package> find_package(const std::optional<remote::Package>& given,
-                                     remote::Machine& first, const MachineFacts& facts);
+Result<std::vector<std::optional<remote::Package>>> find_packages(
+    const std::vector<remote::Package>& given, const Machines& machines, FactsList all_facts);
+
+Result<std::vector<ListedMember>> list_members(remote::Machine& first);
 
 // Writes the kubeconfig and the recovery key, and notes them in `cluster`, whose ID must be set.
 Status write_user_credentials(remote::Machine& first, const CreateRequest& request,
                               const ProgressCallback& say, CreatedCluster& cluster);
 
 // The following functions check the new nodes. `cluster.nodes` has an element for each machine.
-
-using Machines = std::vector<std::unique_ptr<remote::Machine>>;
 
 // Marks a new cluster, whose pods have not yet reached another node.
 Status mark_network_untested(remote::Machine& first);

@@ -24,6 +24,9 @@ for word; do host=$last; last=$word; done
 case $last in
   *'exec cat'*) echo shoal-output: 0; exec cat > /dev/null ;;
   *os-release*) cat $host ;;
+  *'copy differs'*) cat > got; printf '%s ' $host:$(dpkg-deb -f got Architecture) >> steps ;;
+  *sha256sum*) exit 1 ;;
+  *--control-list*) cat $host.deb ;;
   *'shoal doctor'*) echo '{"findings":[]}' ;;
   *--check-only*) ! grep shoal: refusal >&2 ;;
   *'shoal init'*) echo '{"join":"10.0.0.97:7443","token":"node","tokenId":"1"}' ;;
@@ -51,13 +54,9 @@ struct CreationTest : ::testing::Test {
   void SetUp() override {
     ASSERT_TRUE(mkdtemp(folder.data()));
     write("ssh", fake_ssh);
-    write("files/DEBIAN/control",
-          "Package: shoal\nVersion: 1\nArchitecture: all\nMaintainer: m\nDescription: d\n");
-    const auto built = remote::output_of(
-        {"sh", "-ec", "cd $0; chmod -R 755 ssh files; dpkg-deb -Znone -b files shoal.deb", folder});
-    ASSERT_TRUE(built.ok()) << built.status().message();
+    std::filesystem::permissions(folder + "/ssh", std::filesystem::perms::owner_all);
     setenv("PATH", (folder + ":" + path).c_str(), 1);
-    request.package = folder + "/shoal.deb";
+    request.packages = {build("given.deb", "amd64")};
     request.kubeconfig = folder + "/kubeconfig";
     for (const char name : std::string("abcde")) set_machine(name, "");
   }
@@ -71,9 +70,19 @@ struct CreationTest : ::testing::Test {
     std::filesystem::create_directories(file.parent_path());
     std::ofstream(file) << text;
   }
+  std::string build(const std::string& name, const std::string& architecture, int version = 1) {
+    write("files/DEBIAN/control",
+          fmt::format("Package: shoal\nVersion: {}\nArchitecture: {}\nMaintainer: m\nDepends: a | "
+                      "b, libc6 (>= 2.34)\nDescription: d\n",
+                      version, architecture));
+    const auto built = remote::output_of(
+        {"sh", "-ec", "cd $0; chmod -R 755 files; dpkg-deb -Znone -b files $1", folder, name});
+    EXPECT_TRUE(built.ok()) << built.status().message();
+    return folder + "/" + name;
+  }
   void set_machine(char name, const std::string& facts) {
-    write({name}, fmt::format("{}\nhost={}\naddress=10.0.0.{}/24\ndistribution=debian\nrelease=12\n"
-                              "architecture=all\nsystemd=yes\nfree-data=9000000\ninstalled=1\n",
+    write({name}, fmt::format("{}\nhost={}\naddress=10.0.0.{}/24\napt=yes\nglibc=2.36\n"
+                              "architecture=amd64\nsystemd=yes\nfree-data=9000000\ninstalled=1\n",
                               facts, name, int(name)));
   }
   // Runs the real script on the files of the folder, as if shoald were down.
@@ -213,6 +222,48 @@ TEST_F(CreationTest, after_a_restore_the_first_machine_decides_who_gets_keys) {
   write("refusal", "shoal: the file is damaged");
   EXPECT_EQ(create("abcd"), "");
   EXPECT_TRUE(error_has("damaged") && error_has("No machine was changed")) << error;
+}
+
+TEST_F(CreationTest, each_machine_gets_the_package_of_its_architecture) {
+  set_cluster("aLeader");
+  set_machine('b', "installed=0\narchitecture=arm64");
+  set_machine('c', "installed=0\nglibc=2.31");
+  EXPECT_EQ(create("abc"), "");
+  EXPECT_TRUE(error_has("b: it needs a package for arm64 of version 1") &&
+              error_has("c: it has glibc 2.31, but the package needs 2.34"))
+      << error;
+  request.packages.push_back(build("other.deb", "arm64", 2));
+  EXPECT_EQ(create("ab"), "");
+  EXPECT_TRUE(error_has("name packages of one version")) << error;
+  build("other.deb", "amd64");
+  EXPECT_EQ(create("ab"), "");
+  EXPECT_TRUE(error_has("a second package for amd64")) << error;
+  build("other.deb", "arm64");
+  EXPECT_EQ(create("ab"), "b:arm64 b=node revoke done") << error;
+
+  request.packages.clear();
+  const auto before = std::filesystem::current_path();
+  std::filesystem::current_path(folder);
+  build("shoal_arm64.deb", "arm64", 2);
+  EXPECT_EQ(create("ab"), "");
+  build("shoal_arm64.deb", "arm64");
+  EXPECT_EQ(create("ab"), "b:arm64 b=node revoke done") << error;
+  std::filesystem::current_path(before);
+}
+
+TEST_F(CreationTest, a_package_is_copied_from_a_replica_but_not_from_a_worker) {
+  request.add = true;
+  request.packages.clear();
+  build("b.deb", "arm64");
+  const auto add_c_to = [&](const char* members) {
+    set_cluster(members);
+    set_machine('b', "cluster=1\nadvertise=10.0.0.98\narchitecture=arm64");
+    set_machine('c', "installed=0\narchitecture=arm64");
+    return create("abc");
+  };
+  EXPECT_EQ(add_c_to("aLeader bVoter"), "c:arm64 b= c=node revoke done") << error;
+  EXPECT_EQ(add_c_to("aLeader bWorker"), "");
+  EXPECT_EQ(add_c_to("aLeader bVoter dWorker"), "");  // d could pose as b
 }
 
 TEST_F(CreationTest, add_founds_no_cluster) {

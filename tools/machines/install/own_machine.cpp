@@ -89,7 +89,7 @@ Result<std::unique_ptr<OwnMachine>> OwnMachine::lock(ProgressCallback say) {
   if (!machine->lock_fd_ || !exists("/usr/lib/shoal/clean_machine"))
     return Status(Code::not_found,
                   "the package shoal is not installed on this machine; run `apt-get install "
-                  "./shoal.deb`, or use `shoal create`");
+                  "./shoal_ARCH.deb`, or use `shoal create`");
   signal(SIGPIPE, SIG_IGN);  // the work goes on if the connection of ssh ends
   bool said = false;
   SHOAL_TRY(retry(lock_patience, [&]() -> Status {

@@ -1,7 +1,11 @@
 #include "tools/machines/remote/package.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <unistd.h>
 
+#include <algorithm>
+#include <cstring>
 #include <filesystem>
 
 #include "schema/base/text.hpp"
@@ -26,6 +30,7 @@ chmod 644 "$part"; sync "$part"; mv "$part" "$file"
 )sh";
 
 // apt needs its lists only if a dependency is missing. They may be old, so it gets a second try.
+// Debug symbols depend on their exact version of shoal, so they would block any other one.
 constexpr std::string_view install_script = R"sh(
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 install() {
@@ -35,6 +40,11 @@ install() {
 }
 if [ -n "$(ls /var/lib/dpkg/updates)$(dpkg --audit)" ]; then
   dpkg --force-confold --configure -a >/dev/null || true
+fi
+symbols=$(dpkg-query -W -f '${Version}' shoal-dbgsym 2>/dev/null || true)
+if [ -n "$symbols" ] && [ "$(dpkg-deb -f "$1" Package)" = shoal ] &&
+   [ "$(dpkg-deb -f "$1" Version)" != "$symbols" ]; then
+  apt-get remove -qq -y -o DPkg::Lock::Timeout=600 shoal-dbgsym >/dev/null
 fi
 install "$1" >/dev/null 2>&1 && exit
 timeout 120 apt-get update -qq -o Acquire::Retries=0 -o Acquire::http::Timeout=20 || true
@@ -52,7 +62,8 @@ grep -v -e '^Reading ' -e '^Building ' -e '^(Reading ' -e '^debconf: ' <&3 >&2
 exit 1
 )sh";
 
-// Builds $work/shoal.deb.
+// Builds $work/shoal.deb. A link with listed files below it is a folder of the package, as /lib is.
+// Minimized systems omit the documentation, so md5sums is left out; dpkg computes it again.
 constexpr std::string_view repack_script = R"sh(
 if [ "$(dpkg-query -W -f '${db:Status-Status}' shoal 2>/dev/null)" != installed ]; then
   echo "the package shoal is not installed" >&2; exit 1
@@ -62,13 +73,16 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT PIPE TERM
 umask 022
 mkdir -p "$work/files/DEBIAN"
-dpkg-query -L shoal | while read -r path; do
+dpkg-query -L shoal > "$work/list"
+while read -r path; do
   case $path in /. | /etc/* | [!/]*) continue ;; esac
-  if [ -d "$path" ]; then mkdir -p "$work/files$path"
-  elif [ -e "$path" ]; then cp -a "$path" "$work/files$path"
+  if [ -d "$path" ] && { [ ! -L "$path" ] || grep -q "^$path/" "$work/list"; }; then
+    mkdir -p "$work/files$path"
+  elif [ -e "$path" ] || [ -L "$path" ]; then
+    cp -a "$path" "$work/files$path"
   fi
-done
-for name in $(dpkg-query --control-list shoal); do
+done < "$work/list"
+for name in $(dpkg-query --control-list shoal | grep -vx md5sums); do
   cp -p "$(dpkg-query --control-path shoal "$name")" "$work/files/DEBIAN/$name"
 done
 dpkg-query -s shoal | grep -v -e '^Status:' -e '^Config-Version:' -e '^Conffiles:' -e '^ /' \
@@ -91,6 +105,14 @@ Status damaged(const std::string& path, const Status& why) {
                                      path, split_at(why.message(), '\n').front())};
 }
 
+std::string needed_glibc(std::string_view depends) {
+  constexpr std::string_view prefix = "libc6 (>= ";
+  const size_t at = depends.find(prefix);
+  if (at == depends.npos) return "";
+  depends.remove_prefix(at + prefix.size());
+  return std::string(depends.substr(0, depends.find_first_not_of("0123456789.")));
+}
+
 }  // namespace
 
 Result<Package> read_package(const std::string& path) {
@@ -99,11 +121,11 @@ Result<Package> read_package(const std::string& path) {
   package.path = std::filesystem::absolute(path, error);
   package.size_bytes = std::filesystem::file_size(path, error);
   if (error) return Status(Code::invalid, "cannot read " + path + ": " + error.message());
-  const auto text = output_of(
-      {"dpkg-deb", "--show", "--showformat",
-       "${Package}|${Version}|${Architecture}|${Debian-Release}|${Installed-Size}", package.path});
+  const auto text = output_of({"dpkg-deb", "--show", "--showformat",
+                               "${Package};${Version};${Architecture};${Depends};${Installed-Size}",
+                               package.path});
   if (!text.ok()) return damaged(path, text.status());
-  const auto fields = split_at(*text, '|');
+  const auto fields = split_at(*text, ';');
   if (fields.size() != 5 || fields[0] != "shoal")
     return Status(Code::invalid, fmt::format("{} is the package {}, not shoal", path, fields[0]));
   // Unpacking verifies the checksum of the compression.
@@ -111,11 +133,43 @@ Result<Package> read_package(const std::string& path) {
   if (!listed.ok()) return damaged(path, listed.status());
   package.version = fields[1];
   package.architecture = fields[2];
-  package.release = fields[3];
+  package.glibc = needed_glibc(fields[3]);
   package.installed_bytes = std::strtoull(std::string(fields[4]).c_str(), nullptr, 10) << 10;
   SHOAL_ASSIGN(const auto digest, output_of({"sha256sum"}, {.input_file = package.path}));
   package.sha256 = digest.substr(0, digest.find(' '));
   return package;
+}
+
+Result<std::vector<Package>> read_packages(const std::vector<std::string>& paths) {
+  std::vector<Package> packages;
+  for (const auto& path : paths) {
+    SHOAL_ASSIGN(auto package, read_package(path));
+    if (!packages.empty() && package.version != packages.front().version)
+      return Status(Code::invalid,
+                    fmt::format("{} has version {}, and {} has {}; name packages of one version",
+                                paths.front(), packages.front().version, path, package.version));
+    if (std::ranges::count(packages, package.architecture, &Package::architecture) > 0)
+      return Status(Code::invalid,
+                    fmt::format("{} is a second package for {}; name one for each architecture",
+                                path, package.architecture));
+    if (const int fd = open(path.c_str(), O_RDONLY | O_CLOEXEC); fd >= 0)
+      package.path = fmt::format("/proc/self/fd/{}", fd);
+    packages.push_back(std::move(package));
+  }
+  return packages;
+}
+
+Result<Package> package_for(const std::vector<Package>& packages, const std::string& architecture,
+                            const std::string& glibc) {
+  const auto found = std::ranges::find(packages, architecture, &Package::architecture);
+  if (found == packages.end())
+    return Status(Code::not_found,
+                  fmt::format("it needs a package for {0}; also name shoal_{0}.deb", architecture));
+  if (strverscmp(glibc.c_str(), found->glibc.c_str()) >= 0) return *found;
+  return Status(
+      Code::conflict,
+      fmt::format("it has {}, but the package needs {} or later; upgrade its operating system",
+                  glibc.empty() ? "no glibc" : "glibc " + glibc, found->glibc));
 }
 
 Result<std::string> upload_package(Machine& machine, const Package& package) {

@@ -13,7 +13,7 @@ struct Package {
   std::string path;  // on this machine
   std::string version;
   std::string architecture;  // as Debian names it: amd64, arm64
-  std::string release;       // of the Debian that it was built for: "12"; may be empty
+  std::string glibc;         // the oldest version that it runs with: "2.34"; may be empty
   std::string sha256;        // hexadecimal
   uint64_t size_bytes = 0;
   uint64_t installed_bytes = 0;
@@ -21,6 +21,14 @@ struct Package {
 
 // Reads the whole file. The error is `invalid` if it is damaged or not the package shoal.
 Result<Package> read_package(const std::string& path);
+// Also requires one version, and at most one package for each architecture. The files stay open
+// until this process ends, because an upgrade on a node deletes those in package_folder.
+Result<std::vector<Package>> read_packages(const std::vector<std::string>& paths);
+
+// Returns the package for a machine. Errors: not_found if none has its architecture, and conflict
+// if its glibc is too old.
+Result<Package> package_for(const std::vector<Package>& packages, const std::string& architecture,
+                            const std::string& glibc);
 
 // Copies the package into package_folder unless it is there, compares its digest, and returns its
 // path on the machine. A failed copy leaves nothing behind.

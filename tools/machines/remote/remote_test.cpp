@@ -53,6 +53,38 @@ chmod +x ssh rm; printf %s "$PWD")sh"});
   std::filesystem::remove_all(folder);
 }
 
+TEST(Ssh, ThisMachineNeedsNoLogin) {
+  const auto machine = Machine::connect("localhost", {});
+  ASSERT_TRUE(machine.ok()) << machine.status().message();
+  const auto finished = *(*machine)->attempt("cat; exit 255", {.input = "a"});
+  EXPECT_EQ(finished.out, "a");
+  EXPECT_EQ(finished.exit_code, 255);
+  EXPECT_FALSE(Machine::connect("localhost:1", {}).ok());  // may lead to a virtual machine
+}
+
+// dpkg installs into the temporary folder, and keeps its database there.
+TEST(Package, ARepackKeepsLinksAndNeedsNoDocumentation) {
+  const std::string folder = *output_of({"sh", "-ec", R"sh(
+cd "$(mktemp -d)"; umask 022; top=$PWD
+mkdir -p db/updates files/DEBIAN "files$top/lib" "files$top/doc" merged; ln -s merged lib
+printf 'Package: shoal\nVersion: 1\nArchitecture: all\nMaintainer: m\nDescription: d\n' \
+  > files/DEBIAN/control
+(cd "files$top"; touch lib/a doc/page; ln -s lib to-folder; ln -s doc/page to-page)
+dpkg-deb -Znone --build files shoal.deb >&2
+dpkg --admindir=db --log=log --force-all --path-exclude='*/doc/*' -i shoal.deb >&2
+printf %s "$top")sh"});
+  setenv("DPKG_ADMINDIR", (folder + "/db").c_str(), 1);
+  EXPECT_EQ(copy_own_package(folder + "/copy.deb").message(), "");
+  unsetenv("DPKG_ADMINDIR");
+  const char* list = "cd $0; dpkg-deb -x copy.deb out; cd out$0; find * -printf '%p:%y '";
+  EXPECT_EQ(*output_of({"sh", "-ec", list, folder}), "doc:d lib:d lib/a:f to-folder:l to-page:l ");
+
+  const auto packages = *read_packages({folder + "/copy.deb"});
+  std::filesystem::remove_all(folder);
+  EXPECT_TRUE(
+      output_of({"sha256sum"}, {.input_file = packages[0].path})->starts_with(packages[0].sha256));
+}
+
 TEST(Package, DamageIsFound) {
   const std::string folder = *output_of({"sh", "-ec", R"sh(
 cd "$(mktemp -d)"; umask 022; mkdir -p files/DEBIAN; head -c 100000 /dev/urandom > files/program

@@ -24,7 +24,7 @@ constexpr std::string_view inspect_script = R"sh(
 echo "$node"
 echo "$(sed -n 's/^cluster //p' "$data/VERSION" 2>/dev/null)"
 dpkg --print-architecture
-(. /etc/os-release; echo "$VERSION_ID")
+echo "$(getconf GNU_LIBC_VERSION | cut -d' ' -f2)"
 df -Pk /usr /var/cache | awk 'NR > 1 { print $4 }' | sort -n | head -n 1
 echo "$(cat "$folder/progress" 2>/dev/null)"
 )sh";

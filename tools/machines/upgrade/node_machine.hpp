@@ -27,7 +27,7 @@ struct Progress {
 struct MachineStatus {
   std::string node, cluster;  // empty if the machine has no node
   std::string version;        // empty if the package is not completely installed
-  std::string architecture, release;
+  std::string architecture, glibc;
   uint64_t free_bytes = 0;
   Progress progress;
 };

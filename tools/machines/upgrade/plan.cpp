@@ -53,9 +53,6 @@ Status check_machine(const MachineStatus& machine, const remote::Package& packag
   const auto refuse = [&](const std::string& why) {
     return Status(Code::conflict, machine.node + " " + why);
   };
-  if (machine.architecture != package.architecture)
-    return refuse(fmt::format("has the architecture {}, but the package is for {}",
-                              machine.architecture, package.architecture));
   if (machine.version.empty() && machine.progress.stage != Progress::installing)
     return refuse("has no complete installation of the package shoal to go back to");
   // Both packages, and the files of one while it is saved or unpacked.
@@ -97,15 +94,15 @@ ClusterState without_own_marks(ClusterState state, const std::vector<Target>& ta
 }
 
 std::set<std::string> outdated_workers(const ClusterState& state,
-                                       const std::vector<Target>& targets,
-                                       const remote::Package& package) {
+                                       const std::vector<Target>& targets) {
   std::set<std::string> outdated;
   bool begun = false;
   for (const auto& target : targets) {
     const NodeState* node = state.find(target.name());
-    begun |=
-        target.found.progress.stage == Progress::installing || has_package(target.found, package);
-    if (node && node->worker && !has_package(target.found, package)) outdated.insert(node->name);
+    begun |= target.found.progress.stage == Progress::installing ||
+             has_package(target.found, target.package);
+    if (node && node->worker && !has_package(target.found, target.package))
+      outdated.insert(node->name);
   }
   return begun ? outdated : std::set<std::string>();
 }
@@ -148,7 +145,11 @@ Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request&
   SHOAL_ASSIGN(auto targets, open_targets(cluster, request, state));
   std::set<std::string> excused = request.skipped;
   for (auto& target : targets) {
-    SHOAL_TRY(check_machine(target.found, request.package));
+    const auto package =
+        remote::package_for(request.packages, target.found.architecture, target.found.glibc);
+    SHOAL_TRY(about(target.name(), package.status()));
+    target.package = *package;
+    SHOAL_TRY(check_machine(target.found, target.package));
     Progress::Stage& stage = target.found.progress.stage;
     if (is_released(target.found.progress, state)) stage = Progress::finished;
     target.relapsed = stage == Progress::installed && !state.find(target.name())->trouble.empty();
@@ -164,7 +165,7 @@ Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request&
   });
   std::vector<const Target*> pending;
   for (const auto& target : targets) {
-    if (!has_package(target.found, request.package))
+    if (!has_package(target.found, target.package))
       pending.push_back(&target);
     else if (target.relapsed)
       return targets;  // the rollout waits for this node, and goes back if it stays unhealthy
@@ -175,7 +176,7 @@ Result<std::vector<Target>> plan_upgrade(ClusterControl& cluster, const Request&
   SHOAL_TRY(cluster.poll(first_health_wait, [&]() -> Status {
     SHOAL_ASSIGN(state, cluster.state());
     state = without_own_marks(std::move(state), targets);
-    excused.merge(outdated_workers(state, targets, request.package));
+    excused.merge(outdated_workers(state, targets));
     SHOAL_TRY(check_restart(state, pending.front()->name(), excused));
     for (size_t i = 1; i < pending.size(); ++i)
       SHOAL_TRY(check_majority_for_restart(state, pending[i]->name()));

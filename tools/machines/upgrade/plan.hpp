@@ -9,7 +9,7 @@
 namespace shoal::upgrade {
 
 struct Request {
-  remote::Package package;
+  std::vector<remote::Package> packages;  // of one version, for different architectures
   // ssh destinations of some or all nodes. They take precedence over destination_of().
   std::vector<std::string> destinations;
   std::set<std::string> skipped;               // nodes that stay as they are, and may be down
@@ -26,6 +26,7 @@ struct Target {
   // The node was healthy after an earlier, unfinished upgrade, but unhealthy when this command
   // began.
   bool relapsed = false;
+  remote::Package package = {};  // the new one
   const std::string& name() const { return found.node; }
 };
 
@@ -50,8 +51,7 @@ ClusterState without_own_marks(ClusterState state, const std::vector<Target>& ta
 // Returns the workers that still have the old package, once the upgrade has begun. Newer replicas
 // may not serve them, so their trouble must not stop the upgrade that repairs it.
 std::set<std::string> outdated_workers(const ClusterState& state,
-                                       const std::vector<Target>& targets,
-                                       const remote::Package& package);
+                                       const std::vector<Target>& targets);
 
 // Returns an error unless `node` may be restarted now: all nodes that are not `excused` are
 // healthy, and a majority remains.

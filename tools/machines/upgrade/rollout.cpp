@@ -104,13 +104,13 @@ class Rollout {
     for (auto& target : targets_) {
       if (is_done(target)) continue;
       if (const Status begun = begin_restart(target); !begun.ok()) return stop_or_go_back(begun);
-      cluster_.report(fmt::format("{}: installing {}", target.name(), request_.package.version));
+      cluster_.report(fmt::format("{}: installing {}", target.name(), target.package.version));
       const Status installed =
           retry_step(target, [&] { return target.machine->install_uploaded(target.relapsed); });
       const Status status = installed.ok() ? await_health(target) : installed;
       if (status.code() == Code::gone) return status;
       if (!status.ok()) return go_back(target, status, &target, installed.ok());
-      target.found.version = request_.package.version;
+      target.found.version = target.package.version;
       if (const Status ended = end_restart(target, Progress::installed); !ended.ok())
         return stop_or_go_back(ended);
     }
@@ -130,7 +130,7 @@ class Rollout {
       "The previous package might refuse to start. Repair the node and repeat the command, or give "
       "it another package. `shoal upgrade status` shows the level.";
 
-  bool is_done(const Target& target) const { return has_package(target.found, request_.package); }
+  bool is_done(const Target& target) const { return has_package(target.found, target.package); }
 
   bool is_upgraded(const Target& target) const { return is_installed(target) && is_done(target); }
   bool must_go_back(const Target& target) const {
@@ -197,8 +197,8 @@ class Rollout {
   }
 
   Status record(Target& target, Progress::Stage stage) {
-    return record(target, Progress{stage, request_.package.sha256, holds_level_,
-                                   target.found.progress.level});
+    return record(
+        target, Progress{stage, target.package.sha256, holds_level_, target.found.progress.level});
   }
   Status record(Target& target, Progress progress) {
     target.found.progress = std::move(progress);
@@ -219,7 +219,7 @@ class Rollout {
       cluster_.report(target.name() + ": saving the installed package, and copying the new one");
       if (needs_saving(target))
         SHOAL_TRY(retry_step(target, [&] { return target.machine->save_installed(); }));
-      SHOAL_TRY(retry_step(target, [&] { return target.machine->upload(request_.package); }));
+      SHOAL_TRY(retry_step(target, [&] { return target.machine->upload(target.package); }));
     }
     SHOAL_TRY(retry_step([&] { return refresh_state(); }));
     holds_level_ |= !seen_.level_held;
@@ -256,7 +256,7 @@ class Rollout {
                             "--ignore-storage would go on anyway."));
     const auto check = [&](const ClusterState& state) {
       seen_ = without_own_marks(state, targets_);
-      excused.merge(outdated_workers(seen_, targets_, request_.package));
+      excused.merge(outdated_workers(seen_, targets_));
       return going_back_ ? check_majority_for_repair(seen_, target.name())
                          : check_restart(seen_, target.name(), excused);
     };

@@ -22,6 +22,7 @@ struct World final : ClusterControl {
     bool stalled = false, unready = false;  // until the next installation
     MonoTime planned_until{}, starts_until{};
     uint64_t free_bytes = 1 << 30;
+    std::string architecture = "amd64", glibc = "2.36";
   };
   bool works(const Host& host) const { return runs(host) && !host.stalled; }
   bool has_leader() const {
@@ -35,7 +36,8 @@ struct World final : ClusterControl {
   struct Machine final : NodeMachine {
     Machine(World& its_world, std::string its_name) : world(its_world), name(std::move(its_name)) {}
     Result<MachineStatus> inspect() override {
-      return MachineStatus{name, "id", host.version, "amd64", "12", host.free_bytes, host.progress};
+      return MachineStatus{
+          name, "id", host.version, host.architecture, host.glibc, host.free_bytes, host.progress};
     }
     Status claim(const std::string& run_id) override {
       SHOAL_TRY(world.change(host.owner, run_id));
@@ -45,6 +47,7 @@ struct World final : ClusterControl {
     Status record(const Progress& progress) override { return change(host.progress, progress); }
     Status save_installed() override { return change(host.saved, host.version); }
     Status upload(const remote::Package& package) override {
+      EXPECT_EQ(package.architecture, host.architecture);
       return change(uploaded, package.version);
     }
     Status install_uploaded(bool broken) override { return install(uploaded, broken); }
@@ -156,7 +159,9 @@ struct World final : ClusterControl {
   std::string apply(const std::string& version) {
     Request own = request;
     own.run_id = std::to_string(++commands);
-    own.package = {.version = version, .architecture = "amd64", .sha256 = "digest" + version};
+    for (const auto& each : architectures)
+      own.packages.push_back(
+          {.version = version, .architecture = each, .glibc = "2.34", .sha256 = each + version});
     own.connect = [this](const std::string& name) -> Result<std::unique_ptr<NodeMachine>> {
       if (hosts.at(name).off) return Status(Code::unavailable, "no route");
       return std::unique_ptr<NodeMachine>(std::make_unique<Machine>(*this, name));
@@ -175,6 +180,7 @@ struct World final : ClusterControl {
   std::map<std::string, Host> hosts = {{"a", {}}, {"b", {}}, {"c", {}}};
   replicated::StoragePool pool;
   Request request;
+  std::vector<std::string> architectures = {"amd64"};  // of the packages
   bool held = false;
   uint32_t level = 1;
   std::function<void()> each_second = [] {};
@@ -198,6 +204,18 @@ TEST(Rollout, the_leader_comes_last_and_a_repetition_does_nothing) {
   EXPECT_EQ(world.apply("2"), "ok");
   EXPECT_EQ(world.installs, "b2 c2 a2 ");
   EXPECT_EQ(world.summary(), "222");
+}
+
+TEST(Rollout, each_node_needs_a_package_that_it_can_run) {
+  World world;
+  world.hosts["c"].architecture = "arm64";
+  EXPECT_EQ(world.apply("2"), "Nothing was changed.");
+  EXPECT_TRUE(world.error.starts_with("c: it needs a package for arm64")) << world.error;
+  world.architectures.push_back("arm64");
+  for (int run = 0; run < 2; ++run) EXPECT_EQ(world.apply("2"), "ok");
+  world.hosts["a"].glibc = "2.4";
+  EXPECT_EQ(world.apply("3"), "Nothing was changed.");
+  EXPECT_EQ(world.installs, "b2 c2 a2 ");
 }
 
 TEST(Rollout, the_next_node_waits_for_three_copies) {

@@ -22,11 +22,14 @@ std::string about(const MachineFacts& machine, const std::string& problem) {
 }
 
 void check_system(const MachineFacts& machine, Problems& problems) {
-  if (machine.distribution != "debian" || (machine.release != "12" && machine.release != "13"))
-    problems.push_back(
-        about(machine, fmt::format("it runs {}, but the package needs Debian 12 or 13",
-                                   machine.pretty_name.empty() ? "an unknown distribution"
-                                                               : machine.pretty_name)));
+  const auto add = [&](const std::string& text) { problems.push_back(about(machine, text)); };
+  if (!machine.has_apt)
+    add(
+        fmt::format("it runs {}, which lacks dpkg or apt-get; use a system such as Debian 12 or "
+                    "Ubuntu 22.04, or a later one",
+                    machine.pretty_name.empty() ? "an unknown distribution" : machine.pretty_name));
+  else if (machine.architecture != "amd64" && machine.architecture != "arm64")
+    add("its architecture is " + machine.architecture + "; use a system for amd64 or arm64");
 }
 
 void check_state(const MachineFacts& machine, Problems& problems) {
@@ -86,7 +89,8 @@ bool provides(const Setting& present, const Setting& wanted) {
   if (present.name != wanted.name) return false;
   if (present.name != "names") return trim(present.value) == trim(wanted.value);
   std::string names = to_lower(present.value);
-  std::ranges::replace_if(names, [](char c) { return c == ',' || c < ' '; }, ' ');
+  std::ranges::replace_if(
+      names, [](char c) { return c == ',' || c < ' '; }, ' ');
   return (" " + names + " ").find(" " + wanted.value + " ") != names.npos;
 }
 
@@ -147,6 +151,18 @@ Result<std::vector<uint32_t>> checked(FactsList machines, std::vector<uint32_t> 
   }
   SHOAL_TRY(refusal_of(problems));
   return addresses;
+}
+
+// Returns a member without a replica that is none of `machines`, or null.
+const ListedMember* unnamed_without_keys(FactsList machines,
+                                         std::span<const ListedMember> members) {
+  for (const auto& member : members) {
+    const auto is_member = [&](const MachineFacts& each) {
+      return !each.cluster.empty() && each.name() == member.name;
+    };
+    if (!member.has_replica && std::ranges::none_of(machines, is_member)) return &member;
+  }
+  return nullptr;
 }
 
 }  // namespace
@@ -227,39 +243,29 @@ Result<TokenRole> choose_token(const MachineFacts& machine, bool as_worker, Fact
   // Its join was interrupted. With any token, a member's key gets the role of its record.
   const auto own = std::ranges::find(members, machine.name(), &ListedMember::name);
   if (own != members.end() && own->has_replica) return TokenRole::worker;
-  for (const auto& member : members) {
-    const auto is_member = [&](const MachineFacts& each) {
-      return !each.cluster.empty() && each.name() == member.name;
-    };
-    if (member.has_replica || std::ranges::any_of(machines, is_member)) continue;
+  if (const auto* member = unnamed_without_keys(machines, members))
     return Status(
         Code::conflict,
         fmt::format("it gets no keys, because it could be the member {0}, which must not have "
                     "them. Name the machine of {0} too; or name this one last, count it in "
                     "--workers, and then run `shoal node promote`. If {0} is gone for good, run "
                     "`shoal node remove {0}`",
-                    member.name));
-  }
+                    member->name));
   return TokenRole::node;
 }
 
-Status check_package_fits(FactsList machines, const std::string& architecture, uint64_t bytes) {
-  Problems problems;
-  for (const auto& machine : machines) {
-    if (!machine.cluster.empty()) continue;
-    if (machine.architecture != architecture)
-      problems.push_back(about(
-          machine, fmt::format("it needs a package for {}, and this one is for {}; name another "
-                               "one with --package",
-                               machine.architecture, architecture)));
-    if (machine.version.empty() && machine.free_program_bytes < bytes + dependency_bytes)
-      problems.push_back(
-          about(machine,
-                fmt::format("its disk is too full: {} MiB are free for /usr and /var/cache, and "
-                            "the installation needs {} MiB; free some space",
-                            machine.free_program_bytes / mib, (bytes + dependency_bytes) / mib)));
-  }
-  return refusal_of(problems);
+bool is_proven_replica(const MachineFacts& machine, FactsList machines,
+                       std::span<const ListedMember> members) {
+  const auto own = std::ranges::find(members, machine.name(), &ListedMember::name);
+  return own != members.end() && own->has_replica && !unnamed_without_keys(machines, members);
+}
+
+Status check_package_fits(const MachineFacts& machine, uint64_t bytes) {
+  if (!machine.version.empty() || machine.free_program_bytes >= bytes + dependency_bytes) return {};
+  return {Code::conflict,
+          fmt::format("its disk is too full: {} MiB are free for /usr and /var/cache, and "
+                      "the installation needs {} MiB; free some space",
+                      machine.free_program_bytes / mib, (bytes + dependency_bytes) / mib)};
 }
 
 Result<std::vector<uint32_t>> choose_addresses(FactsList machines,

@@ -41,9 +41,12 @@ enum class TokenRole { none, worker, witness, node };
 Result<TokenRole> choose_token(const MachineFacts& machine, bool as_worker, FactsList machines,
                                std::span<const ListedMember> members);
 
-// Checks the machines that are not nodes yet. `bytes` is the size of the package plus that of its
-// installed files.
-Status check_package_fits(FactsList machines, const std::string& architecture, uint64_t bytes);
+// Whether `machine` is a replica, and cannot be a worker or a witness that poses as one.
+bool is_proven_replica(const MachineFacts& machine, FactsList machines,
+                       std::span<const ListedMember> members);
+
+// `bytes` is the size of the package plus that of its installed files. The error names no machine.
+Status check_package_fits(const MachineFacts& machine, uint64_t bytes);
 
 struct AddressConstraints {
   std::optional<Ipv4Range> network = {};  // that the nodes must use

@@ -21,8 +21,10 @@ free_kib() {
 }
 data=$(setting data-dir); data=${data:-/var/lib/shoal}
 echo "host=$(uname -n)"
-(. /etc/os-release; echo "distribution=$ID"; echo "release=$VERSION_ID"; echo "pretty=$PRETTY_NAME")
+(. /etc/os-release; echo "pretty=$PRETTY_NAME")
 echo "architecture=$(dpkg --print-architecture)"
+getconf GNU_LIBC_VERSION | tr ' ' =
+command -v apt-get >/dev/null && dpkg-query -W dpkg >/dev/null && echo apt=yes
 [ -d /run/systemd/system ] && echo systemd=yes
 for unit in k3s k3s-agent kubelet rke2-server rke2-agent k0scontroller k0sworker; do
   systemctl is-active -q $unit && echo other=$unit
@@ -95,10 +97,10 @@ MachineFacts parse_facts(std::string_view output) {
   const auto text = [&](std::string_view name) { return value_of(lines, name); };
   MachineFacts facts;
   facts.host_name = text("host");
-  facts.distribution = text("distribution");
-  facts.release = text("release");
   facts.pretty_name = text("pretty");
   facts.architecture = text("architecture");
+  facts.glibc = text("glibc");
+  facts.has_apt = !text("apt").empty();
   facts.has_systemd = !text("systemd").empty();
   facts.other_service = text("other");
   facts.free_data_bytes = bytes_of_kib(text("free-data"));

@@ -17,9 +17,9 @@ struct InterfaceAddress {
 struct MachineFacts {
   std::string destination;  // as the user has named the machine
   std::string host_name;
-  std::string distribution, release, pretty_name;  // ID, VERSION_ID and PRETTY_NAME of os-release
-  std::string architecture;
-  bool has_systemd = false;
+  std::string pretty_name;  // of the distribution; only for messages
+  std::string architecture, glibc;
+  bool has_apt = false, has_systemd = false;
   std::string other_service;  // of another Kubernetes that runs here, such as k3s
   uint64_t free_data_bytes = 0, free_program_bytes = 0;
   std::string version;  // of the package, if it is completely installed

@@ -13,7 +13,7 @@ namespace shoal::install {
 namespace {
 
 constexpr std::string_view good_machine =
-    "distribution=debian\nrelease=12\narchitecture=amd64\nsystemd=yes\nfree-data=9000000\n"
+    "apt=yes\narchitecture=amd64\nsystemd=yes\nfree-data=9000000\n"
     "free-program=9000000\n";
 
 // A line is the name of a machine, and the facts in which it differs from a good one.
@@ -51,7 +51,7 @@ struct Story {
     const std::string argument(words.size() > 1 ? words[1] : "");
     if (words[0] == "check") return text_of(check_machines(machines_of(block), argument == "add"));
     if (words[0] == "package")
-      return text_of(check_package_fits(machines_of(block), argument, 100 << 20));
+      return text_of(check_package_fits(machines_of(block).front(), 100 << 20));
     if (words[0] == "api")
       return text_of(check_api_address(machines_of(block), *parse_ipv4(argument)));
     if (words[0] == "addresses") return addresses_of(block, argument);
@@ -99,11 +99,6 @@ TEST(Settings, AClusterRefusesOtherValues) {
   EXPECT_FALSE(accepts(present, {{"address", "10.0.0.2"}}));
   EXPECT_FALSE(accepts(present, {{"names", "example"}}));
   EXPECT_FALSE(accepts({present[1]}, {present[0]}));
-}
-
-TEST(ContainerdConfig, FindsTheSystemdDriver) {
-  EXPECT_TRUE(uses_systemd_cgroups("[x]\n  SystemdCgroup = true\n"));
-  EXPECT_FALSE(uses_systemd_cgroups("SystemdCgroup = false\n# SystemdCgroup = true\n"));
 }
 
 }  // namespace
