@@ -63,11 +63,13 @@ void add_storage_syncs(Parts& node, std::vector<node::SyncSpec>& syncs) {
       .clock = &node.clock,
       .reserve = node.images->setup().reserve,
       .is_connected = std::bind_front(&cluster::Cluster::connected, node.cluster.get())};
+  const auto add = [&](auto make) {
+    syncs.emplace_back(make(setup)).area = cluster::Area::storage;
+  };
   if (!node.state->self().worker)
-    for (const auto make : {monitor_sync, disk_sync, pool_sync, image_sync})
-      syncs.push_back(make(setup));
-  syncs.push_back(mount_sync(setup));
-  if (node.options.manage_network) syncs.push_back(port_sync(setup));
+    for (const auto make : {monitor_sync, disk_sync, pool_sync, image_sync}) add(make);
+  add(mount_sync);
+  if (node.options.manage_network) add(port_sync);
 }
 
 }  // namespace
