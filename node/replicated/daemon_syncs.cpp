@@ -40,6 +40,7 @@ class DaemonSteps {
     if (ended) {
       result_ = ended->status();
       started_ = ended->ok() && json::is_true_at(**ended, {"started"});
+      if (ended->ok()) release_ = int32_t(json::integer_at(**ended, "release"));
     }
     const bool changed = request != request_;
     if (changed) result_.reset();
@@ -52,6 +53,9 @@ class DaemonSteps {
     }
     return result_;
   }
+
+  // The major version of Ceph that the last successful step has reported, or 0.
+  int32_t release() const { return release_; }
 
   // The daemon was killed on purpose, so its end is no crash.
   void forget() {
@@ -72,6 +76,7 @@ class DaemonSteps {
   json::Value request_;
   std::optional<Status> result_;
   bool started_ = false;
+  int32_t release_ = 0;
 };
 
 std::string own_address(const objects::View& view, const StorageSetup& setup) {
@@ -220,6 +225,7 @@ class DiskSync final : public node::Sync {
     own.observedGeneration = pool->metadata.generation;
     own.unreachable = unreachable_disks(view, *pool);
     own.problem = result->message();
+    own.cephRelease = steps_.release();
     own.lacksCeph = result->code() == Code::not_found;
     if (!pool->spec.id.empty())
       own.disk = json::text_at(

@@ -86,13 +86,16 @@ Result<json::Value> request_of(const objects::View& view, const StoragePool& poo
     monitors.push_back(json::Members{{"name", each.name}, {"address", each.address}});
   fields.push_back({"monitors", std::move(monitors)});
   fields.push_back({"id", pool.spec.id});
+  fields.push_back({"release", int64_t(pool.spec.cephRelease)});
   return json::Value(std::move(fields));
 }
 
 std::optional<pid_t> lock_holder(const std::string& path) {
   const Fd file(open((path + ".lock").c_str(), O_RDONLY | O_CLOEXEC));
   if (!file && errno == ENOENT) return std::nullopt;
-  struct flock lock{.l_type = F_WRLCK};
+  struct flock lock {
+    .l_type = F_WRLCK
+  };
   if (!file || fcntl(file.get(), F_GETLK, &lock) != 0) return 0;
   return lock.l_type == F_UNLCK ? std::nullopt : std::optional(lock.l_pid);
 }

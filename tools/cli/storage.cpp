@@ -67,6 +67,7 @@ class PoolSetup {
     if (spec.id.empty()) {
       const auto checked = spec;
       spec.id = Random(Seed::from_kernel()).uuid();
+      spec.cephRelease = judge_checks(pool_, wish_, members_).ceph_release;
       SHOAL_TRY(write_spec(checked, spec));
     } else if (wish_.file_bytes > 0) {
       say("--size applies to nodes that join later; existing files keep their size");

@@ -31,10 +31,13 @@ void add_problem(PoolHealth& health, const std::string& problem) {
   health.problem += (health.problem.empty() ? "" : "; ") + problem;
 }
 
-// Returns the nodes that could run another monitor.
+// Returns the nodes that could run another monitor. Those with the newest Ceph come first, because
+// monitors refuse one that is older than all of them.
 std::vector<std::string> spare_nodes(const PoolInput& input, const StoragePoolStatus& status) {
   std::vector<std::string> spare;
-  for (const PoolNode& node : status.nodes)
+  auto nodes = status.nodes;
+  std::ranges::stable_sort(nodes, std::greater(), &PoolNode::cephRelease);
+  for (const PoolNode& node : nodes)
     if (takes_part(input, node.name) && !input.members.at(node.name).dead && !node.disk.empty() &&
         node.name != status.isolated && node.problem.empty() &&
         !std::ranges::count(status.monitors, node.name, &PoolMonitor::node))

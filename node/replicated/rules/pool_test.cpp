@@ -68,6 +68,16 @@ TEST_F(Pool, BeginsOnlyWithThreeNodes) {
   EXPECT_EQ(decide_pool(input, {}).status.host, "a");
 }
 
+TEST_F(Pool, ANewMonitorGoesToTheNewestCeph) {
+  add_node("d");
+  status.nodes.back().cephRelease = 16;
+  add_node("e");
+  status.nodes.back().cephRelease = 18;
+  input.pool.spec.excludedNodes = {"a"};
+  decide();
+  EXPECT_EQ(monitors(), "a.1 b.2 c.3 e.4 ");
+}
+
 TEST_F(Pool, AFailedCheckChangesNothingAndClaimsNoHealth) {
   add_node("d");
   input.members.erase("a");

@@ -17,6 +17,7 @@ import time
 import uuid
 
 from shoal_ceph.cluster import Cluster, configuration, monitor_address
+from shoal_ceph.releases import check_release, first_map_options, first_map_settings, own_release
 from shoal_ceph.system import (Failure, await_daemon, enter, opened, pid_of, read_record, run, start_daemon, stop_daemon,
                                sync_file_system, write_file)
 
@@ -41,7 +42,7 @@ def enter_daemon(request, kind):
     os.chmod(".", 0o755)
     own = {f"{kind}_data": f"{HERE}/data", "keyring": f"{HERE}/data/keyring", "run_dir": f"{HERE}/data",
            "admin_socket": f"{HERE}/data/admin"}  # without the socket, a disk answers no commands
-    write_file("ceph.conf", configuration(request, osd_class_dir=CLASSES, **own), 0o644)
+    write_file("ceph.conf", configuration(request, osd_class_dir=CLASSES, **own, **first_map_settings(request)), 0o644)
     return read_record("record.json")
 
 
@@ -49,8 +50,9 @@ def save(record):
     write_file("record.json", json.dumps(record), synced=True)
 
 
-def start(program, name, *options):
+def start(request, program, name, *options):
     if not pid_of(program):
+        check_release(request)
         start_daemon(program, program, "--foreground", "--id", name, *OPTIONS, *options, memory_max=MEMORY_MAX[program])
         settled = time.monotonic() + STARTUP_S
         await_daemon(program, lambda: time.monotonic() > settled, 60)
@@ -67,14 +69,27 @@ def give_to_ceph(*paths):
         shutil.chown(path, "ceph", "ceph")
 
 
+def new_key():
+    return base64.b64encode(struct.pack("<HQH", 1, 0, 16) + os.urandom(16)).decode()
+
+
+def unused_keys():
+    """The first leader creates these users if they are missing. Ceph 20.2.4 gives them a type of key that crashes older monitors."""
+    return "".join(f'[client.bootstrap-{each}]\nkey = {new_key()}\ncaps mon = "allow profile bootstrap-{each}"\n'
+                   for each in ("mds", "mgr", "osd", "rbd", "rbd-mirror", "rgw"))
+
+
 def create_monitor(request):
     if request.formed:  # a second first map would begin an empty cluster with the same id
-        write_file("monmap", Cluster(request).command("mon getmap"))
+        cluster = Cluster(request)
+        if own_release() < (needed := cluster.read("mon dump")["min_mon_release"]):
+            raise Failure(f"it has Ceph {own_release()}, but the other monitors need Ceph {needed}; upgrade its system, or add a node like theirs")
+        write_file("monmap", cluster.command("mon getmap"))
     else:
         first = [word for each in request.monitors for word in ("--addv", each["name"], monitor_address(each))]
-        run("monmaptool", "--create", "--clobber", "--fsid", request.id, "--enable-all-features", *first, "monmap")
+        run("monmaptool", "--create", "--clobber", "--fsid", request.id, *first_map_options(request), *first, "monmap")
     write_file("keyring", f'[mon.]\nkey = {request.monitor_key}\ncaps mon = "allow *"\n[client.admin]\nkey = {request.key}\n'
-               + "".join(f'caps {each} = "allow *"\n' for each in ("mon", "osd", "mgr")))
+               + "".join(f'caps {each} = "allow *"\n' for each in ("mon", "osd", "mgr")) + unused_keys())
     empty_data_folder()
     give_to_ceph("monmap", "keyring", "data")
     run("ceph-mon", "--mkfs", "--admin-socket=", "--id", request.name, *OPTIONS, "--monmap", "monmap", "--keyring", "keyring")
@@ -89,7 +104,7 @@ def run_monitor(request):
     address = ["--public-addrv", monitor_address(vars(request))]
     if name and name != request.name:
         with contextlib.suppress(Failure):
-            start("ceph-mon", name, *address)  # the quorum may need it
+            start(request, "ceph-mon", name, *address)  # the quorum may need it
         if any(each["name"] == name for each in Cluster(request).read("mon dump")["mons"]):
             raise Failure(f"the monitor {name} is still a member of Ceph")
         stop_daemon("ceph-mon")
@@ -98,7 +113,7 @@ def run_monitor(request):
     if request.name:
         if name != request.name:
             create_monitor(request)
-        start("ceph-mon", request.name, *address)
+        start(request, "ceph-mon", request.name, *address)
     return {"started": bool(request.name)}
 
 
@@ -142,6 +157,7 @@ def check_device(device):
 
 
 def check_machine(request):
+    check_release(request)
     memory = dict(line.split()[:2] for line in pathlib.Path("/proc/meminfo").read_text().splitlines())
     if (available := int(memory["MemAvailable:"]) << 10) < AVAILABLE_MEMORY_MIN:
         raise Failure(f"only {available >> 20} MiB of memory are available, but Ceph needs {AVAILABLE_MEMORY_MIN >> 20} MiB")
@@ -201,6 +217,7 @@ def find_device(request, record):
 
 
 def start_disk(request, record):
+    check_release(request)  # this must not lead to the advice to delete the disk
     if record["device"]:
         if not (device := find_device(request, record)):
             raise Failure(f"no device has the data that was on {record['device']}; if you have replaced the disk, pass the new one to "
@@ -211,7 +228,7 @@ def start_disk(request, record):
         if not pid_of("ceph-osd"):
             link_device(device)
     try:
-        start("ceph-osd", record["number"], "--no-mon-config", "--public-addr", request.address, "--cluster-addr", request.address)
+        start(request, "ceph-osd", record["number"], "--no-mon-config", "--public-addr", request.address, "--cluster-addr", request.address)
     except Failure as error:
         raise Failure(f"if this disk is damaged and the pool has two other copies, delete {os.getcwd()} to get a new one; {error}") from error
     if request.device != record["device"] and request.wanted:
@@ -223,7 +240,8 @@ def run_disk(request):
     """Without an `id`, only checks the machine. A disk is created once the pool has `reported` its UUID, and erased once Ceph
     has removed it. `known` lists the UUIDs that Ceph had at the last check."""
     if not request.id:
-        return check_machine(request)
+        check_machine(request)
+        return {"release": own_release()}
     record = enter_daemon(request, "osd")
     if record and record["uuid"] not in request.known and ("number" in record or not request.wanted):
         if all(each["uuid"] != record["uuid"] for each in Cluster(request).read("osd dump")["osds"]):
@@ -238,11 +256,10 @@ def run_disk(request):
         record = {}
     if not record and request.wanted:
         check_machine(request)
-        key = base64.b64encode(struct.pack("<HQH", 1, 0, 16) + os.urandom(16)).decode()
-        record = {"uuid": str(uuid.uuid4()), "key": key, "device": request.device}
+        record = {"uuid": str(uuid.uuid4()), "key": new_key(), "device": request.device}
         save(record)
     if request.wanted and request.formed and "number" not in record and request.reported == record["uuid"]:
         create_disk(request, record)
     if "number" in record:
         start_disk(request, record)
-    return {"started": "number" in record}
+    return {"started": "number" in record, "release": own_release()}

@@ -35,6 +35,9 @@ struct StoragePoolSpec {
   # The nodes that contribute a block device.
   excludedNodes @3 :List(Text) $Api.proto(4) $Api.max(256) $Api.set;
   # The nodes that store nothing. Their data moves away if three other disks have room for it.
+  cephRelease @4 :Int32 $Api.proto(5);
+  # The major version of Ceph whose formats the pool uses; it is set together with the id. Nodes
+  # with this version or one of the next two can have disks. If it is 0, versions are not checked.
 }
 
 struct PoolDevice {
@@ -87,6 +90,8 @@ struct PoolNode {
   # Why its monitor does not run or is slow, and what to do. Empty if it works.
   recoveredFrom @7 :Int64 $Api.proto(8);
   # The takenOutAt of its disk, once the node has seen that disk work again.
+  cephRelease @8 :Int32 $Api.proto(9);
+  # The major version of its Ceph, such as 18. It is 0 if that is unknown.
 }
 
 struct PoolMonitor {

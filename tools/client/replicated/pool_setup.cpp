@@ -5,10 +5,33 @@
 #include <algorithm>
 
 namespace shoal::replicated {
+namespace {
+
+constexpr int ceph_releases_apart_max = 2;  // Ceph's own limit; also in shoal_ceph/releases.py
+
+bool can_join(const PoolNode& node, int32_t release) {
+  return node.cephRelease >= release && node.cephRelease <= release + ceph_releases_apart_max;
+}
+
+// Returns the release of Ceph that lets most of these nodes have disks; the newer one of equals.
+int32_t best_release(const std::vector<PoolNode>& nodes) {
+  std::pair<int64_t, int32_t> best;
+  for (const PoolNode& oldest : nodes) {
+    const auto joins = [&](const PoolNode& each) { return can_join(each, oldest.cephRelease); };
+    best = std::max(best, {std::ranges::count_if(nodes, joins), oldest.cephRelease});
+  }
+  return best.second;
+}
+
+}  // namespace
 
 Result<StoragePoolSpec> wanted_spec(StoragePoolSpec spec, const PoolWish& wish,
                                     const Candidates& members) {
-  if (wish.anew || spec.id.empty()) spec = {.fileBytes = spec.fileBytes};
+  if (wish.anew || spec.id.empty()) {
+    const auto file_bytes = spec.fileBytes;
+    spec = {};
+    spec.fileBytes = file_bytes;
+  }
   if (wish.file_bytes > 0) spec.fileBytes = wish.file_bytes;
   if (spec.fileBytes == 0) spec.fileBytes = file_bytes_default;
   for (const auto& [node, path] : wish.devices) {
@@ -36,7 +59,12 @@ Status check_disks_are_gone(const StoragePool& pool, const Candidates& members) 
 
 NodeChecks judge_checks(const StoragePool& pool, const PoolWish& wish, const Candidates& members) {
   NodeChecks checks;
-  int fit = 0;
+  std::vector<PoolNode> fit;
+  const auto refuse = [&](const std::string& node, const std::string& problem) {
+    checks.problems.push_back(node + ": " + problem);
+    if (wish.devices.contains(node))
+      checks.verdict = {Code::conflict, node + " cannot use " + wish.devices.at(node)};
+  };
   for (const auto& [node, candidate] : members) {
     checks.has_absent |= candidate != Candidate::running;
     if (candidate == Candidate::without_replica) continue;
@@ -46,24 +74,33 @@ NodeChecks judge_checks(const StoragePool& pool, const PoolWish& wish, const Can
                           report->observedGeneration >= pool.metadata.generation;
     checks.complete &= answered || candidate == Candidate::down;
     if (answered && report->problem.empty()) {
-      ++fit;
+      fit.push_back(*report);
       continue;
     }
     const char* silence = candidate == Candidate::down
                               ? "it is down; see `shoal status`"
                               : "it has not reported its check; see its log";
-    checks.problems.push_back(node + ": " + (answered ? report->problem : silence));
-    if (wish.devices.contains(node))
-      checks.verdict = {Code::conflict, node + " cannot use " + wish.devices.at(node)};
+    refuse(node, answered ? report->problem : silence);
   }
-  if (!checks.verdict.ok() || !pool.spec.id.empty() || fit >= wanted_copies) return checks;
+  if (!pool.spec.id.empty()) return checks;
+  const int32_t release = checks.ceph_release = best_release(fit);
+  int joining = 0;
+  for (const PoolNode& node : fit) {
+    if (can_join(node, release))
+      ++joining;
+    else
+      refuse(node.name, fmt::format("it has Ceph {}, but a disk in a pool with the other nodes "
+                                    "needs Ceph {} to {}; install a system like theirs on it",
+                                    node.cephRelease, release, release + ceph_releases_apart_max));
+  }
+  if (!checks.verdict.ok() || joining >= wanted_copies) return checks;
   for (const auto& [node, candidate] : members)
     if (candidate == Candidate::without_replica)
       checks.problems.push_back(node + ": it is a worker or a witness");
   checks.verdict = {Code::conflict,
                     fmt::format("replicated volumes need three fit nodes that are neither "
                                 "workers nor witnesses, and the cluster has {}",
-                                fit)};
+                                joining)};
   return checks;
 }
 

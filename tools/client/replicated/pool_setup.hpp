@@ -31,6 +31,7 @@ struct NodeChecks {
   bool complete = true;               // all running replicas have answered
   bool has_absent = false;            // a member is down, or has no replica
   std::vector<std::string> problems;  // "NODE: TEXT"
+  int32_t ceph_release = 0;           // for the spec of a new pool
   Status verdict;
 };
 NodeChecks judge_checks(const StoragePool& pool, const PoolWish& wish, const Candidates& members);

@@ -37,14 +37,21 @@ const Candidates five_members{{"a", Candidate::running},
                               {"worker", Candidate::without_replica}};
 
 TEST(PoolSetup, only_an_existing_pool_takes_the_disk_of_a_future_node) {
-  const StoragePoolSpec old{"id", 7, {{"a", "/dev/a"}}, {"b", "later"}};
+  StoragePoolSpec old;
+  old.id = "id";
+  old.fileBytes = 7;
+  old.devices = {{"a", "/dev/a"}};
+  old.excludedNodes = {"b", "later"};
   const PoolWish later{{{"later", "/dev/x"}}};
   EXPECT_FALSE(wanted_spec({}, later, five_members).ok());
   EXPECT_FALSE(wanted_spec(old, {{{"worker", "/dev/x"}}}, five_members).ok());
-  EXPECT_TRUE(*wanted_spec(old, later, five_members) ==
-              StoragePoolSpec({"id", 7, {{"a", "/dev/a"}, {"later", "/dev/x"}}, {"b"}}));
+  StoragePoolSpec extended = old, fresh;
+  extended.devices.push_back({"later", "/dev/x"});
+  extended.excludedNodes = {"b"};
+  fresh.fileBytes = 7;
+  EXPECT_TRUE(*wanted_spec(old, later, five_members) == extended);
   EXPECT_TRUE(*wanted_spec(old, {}, five_members) == old);
-  EXPECT_TRUE(*wanted_spec(old, {.anew = true}, five_members) == StoragePoolSpec({"", 7}));
+  EXPECT_TRUE(*wanted_spec(old, {.anew = true}, five_members) == fresh);
 }
 
 TEST(PoolSetup, keeps_a_pool_while_a_member_has_one_of_its_disks) {
@@ -54,6 +61,29 @@ TEST(PoolSetup, keeps_a_pool_while_a_member_has_one_of_its_disks) {
   EXPECT_TRUE(check_disks_are_gone(pool, five_members).ok());
   pool.status.nodes[0].disk = "old";
   EXPECT_FALSE(check_disks_are_gone(pool, five_members).ok());
+}
+
+TEST(PoolSetup, needs_three_nodes_whose_releases_of_ceph_are_at_most_two_apart) {
+  const auto judge = [](const std::vector<int32_t>& releases, const PoolWish& wish = {}) {
+    StoragePool pool;
+    Candidates members;
+    for (const int32_t release : releases) {
+      PoolNode& node = pool.status.nodes.emplace_back();
+      node.name = std::string(1, char('a' + members.size()));
+      node.cephRelease = release;
+      members[node.name] = Candidate::running;
+    }
+    return judge_checks(pool, wish, members);
+  };
+  EXPECT_TRUE(judge({18, 16, 18}).verdict.ok());
+  EXPECT_EQ(judge({18, 16, 18}).ceph_release, 16);
+  EXPECT_FALSE(judge({16, 19, 19}).verdict.ok());
+  EXPECT_FALSE(judge({16, 18, 20}).verdict.ok());
+  EXPECT_TRUE(judge({16, 18, 20}).problems.at(0).starts_with("a: it has Ceph 16, but"));
+  EXPECT_TRUE(judge({16, 18, 20, 18}).verdict.ok());
+  EXPECT_EQ(judge({16, 18, 20, 18}).ceph_release, 18);
+  EXPECT_EQ(judge({16, 18, 20, 16}).ceph_release, 16);
+  EXPECT_FALSE(judge({16, 18, 20, 18}, {{{"a", "/dev/x"}}}).verdict.ok());
 }
 
 TEST(PoolSetup, needs_current_reports_of_three_nodes_and_of_each_named_one) {
