@@ -1,9 +1,10 @@
 #!/bin/sh
-# Installs a release of shoal. tools/packaging/sign-release fills in the address and the key.
+# Installs a release of shoal. tools/packaging/sign-release fills in the address, the version and the key.
 # The braces make the shell read the whole script first, so a truncated download runs nothing.
 {
 set -eu
 url='@URL@'
+release='@VERSION@'
 public_key='@PUBLIC_KEY@'
 
 usage() {
@@ -17,7 +18,7 @@ It never changes the version of a node; give the downloaded packages to \`shoal 
 \`shoal init\` on any node prints the arguments of join. Other users of the machine can see the value
 of --token, so prefer --token-file FILE, or the variable SHOAL_TOKEN.
 
-  --url URL          a mirror, or another release with the same key (default: $url)
+  --url URL          a mirror, or a later release with the same key (default: $url)
   --timeout SECONDS  how long the server may be silent (default: 30)
 END
 }
@@ -84,10 +85,14 @@ fetch_package() {
   grep -Fqx "$sum" "$work/SHA256SUMS" ||
     refuse "the checksum of $url/$name is wrong: the file is damaged or was changed." \
       "Try again, and tell the publisher if it stays so"
+  # An older release has a valid signature too, so a mirror could pass it off as this one.
+  version=$(dpkg-deb --field "$work/$name" Version)
+  dpkg --compare-versions "$version" ge "$release" ||
+    refuse "$url has shoal $version, which is older than this script's $release. If you want that" \
+      "version, use its own install.sh"
 }
 
 install_package() {
-  version=$(dpkg-deb --field "$1" Version)
   present=$(dpkg-query -W -f '${db:Status-Status} ${Version}' shoal 2>/dev/null || true)
   case $present in
     "installed $version") say "shoal $version is installed already"; return ;;
@@ -142,6 +147,7 @@ case $public_key in
   @*) refuse "this copy belongs to no release; use the one that tools/packaging/sign-release writes" ;;
 esac
 [ "$action" = download ] || check_machine
+has dpkg-deb || refuse "the packages cannot be checked without dpkg; download them on a node"
 umask 022
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -150,7 +156,7 @@ fetch_checksums
 if [ "$action" = download ]; then
   for architecture in $architectures; do fetch_package "$architecture"; done
   mv -f "$work"/shoal_*.deb .
-  say "the packages are checked, and saved in $PWD"
+  say "the packages of shoal $version are checked, and saved in $PWD"
   exit
 fi
 fetch_package "$architecture"

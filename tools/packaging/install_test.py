@@ -111,6 +111,12 @@ class Install(unittest.TestCase):
         self.shell("rm release/SHA256SUMS.sig")
         self.refuses("cannot download")
 
+    def test_a_mirror_with_an_older_release(self):
+        self.shell(f"""sed -i 's/Version: 2/Version: 1/' files/DEBIAN/control; rm release/*
+            dpkg-deb -Znone --build files release/shoal_arm64.deb; '{HERE}/sign-release' release {self.url} key""")
+        self.refuses("older than this script", ARCH="arm64")
+        self.refuses("older than this script", "download")
+
     def test_a_server_that_hangs(self):
         with socket.create_server(("127.0.0.1", 0)) as silent:
             self.refuses("cannot download", f"--timeout 1 --url http://127.0.0.1:{silent.getsockname()[1]}")
