@@ -26,7 +26,6 @@ constexpr std::string_view unbound_options = R"(server:
   fast-server-permil: 1000
   fast-server-num: 1
   infra-cache-min-rtt: 1500
-  outbound-msg-retry: 2
   infra-host-ttl: 9
   infra-keep-probing: yes
   cache-max-ttl: 30

@@ -36,6 +36,8 @@ class Resolver::Unbound : public std::enable_shared_from_this<Unbound> {
                             ub_ctx_config(context_.get(), path.c_str()) == 0 &&
                             ub_ctx_async(context_.get(), 1) == 0;
     if (!configured) throw std::runtime_error("Unbound has refused its configuration");
+    // Unbound 1.13 would refuse a file with this option. It always asks a server five times.
+    (void)ub_ctx_set_option(context_.get(), "outbound-msg-retry:", "2");
     results_.assign(ub_fd(context_.get()));
   }
   ~Unbound() { results_.release(); }  // the library closes it
