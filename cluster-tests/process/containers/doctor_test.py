@@ -28,6 +28,12 @@ class Doctor(ContainerTest):
         self.assertRegex(self.finding(), "^ok: ")
         self.assertEqual(self.remains(), "")
 
+    def test_a_missing_import_does_not_pass_for_the_default_settings(self):
+        config = self.cluster.folder / "nodes/n1/containerd.toml"
+        self.addCleanup(config.write_text, config.read_text())
+        config.write_text('imports = ["/absent.toml"]\n' + config.read_text())
+        self.assertRegex(self.finding(), "error: .*/absent.toml")
+
     def test_containerd_hangs(self):
         pid = self.containerd()[0]
         os.kill(pid, signal.SIGSTOP)

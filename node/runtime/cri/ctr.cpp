@@ -281,8 +281,8 @@ Result<ContainerdSettings> read_settings(const std::string& socket) {
   dump.command.insert(dump.command.end(), {"config", "dump"});
   const CtrCall call{socket, "", 30s, [] { return false; }};
   auto text = output_of(call, dump);
-  // containerd 1 runs without a file, but refuses to dump its settings then.
-  if (text.status().message().ends_with("no such file or directory")) {
+  // containerd 1 runs without its main file, but refuses to dump its settings then.
+  if (text.status().message().ends_with("/containerd/config.toml: no such file or directory")) {
     dump.command.back() = "default";
     text = output_of(call, dump);
   }

@@ -62,8 +62,6 @@ Task<Result<ContainerdSettings>> Images::settings() {
   auto reading = in_pool(client_.loop(), *options_.pool, {"containerd-settings"},
                          std::bind_front(read_settings, options_.socket));
   const auto fresh = co_await reading;
-  // A mistake in a file that containerd has not loaded yet must not keep pods from starting.
-  if (fresh.status().code() == Code::invalid) co_return settings_;
   SHOAL_CO_TRY(fresh.status());
   settings_ = *fresh;
   settings_process_ = process;
@@ -127,8 +125,11 @@ Task<Result<StoredImage>> Images::import_pause(std::string name) {
 }
 
 Task<Status> Images::provide_sandbox_image() {
-  SHOAL_CO_ASSIGN(const auto configured, co_await settings());
-  const std::string name = configured.sandbox_image;
+  const auto configured = co_await settings();
+  // A mistake in a file that containerd has not loaded must not stop pods that have their images.
+  if (configured.status().code() == Code::invalid) co_return Status();
+  SHOAL_CO_TRY(configured.status());
+  const std::string name = configured->sandbox_image;
   if (name.empty()) co_return Status();
   const auto found = co_await find(name);
   if (found.status().code() != Code::not_found) co_return found.status();
