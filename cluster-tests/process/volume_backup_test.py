@@ -143,6 +143,8 @@ class RealServer(VolumeBackups, unittest.TestCase):
                        "RESTIC_REPOSITORY": f"s3:{self.server_options[1]}/{BUCKET}/prod/{folder}"}
         with inside(self.cluster.networks["switch"]):
             self.assertEqual(b"planted-db\n", subprocess.check_output(["restic", "--no-cache", "dump", "latest", "/data/file"], env=environment))
+            config = json.loads(subprocess.check_output(["restic", "--no-cache", "cat", "config"], env=environment))
+        self.assertEqual(config["version"], 1, "restic 0.12 must be able to open it")
 
 
 class SmallServer(VolumeBackups, unittest.TestCase):

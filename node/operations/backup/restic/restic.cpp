@@ -190,7 +190,10 @@ Status Restic::create_repository() {
   if (!packs.empty()) return {Code::internal, "the repository is damaged: it has lost its config"};
   SHOAL_ASSIGN(const auto keys, list("keys/"));
   for (const auto& key : keys) SHOAL_TRY(send("keys/" + json::text_at(key, "name"), {"DELETE"}));
-  return run({"init"}).status();
+  // Any node may have to open the repository. restic before 0.14 knows only the first format.
+  SHOAL_ASSIGN(const auto help, run({"init", "--help"}));
+  if (help.find("--repository-version") == help.npos) return run({"init"}).status();
+  return run({"init", "--repository-version=1"}).status();
 }
 
 Status failure_of(const std::string& command, const ResticRun& run) {
