@@ -51,6 +51,12 @@ class Contents(unittest.TestCase):
         self.assertFalse(private & {"libssl", "libcrypto", "libzstd"})
         self.assertIn("Apache", next(FILES.glob("usr/share/shoal/licences/shoal/librocksdb*")).read_text())
 
+    def test_an_unknown_commit_is_refused(self):
+        ended = subprocess.run([ROOT / "tools/package", FILES / "other.deb"], env=os.environ | {"GIT_DIR": "/absent"},
+                               capture_output=True, text=True)
+        self.assertIn("cannot tell the commit", ended.stderr)
+        self.assertFalse((FILES / "other.deb").exists())
+
     def test_bad_arguments_are_refused(self):
         for words in (["--arch", "riscv64"], ["--arch"], ["a.deb", "b.deb"], ["--kit", "a.deb"], ["/tmp"]):
             self.assertEqual(subprocess.run([ROOT / "tools/package", *words], capture_output=True).returncode, 2, words)
