@@ -90,7 +90,7 @@ void read_query(std::string_view text, Url& url) {
 }
 
 std::string parse_parts(std::string_view text, Url& url) {
-  const auto is_control = [](char c) { return (c >= 0 && c < ' ') || c == 0x7f; };
+  const auto is_control = [](unsigned char c) { return c < ' ' || c == 0x7f; };
   if (std::ranges::any_of(text, is_control)) return "net/url: invalid control character in URL";
   if (text.empty()) return "empty url";
   if (text == "*") return {};

@@ -131,7 +131,7 @@ void check_deprecation(const CustomResourceDefinitionVersion& version, const std
   if (warning.size() > warning_max_bytes) refuse("must be <= 256 characters long");
   if (warning.empty()) refuse("must not be an empty string");
   const auto control =
-      std::ranges::find_if(warning, [](char c) { return (c >= 0 && c < ' ') || c == 0x7f; });
+      std::ranges::find_if(warning, [](unsigned char c) { return c < ' ' || c == 0x7f; });
   if (control != warning.end())
     refuse("must only contain printable UTF-8 characters; non-printable character found at index " +
            std::to_string(control - warning.begin()));
