@@ -240,9 +240,15 @@ Task<Result<ImageDisk>> Images::measure() {
   SHOAL_CO_ASSIGN(const auto used, co_await pods_.used_images(Uid()));
   disk.in_use.insert(used.begin(), used.end());
   // containerd 1.6 does not pin the image of its sandboxes.
-  SHOAL_CO_ASSIGN(const auto configured, co_await settings());
-  const auto pause = co_await find(configured.sandbox_image);
-  if (pause.ok()) disk.in_use.insert(pause->id);
+  const auto configured = co_await settings();
+  if (configured.status().code() == Code::invalid) {  // a broken file must not let the disk fill up
+    for (const StoredImage& each : disk.images)
+      if (std::ranges::any_of(each.tags, is_stock_sandbox_image)) disk.in_use.insert(each.image.id);
+  } else {
+    SHOAL_CO_TRY(configured.status());
+    const auto pause = co_await find(configured->sandbox_image);
+    if (pause.ok()) disk.in_use.insert(pause->id);
+  }
   disk.in_use.insert(pulls_.unverified().begin(), pulls_.unverified().end());
   co_return std::move(disk);
 }
