@@ -145,7 +145,8 @@ Result<std::string> Machine::wait_for_greeting() {
   return Status(
       error.code(),
       error.message() +
-          ". To use the keys of your workstation, log in here with `ssh -A`, and omit sudo");
+          ". To use the keys of your workstation, log in here with `ssh -A`, and omit sudo. "
+          "Never do that on a worker or a witness");
 }
 
 Result<std::unique_ptr<Machine>> Machine::connect(const std::string& destination,
