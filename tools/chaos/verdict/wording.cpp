@@ -47,7 +47,7 @@ std::string witness_text(const WitnessLine& line) {
 std::string printable_text(std::string_view text) {
   std::string out = json::repair_utf8(text);
   for (char& c : out)
-    if ((c >= 0 && c < ' ' && c != '\n') || c == 0x7f) c = '?';
+    if ((uint8_t(c) < ' ' && c != '\n') || c == 0x7f) c = '?';
   // The control characters U+0080 to U+009F have two bytes.
   for (size_t at = 0; (at = out.find('\xc2', at)) != out.npos; ++at)
     if (static_cast<unsigned char>(out[at + 1]) < 0xa0) out.replace(at, 2, "?");
