@@ -36,6 +36,15 @@ void validate_storage_pool(const replicated::StoragePool& pool, const std::strin
         schema::invalid("spec.id", schema::quoted(pool.spec.id), "must be a lower-case UUID"));
 }
 
+// The field keeps a daemon from converting data that is too old for it.
+void validate_storage_pool_update(const schema::Box& next, const schema::Box& old,
+                                  FieldErrors& errors) {
+  const auto& after = next.as<replicated::StoragePool>().spec;
+  const auto& before = old.as<replicated::StoragePool>().spec;
+  if (!before.id.empty() && after.id == before.id && after.cephRelease != before.cephRelease)
+    errors.push_back(schema::forbidden("spec.cephRelease", "only a new pool can have another one"));
+}
+
 void validate_pool_device(const replicated::PoolDevice& device, const std::string& path,
                           FieldErrors& errors) {
   if (!device.path.empty() && !device.path.starts_with("/dev/"))
@@ -74,7 +83,8 @@ constexpr schema::Rules replicated_volume_rules[] = {
 
 }  // namespace
 
-const Behaviour replicated::StoragePool::behaviour{.rules = storage_pool_rules};
+const Behaviour replicated::StoragePool::behaviour{.rules = storage_pool_rules,
+                                                   .validate_update = validate_storage_pool_update};
 const Behaviour replicated::ReplicatedVolume::behaviour{.rules = replicated_volume_rules};
 
 }  // namespace shoal
