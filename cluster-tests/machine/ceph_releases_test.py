@@ -46,6 +46,16 @@ class CephReleases(unittest.TestCase):
         writer = next(each for each in fleet.machines if each.name == names[-1])
         self.assertNotIn("orphan_file", writer.run("dumpe2fs -h /var/lib/shoal-volumes/.replicated/*/fuse/image"))
 
+    def replace_monitor(self, machine):
+        """The new monitor must join a quorum that has another release."""
+        def quorum():
+            return set(self.fleet.kubectl("get", "storagepools", "-o", "jsonpath={..monitors[?(@.inQuorum)].name}").split())
+
+        before = until("three monitors", quorum, lambda names: len(names) == 3, every_s=1)
+        [old] = [name for name in before if name.startswith(machine.name)]
+        machine.run(f"cd /var/lib/shoal-volumes/.ceph/*/mon; ceph --conf ceph.conf --name mon. --admin-socket= mon rm {old}")
+        until(f"the successor of {old}", quorum, lambda names: len(names) == 3 and old not in names, every_s=1)
+
     def test_a_node_that_is_too_old_only_mounts_volumes(self):
         self.create("abc")
         self.assertIn("c: it has Ceph 16, but", self.fleet.try_shoal("storage", "enable", "--size", "3Gi").stderr)
@@ -54,6 +64,8 @@ class CephReleases(unittest.TestCase):
         self.fleet.shoal("storage", "enable", "--size", "3Gi", "--timeout", "5m")
         self.assert_has_no_disk("c", "needs Ceph 18 to 20")
         self.write_and_back_up_on("acb")
+        for machine in self.fleet.machines[:2]:
+            self.replace_monitor(machine)
 
     def test_a_node_that_is_too_new_only_mounts_volumes(self):
         self.create("bcd")

@@ -79,6 +79,25 @@ def unused_keys():
                    for each in ("mds", "mgr", "osd", "rbd", "rbd-mirror", "rgw"))
 
 
+def in_store(*words, **options):
+    """Reads or changes the database of the monitor, which must not run."""
+    return run("ceph-kvstore-tool", "rocksdb", f"{HERE}/data/store.db", *words, user="ceph", group="ceph", **options)
+
+
+def mark_as_joined():
+    """A monitor without this mark starts over until its map has the same bytes as that of the others. Ceph 20.2.4 encodes the
+    map differently, so beside older monitors that never ends. With the mark, a monitor compares the epochs of the maps."""
+    write_file("joined", struct.pack("<Q", 1), 0o644)
+    in_store("set", "monitor", "joined", "in", "joined")
+    os.remove("joined")
+
+
+def joining_options():
+    """A marked monitor that is no member believes that it was removed. Before its first election, that is wrong."""
+    is_new = not pid_of("ceph-mon") and "does not exist" in in_store("exists", "monitor", "election_epoch", accept=(0, 1))
+    return ["--mon-force-quorum-join"] if is_new else []
+
+
 def create_monitor(request):
     if request.formed:  # a second first map would begin an empty cluster with the same id
         cluster = Cluster(request)
@@ -94,6 +113,7 @@ def create_monitor(request):
     give_to_ceph("monmap", "keyring", "data")
     run("ceph-mon", "--mkfs", "--admin-socket=", "--id", request.name, *OPTIONS, "--monmap", "monmap", "--keyring", "keyring")
     os.remove("keyring")
+    mark_as_joined()
     sync_file_system(".")
     save({"name": request.name})
 
@@ -111,9 +131,10 @@ def run_monitor(request):
         os.remove("record.json")
         shutil.rmtree("data")
     if request.name:
+        check_release(request)
         if name != request.name:
             create_monitor(request)
-        start(request, "ceph-mon", request.name, *address)
+        start(request, "ceph-mon", request.name, *address, *joining_options())
     return {"started": bool(request.name)}
 
 
