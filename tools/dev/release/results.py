@@ -11,7 +11,7 @@ import subprocess
 
 FOLDER = "tools/dev/release/results"
 # Programs embed the pages of templates, and a slow test runs the commands of the tutorial.
-PAGES_THAT_ARE_CODE = re.compile(r"(.*/)?(template|testdata)/.*|docs/tutorials/controller\.md")
+PAGES_THAT_ARE_CODE = re.compile(r"(.*/)?(template|testdata)/.*|docs/tutorials/(controller|platform)\.md")
 
 
 @dataclasses.dataclass(frozen=True)
