@@ -43,6 +43,8 @@ BUGS = names_in("storage/planted/planted.hpp", r'\{Bug::\w+,\s+"(\w+)"\}')
 CHAOS_BUGS = names_in("cluster-tests/process/chaos_finds_bugs", r'^    "(\w+)": \{')
 ADDONS = sorted(path.stem for path in (ROOT / "cluster-tests/addons/cases").glob("*.py"))
 
+MACHINES = "cluster-tests/machine/run --optimize"
+
 CTEST = r"0 tests failed out of [1-9]\d*"
 UNITTEST = r"^Ran [1-9]\d* tests?"
 SUITE = r"^[1-9]\d* passed, 0 failed"
@@ -71,7 +73,7 @@ def sanitizer(name, title):
 
 
 def debian(release):
-    run = f"cluster-tests/machine/run --optimize --debian {release}"
+    run = f"{MACHINES} --debian {release}"
     return [
         Judge(f"debian{release}-machines", 45,
               f"the package on containers with Debian {release}; on one of them, apt has to fetch the dependencies",
@@ -79,6 +81,11 @@ def debian(release):
         Judge(f"debian{release}-vm", 45, f"the package in a virtual machine with Debian {release} and cgroup v2",
               run, UNITTEST),
     ]
+
+
+def tutorial(name, releases, title, nodes=3):
+    return Judge(f"tutorial-{name}", 10, f"the commands of the platform tutorial, on {title}",
+                 f"{MACHINES} --nodes {nodes} --debian {releases} tutorial_test", UNITTEST)
 
 
 JUDGES = [
@@ -142,6 +149,15 @@ JUDGES = [
 
     *debian(12),
     *debian(13),
+    *(tutorial(release, release, f"Debian {release}") for release in ("12", "13", "testing")),
+    tutorial("mixed", "12,13,testing,13", "Debian 12, 13 and testing in one cluster", nodes=4),
+    Judge("releases-ceph", 10, "Ceph 16, 18 and 20 share a pool where they can, and are refused where they cannot",
+          f"{MACHINES} --nodes 3 --debian testing,13,12,13 ceph_releases_test", UNITTEST),
+    Judge("arm64-unit", 60, "the unit tests for arm64, under qemu-user", "tools/dev/debian12 arm64 tools/test --release --unit", CTEST),
+    Judge("kit", 20, "the test kit serves Go and pytest without root, also with glibc 2.34",
+          'tools/setup --for clients; python3 tools/packaging/kit/kit_test.py "$(tools/package --kit --optimize)"', UNITTEST),
+    Judge("arm64-machines", 20, "a cluster with an emulated arm64 machine is created, serves pods and is upgraded",
+          f"{MACHINES} --nodes 3 --debian 12,12,12:arm64 architectures_test", UNITTEST),
 
     Judge("instructions", 15, f"no request or pod needs 5% more instructions than at commit {BASELINE[:8]}",
           f"tools/setup --for instructions; cluster-tests/bench/compare {BASELINE} --functions 5 --loss-max 5",

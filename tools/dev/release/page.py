@@ -23,10 +23,10 @@ A result says nothing about later changes of the code. In a clone, `tools/releas
 
 ## Never tried
 
-shoal has run only on amd64, in network namespaces, containers and an emulated machine. No judge covers these:
+shoal has run only on Debian, in network namespaces, containers and emulated machines. No judge covers these:
 
 - physical servers, with their networks and their disks, and a real loss of power;
-- arm64;
+- Ubuntu, and real arm64 processors; see [Systems and versions](systems.md);
 - a cluster that runs for days or longer;
 - a public ACME server; the tests use Pebble;
 - CRI-O, AppArmor, SELinux, and the standard sidecars of CSI drivers;
