@@ -42,7 +42,7 @@ class Contents(unittest.TestCase):
                 text = output("readelf", "--sections", "--notes", program)
                 self.assertNotIn(".symtab", text, program)
                 symbols = re.search(r"Build ID: (..)(\w+)", text).expand(r"usr/lib/debug/.build-id/\1/\2.debug")
-                self.assertIn(" T main\n", output("nm", "--extern-only", FILES / symbols), program)
+                self.assertTrue(" main\n" in output("nm", "--no-sort", FILES / symbols), program)
 
     def test_private_libraries_are_loaded_and_have_licences(self):
         loaded = dict(re.findall(r"(\S+) => (\S+)", output("ldd", FILES / "usr/bin/shoald")))

@@ -366,7 +366,7 @@ function(shoal_program NAME)
   endif()
   if(P_SMALL)
     target_compile_options(${NAME} PRIVATE -Os -fno-rtti -fno-sanitize=all)
-    target_link_options(${NAME} PRIVATE -static $<$<NOT:$<CONFIG:Release>>:-s> -fno-sanitize=all)
+    target_link_options(${NAME} PRIVATE -static -fno-sanitize=all)
   else()
     shoal_use_precompiled_header(${NAME})
     # The package has private libraries. Unlike the newer RUNPATH, RPATH also applies to the libraries that they load.
