@@ -44,7 +44,8 @@ class Kit(unittest.TestCase):
             go test -vet=off -c -o root/example .
             micromamba create --quiet --yes --no-deps --always-copy --prefix "$PWD/glibc" --channel conda-forge {sysroot}=2.34
             install -Dt root/lib64 glibc/*/sysroot/lib64/{{ld-linux*,lib{{c,m,dl,pthread,resolv,rt}}.so.?}}
-            cd root; ln -s lib64 lib; mkdir -m 1777 dev proc tmp; tar -xf ../shoal-kit_test.tar.gz""")
+            cd root; ln -s lib64 lib; mkdir -m 1777 dev etc proc tmp; echo 127.0.0.1 localhost > etc/hosts
+            tar -xf ../shoal-kit_test.tar.gz""")
         self.run_script("""unshare --mount sh -ec 'mount --rbind /dev root/dev; mount --rbind /proc root/proc
             chroot --userspec 65534:65534 root /example -test.v'""",
                         env={"PATH": os.environ["PATH"], "KUBEBUILDER_ASSETS": "/shoal-kit", "SHOAL_TEST_NODES": "3",
