@@ -3,6 +3,7 @@ import json
 import os
 import pathlib
 import re
+import shlex
 import signal
 import subprocess
 import sys
@@ -140,6 +141,15 @@ class FakeJudges(unittest.TestCase):
             self.assert_states("passed", "missing", "missing")
             (self.root / "build/cleaned").unlink()
             (self.root / "build/daemon").unlink()
+
+    def test_an_interrupt_ends_a_judge_whose_current_command_succeeds(self):
+        command = f"trap 'exit 0' INT; {DAEMON}; while :; do sleep 0.01; done"
+        self.table = {"a": f"sh -c {shlex.quote(command)}; touch build/continued"}
+        process = self.start()
+        self.daemon()
+        process.terminate()
+        self.assertEqual(process.wait(PATIENCE_S), 130)
+        self.assertFalse((self.root / "build/continued").exists())
 
     def test_a_judge_leaves_no_daemon_behind(self):
         self.table = {"a": f"{DAEMON}; echo 1 tests"}

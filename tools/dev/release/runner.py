@@ -150,8 +150,10 @@ class Runner:
         """Returns the exit code of the judge's command, or None if it was ended."""
         environment = {name: value for name, value in os.environ.items() if not HIDDEN_VARIABLES.fullmatch(name)}
         environment.update(OUT=str(log.parent), PYTHONUNBUFFERED="1")
+        # Without the trap, bash ignores an interrupt if its current command ends normally.
+        script = f"trap 'exit 130' INT; {judge.command}"
         with log.open("w") as output:
-            processes = ProcessTree(["bash", "-euo", "pipefail", "-c", judge.command], cwd=self.root, env=environment,
+            processes = ProcessTree(["bash", "-euo", "pipefail", "-c", script], cwd=self.root, env=environment,
                                     stdout=output, stderr=output)
         began = shown = time.monotonic()
         try:
