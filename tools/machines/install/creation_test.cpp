@@ -266,6 +266,20 @@ TEST_F(CreationTest, a_package_is_copied_from_a_replica_but_not_from_a_worker) {
   EXPECT_EQ(add_c_to("aLeader bVoter dWorker"), "");  // d could pose as b
 }
 
+TEST_F(CreationTest, the_first_machine_also_needs_a_replica_to_provide_the_package) {
+  request.add = true;
+  request.packages.clear();
+  build("a.deb", "amd64");
+  set_cluster("aLeader bVoter");
+  set_machine('c', "installed=0");
+  save_members("ab");
+  EXPECT_EQ(create("ac"), "c:amd64 c=node revoke done") << error;
+  save_members("b", "a");
+  EXPECT_EQ(create("ac"), "");
+  save_members("b");
+  EXPECT_EQ(create("ac"), "");
+}
+
 TEST_F(CreationTest, add_founds_no_cluster) {
   set_cluster("aLeader");
   set_machine('a', "");

@@ -56,8 +56,13 @@ struct PackageSearch {
 
   // A compromised worker must not choose the programs of another machine.
   bool may_copy_from(size_t i) const {
-    if (i == 0) return !facts[i].version.empty();
-    if (facts[i].cluster.empty() || facts[i].version != version) return false;
+    if (facts[i].cluster.empty()) return i == 0 && !facts[i].version.empty();
+    if (i == 0) {
+      const auto saved = saved_members_of(*machines.front());
+      const std::string name = facts[i].name();
+      return saved.ok() && saved->contains(name) && saved->at(name).has_replica();
+    }
+    if (facts[i].version != version) return false;
     const auto members = list_members(*machines.front());
     return members.ok() && is_proven_replica(facts[i], facts, *members);
   }
