@@ -39,7 +39,7 @@ class Architectures(unittest.TestCase):
         refused = fleet.try_shoal("create", a.destination, c.destination, "--package", a.package())
         self.assertIn("needs a package for arm64", refused.stderr)
         self.assertNotEqual(a.attempt("command -v shoal").returncode, 0)
-        fleet.create()
+        fleet.create("--set", "election-timeout-ms=5000", timeout=1800)  # the emulated machine is slow
         fleet.wait_ready()
 
         amd64, arm64 = image_from(a, "amd64"), image_from(c, "arm64")

@@ -108,9 +108,9 @@ class Fleet:
         """Returns a client of the API address, or of one machine."""
         return Api(f"https://{machine.address if machine else self.API_ADDRESS}:6443", tls_of(self.kubeconfig), timeout_s)
 
-    def create(self, *more):
+    def create(self, *more, **options):
         return self.shoal("create", *(each.destination for each in self.machines), "--api-address", self.API_ADDRESS,
-                          *more)
+                          *more, **options)
 
     def add_spare(self):
         self.spare.power_on()
