@@ -172,6 +172,7 @@ class RealSystem final : public System, public Spawner {
 
 RealSystem::~RealSystem() {
   stop(10s);
+  wait_for_end(10s);  // on a slow machine, killed actors may still be using this object
   timers_->clear();
   // CAF would wait forever for the thread of a handler that never returns. Since the process is
   // about to end, leave such threads alone; the guard ends the process if necessary.

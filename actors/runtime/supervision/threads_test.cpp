@@ -80,6 +80,25 @@ TEST(Threads, a_scheduler_answers_and_restarts_actors_while_the_others_are_busy)
   }
 }
 
+TEST(Threads, the_destructor_waits_for_a_handler_that_has_outlasted_the_stop) {
+  auto system = System::create(real());
+  const auto echo = make_ref<EchoActor>();
+  system->run({}, {worker<EchoActor>("echo", echo)});
+  std::latch entered(1), stopped(1);
+  std::atomic<bool> returned = false;
+  (void)echo.send(Ping{Reply<uint64_t>([&](Result<uint64_t>) {
+    entered.count_down();
+    stopped.wait();
+    std::this_thread::sleep_for(100ms);
+    returned = true;
+  })});
+  entered.wait();
+  system->stop(0s);
+  stopped.count_down();
+  system.reset();
+  EXPECT_TRUE(returned);
+}
+
 // Three actors on `consensus` and one on `control`.
 struct CallerRunsTest : testing::Test {
   CallerRunsTest() {
