@@ -153,6 +153,9 @@ TEST(Cluster, a_dead_node_and_its_simulated_nodes_are_declared_dead_together) {
   auto& n1 = three["n1"];
   for (auto [name, host] : {std::pair("n2", ""), {"n3", ""}, {"sim-1", "n3"}, {"sim-2", "n2"}})
     ASSERT_TRUE(put_node(n1, name, host).ok());
+  // On a slow machine, a node may have been declared dead during its start.
+  ASSERT_TRUE(eventually([&] { return !n1.cluster->members().at("n3").dead; }));
+  const auto earlier = n1.disk->store().snapshot();
   three.nodes.erase("n3");
   ASSERT_TRUE(eventually([&] { return n1.cluster->members().at("n3").dead; }));
   auto snapshot = n1.disk->store().snapshot();
@@ -162,7 +165,7 @@ TEST(Cluster, a_dead_node_and_its_simulated_nodes_are_declared_dead_together) {
     auto node = view.get<core::Node>("", name);
     ASSERT_TRUE(node) << name;
     EXPECT_EQ(is_declared_dead(*node), dead) << name;
-    EXPECT_EQ(snapshot.node_epoch(name).value, dead ? 1u : 0u) << name;
+    EXPECT_EQ(snapshot.node_epoch(name).value, earlier.node_epoch(name).value + dead) << name;
   }
 }
 

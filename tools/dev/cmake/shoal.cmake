@@ -306,8 +306,9 @@ function(shoal_add_tests MODULE FILES MESSAGES LINKS)
   endif()
   add_test(NAME ${MODULE}_test COMMAND ${program} ${MODULE} ${filter})
   # Only a test that hangs should reach the timeout, also on a machine that is slow or busy.
+  # Sanitizers and qemu-user are about ten times slower.
   set(timeout_s 600)
-  if(CMAKE_BUILD_TYPE MATCHES "^[AT]san$")
+  if(CMAKE_BUILD_TYPE MATCHES "^[AT]san$" OR NOT CMAKE_LIBRARY_ARCHITECTURE MATCHES "^${CMAKE_HOST_SYSTEM_PROCESSOR}")
     set(timeout_s 3600)
   endif()
   set_tests_properties(${MODULE}_test PROPERTIES TIMEOUT ${timeout_s} LABELS ${program})
