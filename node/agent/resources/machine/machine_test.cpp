@@ -157,7 +157,9 @@ class RunningPods : public FullDisk {
 
   static void send_to_self(int fd) {
     alignas(cmsghdr) char buffer[CMSG_SPACE(sizeof fd)] = {};
-    const msghdr message{.msg_control = buffer, .msg_controllen = sizeof buffer};
+    iovec data{buffer, 1};  // qemu-user drops a message without data
+    const msghdr message{
+        .msg_iov = &data, .msg_iovlen = 1, .msg_control = buffer, .msg_controllen = sizeof buffer};
     cmsghdr* rights = CMSG_FIRSTHDR(&message);
     rights->cmsg_len = CMSG_LEN(sizeof fd);
     rights->cmsg_level = SOL_SOCKET;

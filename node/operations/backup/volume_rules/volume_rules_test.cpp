@@ -175,12 +175,14 @@ TEST_F(VolumeDispatch, a_deleted_claim_is_saved_until_it_is_gone) {
   given(
       "kind: PersistentVolumeClaim\nmetadata: {name: a, uid: claim-a, deletionTimestamp: "
       "'2026-01-01T00:00:00Z'}");
-  EXPECT_TRUE(record_activity(at("w1"), order_of("w1").value().ticket, activity::saving).ok());
+  const Ticket ticket = order_of("w1").value().ticket;
+  EXPECT_TRUE(record_activity(at("w1"), ticket, activity::saving).ok());
 }
 
 TEST_F(VolumeDispatch, no_clock_decides_which_backup_is_the_newest) {
   constexpr int64_t year_2100_s = 4102444800;
-  store(record_result(at("w1", year_2100_s), order_of("w1", year_2100_s).value().ticket, {}).at(0));
+  const Ticket first = order_of("w1", year_2100_s).value().ticket;
+  store(record_result(at("w1", year_2100_s), first, {}).at(0));
   series_ = "second";
   Ticket forged = order_of("w1").value().ticket;
   forged.began_s = year_2100_s;
