@@ -61,8 +61,7 @@ void judge_conditions(const core::Node& node, bool is_member, Verdict& verdict) 
     has_status |= condition.type == "Ready";
     if (condition.type == "Ready" && !holds)
       verdict.add(Area::nodes, failed,
-                  fmt::format("The node is not ready: {}{} {}", condition.message,
-                              condition.message.ends_with('.') ? "" : ".", advice),
+                  fmt::format("The node is not ready. {} Reason: {}", advice, condition.message),
                   name);
     // The checks of the member have the same findings as MachineProblem, and are newer.
     if (condition.type != "Ready" && condition.type != "MachineProblem" && holds)

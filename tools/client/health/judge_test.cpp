@@ -57,14 +57,12 @@ TEST_F(Judging, a_node_needs_a_good_node_object) {
   EXPECT_EQ(summary(), "The cluster has problems: nodes.");
 }
 
-TEST_F(Judging, the_message_of_a_condition_ends_with_one_full_stop) {
+TEST_F(Judging, the_message_of_a_condition_gets_no_second_full_stop) {
   nodes[1].status.conditions[0].status = "False";
-  for (const char* message : {"dead", "dead."}) {
-    nodes[1].status.conditions[0].message = message;
-    Verdict verdict;
-    judge_nodes(nodes, peers, verdict);
-    EXPECT_NE(verdict.to_text().find("dead. Run"), std::string::npos) << verdict.to_text();
-  }
+  nodes[1].status.conditions[0].message = "It is dead.";
+  Verdict verdict;
+  judge_nodes(nodes, peers, verdict);
+  EXPECT_NE(verdict.to_text().find("It is dead.\n"), std::string::npos) << verdict.to_text();
 }
 
 TEST_F(Judging, silence_is_not_health) {
