@@ -13,6 +13,7 @@ if(CMAKE_LIBRARY_ARCHITECTURE AND NOT CMAKE_LIBRARY_ARCHITECTURE MATCHES "^${CMA
     Probe.does_not_wait_for_a_command_that_hangs_or_for_its_children
     Spawn.sets_the_environment_and_reports_a_missing_program
     Subprocess.ReportsWhyAProgramHasFailed
-    # the counters in /proc/self/stat
+    # the start time and the counters in /proc/self/stat
+    Guarded.an_injected_stop_is_not_a_busy_loop
     ThreadUsage.shows_the_memory_that_a_thread_touches)
 endif()
