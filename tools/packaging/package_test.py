@@ -9,7 +9,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 # The libraries of Ubuntu 22.04, the oldest system for which the package is made. Later systems provide the same names.
 OLDEST = {"libarchive13": "3.6.0", "libbz2-1.0": "1.0.8", "libc-ares2": "1.18.1", "libc6": "2.35", "libcurl4": "7.81.0",
-          "libgcc-s1": "12", "liblz4-1": "1.9.3", "libmnl0": "1.0.4", "libnghttp2-14": "1.43.0", "libpcre2-8-0": "10.39",
+          "libgcc-s1": "12", "liblz4-1": "1.9.3", "libmnl0": "1.0.4-3", "libnghttp2-14": "1.43.0", "libpcre2-8-0": "10.39",
           "libseccomp2": "2.5.3", "libssl-dev": "3.0.2", "libssl3": "3.0.2", "libstdc++6": "12", "libsystemd0": "249",
           "libunbound8": "1.13.1", "libxxhash0": "0.8.1", "libyaml-0-2": "0.2.2", "libzstd1": "1.4.8", "zlib1g": "1:1.2.11.dfsg"}
 
