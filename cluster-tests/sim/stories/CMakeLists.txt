@@ -5,4 +5,4 @@ set(long Further/* Survives.* Workers.* Simulator.the_same_seed_gives_the_same_r
          */DifferingReplica.*/1 */DifferingReplica.*/2
          */KilledInFlight.*_2 */KilledInFlight.*_3 */KilledInFlight.*_4 */KilledInFlight.*_5)
 shoal_add_tests(sim "${stories}" "" "sim_harness;api_address_rules;replicated_rules;pool_rules;ext_jemalloc" ${long})
-set_tests_properties(sim_test PROPERTIES COST 100 TIMEOUT 3600)
+set_tests_properties(sim_test PROPERTIES COST 100 TIMEOUT 1200)
