@@ -1,11 +1,15 @@
 // The program sim runs seeds, shrinks those that fail, and prints how to replay them. It also hunts
 // planted bugs.
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <boost/program_options.hpp>
 #include <chrono>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <iostream>
 #include <sstream>
 
@@ -36,8 +40,9 @@ Examples
 A seed is one cluster: 60 simulated seconds or more under at least 1,000 client operations and 10
 faults, then four trials, then quiet, in which all must agree. The same seed and options
 are the same run, bit for bit: --trace prints a hash of all that happened. What fails is run again
-with fewer faults, and printed with the command that repeats it. Exit status: 0 no violation,
-1 violations, 2 a wrong option.)";
+with fewer faults, and printed with the command that repeats it. A table shows how often the seeds
+have reached rare situations, called marks. A run of 200 seeds or more must reach each of them.
+Exit status: 0 passed, 1 a violation or a missed mark, 2 a wrong option.)";
 
 RunOptions options_of(const po::variables_map& given) {
   RunOptions options;
@@ -112,12 +117,32 @@ class Progress {
   Seconds next_ = progress_every;
 };
 
+// The line that repeats the current seed, in case the seed crashes, or hangs until it is interrupted.
+char repeat_line[512];
+
+void print_repeat_line(int signal) {
+  [[maybe_unused]] const auto written = write(STDERR_FILENO, repeat_line, std::strlen(repeat_line));
+  std::signal(signal, SIG_DFL);
+  std::raise(signal);
+}
+
+void print_repeat_line_at_fatal_signals() {
+  for (const int signal : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGINT, SIGSEGV}) {
+    struct sigaction current {};
+    sigaction(signal, nullptr, &current);
+    if (current.sa_handler == SIG_DFL) std::signal(signal, print_repeat_line);  // not of sanitizers
+  }
+}
+
 int run_seeds(const po::variables_map& given, uint64_t from, uint64_t seeds) {
   Totals totals;
   Progress progress(seeds);
+  print_repeat_line_at_fatal_signals();
   for (uint64_t seed = from; seed < from + seeds; ++seed) {
     auto options = options_of(given);
     options.seed = seed;
+    std::snprintf(repeat_line, sizeof repeat_line, "\nagain: %s\n",
+                  replay_command(options, planted_now()).c_str());
     auto report = run_seed(options);
     totals.add(report);
     if (!report.violations.empty()) explain(report, options, !given.count("no-shrink"));
@@ -128,7 +153,7 @@ int run_seeds(const po::variables_map& given, uint64_t from, uint64_t seeds) {
   }
   totals.real = progress.elapsed().count();
   std::cout << (given.count("json") ? to_json(totals) : to_text(totals)) << std::endl;
-  return totals.violations == 0 ? 0 : 1;
+  return totals.passed() ? 0 : 1;
 }
 
 int idle(const po::variables_map& given) {

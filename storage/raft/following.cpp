@@ -2,6 +2,7 @@
 // or a committed entry is dropped.
 #include <algorithm>
 
+#include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/raft/raft_state.hpp"
 
@@ -76,6 +77,7 @@ bool well_formed(const Message& message) {
 // until the snapshot arrives.
 void ask_for_state(RaftState& core) {
   if (!core.log.wants_state() || !core.leader || --core.state_wait > 0) return;
+  mark(planted::Mark::lost_state_requested);
   core.state_wait = core.config.election_ticks;
   Message reply = to_peer(core, MessageType::append_reply, core.leader);
   reply.reject = true;
@@ -134,6 +136,8 @@ void handle_snapshot(RaftState& core, const Message& message) {
       core.log.commit_to(snapshot.index);
     } else {
       core.log.restore(snapshot);
+      mark(planted::Mark::snapshot_after_membership_change,
+           snapshot.membership_index < snapshot.index);
       const bool wrong = planted::on(planted::Bug::snapshot_index_as_configuration_index);
       core.history.adopt(wrong ? snapshot.index : snapshot.membership_index, snapshot.membership);
     }

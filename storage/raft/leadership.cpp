@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/raft/raft_state.hpp"
 
@@ -38,6 +39,7 @@ void tick_leader(RaftState& core) {
     core.election_elapsed = 0;
     core.transferee = {};  // a transfer that takes an election timeout is given up
     if (core.config.check_quorum && !quorum_is_active(core)) {
+      mark(planted::Mark::leader_without_quorum);
       become_follower(core, core.term, {});
       return;
     }
@@ -102,7 +104,9 @@ void watch_saves(RaftState& core) {
     ++core.save_age;
   if (planted::on(planted::Bug::leadership_kept_with_hung_disk)) return;
   core.save_stalled = core.save_age >= core.config.stall_ticks;
-  if (core.save_stalled && core.is_leader()) hand_over(core);
+  if (!core.save_stalled || !core.is_leader()) return;
+  mark(planted::Mark::save_of_leader_hangs);
+  hand_over(core);
 }
 
 }  // namespace shoal::raft

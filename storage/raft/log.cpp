@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "schema/base/check.hpp"
+#include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 
 namespace shoal::raft {
@@ -111,6 +112,7 @@ void Log::truncate_from(LogIndex index) {
   SHOAL_CHECK(!tail_.empty() || tail_bytes_ == 0, "an empty tail has no bytes");
   if (tail_.empty()) tail_first_ = std::min(tail_first_, index);
   const LogIndex kept = index.previous();
+  mark(planted::Mark::truncation_during_save, saving_ > std::max(stable_, kept));
   saving_ = std::min(saving_, kept);
   stable_ = std::min(stable_, kept);
   if (planted::on(planted::Bug::stale_append_ack)) return;

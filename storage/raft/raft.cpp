@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "schema/base/check.hpp"
+#include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/raft/raft_state.hpp"
 
@@ -323,6 +324,8 @@ Ready Raft::take_ready() {
   ready.send_now = std::exchange(core.send_now, {});
   ready.send_after_save = std::exchange(core.send_after_save, {});
   const bool waits = !ready.save.empty() || core.saved_token != core.last_token;
+  mark(planted::Mark::reply_waits_for_slow_save,
+       waits && core.save_age > 1 && !ready.send_after_save.empty());
   if (!waits || planted::on(planted::Bug::acknowledge_before_sync)) {
     for (Message& message : ready.send_after_save) ready.send_now.push_back(std::move(message));
     ready.send_after_save.clear();

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "schema/base/check.hpp"
+#include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/raft/raft_state.hpp"
 
@@ -35,6 +36,8 @@ bool full(const RaftState& core) {
 // A new leader does not know the commit index of its predecessors until its first entry is
 // committed.
 void note_read(RaftState& core, uint64_t context, MemberId from) {
+  mark(planted::Mark::read_behind_old_entries,
+       core.log.term(core.log.committed().next()).value_or(core.term) != core.term);
   auto& queue = committed_in_term(core) ? core.reads.pending : core.reads.postponed;
   queue.push_back({context, from, core.log.committed(), 0});
 }
@@ -98,6 +101,7 @@ void start_read_round(RaftState& core, bool again) {
   Reads& reads = core.reads;
   if (!core.is_leader() || reads.pending.empty()) return;
   if (!again && !wants_read_round(reads)) return;
+  mark(planted::Mark::read_outlasts_heartbeat, again && reads.pending.front().round != 0);
   if (!planted::on(planted::Bug::read_context_reused) || reads.round == 0) ++reads.round;
   for (auto it = reads.pending.rbegin(); it != reads.pending.rend() && it->round == 0; ++it)
     it->round = reads.round;
@@ -133,6 +137,7 @@ void release_postponed_reads(RaftState& core) {
 }
 
 void fail_reads(RaftState& core) {
+  mark(planted::Mark::read_at_deposed_leader, !core.reads.pending.empty());
   for (auto* queue : {&core.reads.pending, &core.reads.postponed}) {
     for (const Reads::Pending& read : *queue) answer(core, read, true);
     queue->clear();

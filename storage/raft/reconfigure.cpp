@@ -1,5 +1,6 @@
 // Membership changes: the membership changes when an entry is appended or removed, and the leader
 // proposes changes.
+#include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/raft/raft_state.hpp"
 
@@ -64,6 +65,8 @@ Status may_change(const RaftState& core) {
 
 void append_to_log(RaftState& core, Entry entry) {
   if (core.history.truncate_from(entry.index)) membership_changed(core);
+  mark(planted::Mark::append_during_membership_change,
+       core.is_leader() && core.log.committed() < core.history.newest().index);
   core.log.append(entry);
   const bool later = planted::on(planted::Bug::configuration_applied_late);
   if (entry.kind == EntryKind::conf_change && !later) note_change(core, entry);
@@ -91,8 +94,10 @@ void membership_committed(RaftState& core) {
   if (core.log.committed() < core.history.newest().index) return;
   tell_departing(core);
   if (core.membership().joint() && core.membership().auto_leave) {
+    mark(planted::Mark::joint_membership_left);
     append_as_leader(core, EntryKind::conf_change, encode(ConfChange{}));
   } else if (!core.membership().is_voter(core.config.id)) {
+    mark(planted::Mark::leader_removed);
     broadcast_append(core);  // tells the others that the change is committed
     hand_over(core);
   }

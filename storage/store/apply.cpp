@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "schema/base/check.hpp"
+#include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/store/binary.hpp"
 #include "storage/store/late_writes.hpp"
@@ -138,6 +139,7 @@ TransactionOutcome Store::Machine::apply_transaction(const Bytes& bytes, Applied
       // After a restore no instance is open, but the next one must still exceed the last one.
       if (known->refusal == Refusal::origin) out.outcome.have = instance;
       out.repeated = known->refusal != Refusal::origin && known->refusal != Refusal::below_window;
+      mark(planted::Mark::transaction_repeated, out.repeated);
       return out;
     }
   }

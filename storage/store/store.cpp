@@ -1,6 +1,7 @@
 #include "storage/store/store.hpp"
 
 #include "schema/base/check.hpp"
+#include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/store/binary.hpp"
 #include "storage/store/machine.hpp"
@@ -66,6 +67,7 @@ void Store::load(Content content) {
   // After the origins, to which the outcomes belong.
   for (const auto& [key, value] : content.records)
     if (value && key.starts_with(record_key::outcome)) machine.origins.recall(key, *value);
+  mark(planted::Mark::state_loaded, !content.objects.empty());
   if (planted::on(planted::Bug::revision_goes_back_after_crash)) {
     machine.registers.revision = {};
     state.objects.scan("", [&](const ObjectPtr& object) {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "schema/base/check.hpp"
+#include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/store/object_body.hpp"
 
@@ -53,6 +54,7 @@ WatchWindow::Reading WatchWindow::chunks_after(const ResourceFilter& wanted, Rev
                                                size_t examined_max) const {
   std::lock_guard lock(mutex_);
   Reading reading{{}, last_, last_time_, after < horizon_};
+  mark(planted::Mark::watch_behind_compaction, reading.expired);
   if (planted::on(planted::Bug::watch_skips_at_compaction)) reading.expired = false;
   if (reading.expired) return reading;
   // Takes one chunk more than requested, because reading begins in the middle of the first one. If

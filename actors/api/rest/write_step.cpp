@@ -25,6 +25,7 @@
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/read_check.hpp"
+#include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 
 namespace shoal::api {
@@ -207,6 +208,7 @@ WriteDecision WriteStep::plan(const objects::View& view, const WriteContext& con
   auto decision = read.ok() ? decide(view, context) : status_answer(read, call_.response_format);
   auto* answer = std::get_if<Answer>(&decision);
   if (!answer) return decision;
+  mark(planted::Mark::answer_needs_current_view, read.ok() && !current_);
   if (read.ok() && !may_answer()) return NeedsCurrentView{};
   add_warnings(*answer);
   return decision;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/raft/quorum.hpp"
 
@@ -102,6 +103,7 @@ Verdict decide_deaths(const Members& members, const Observations& seen,
     if (member.dead || self || !gone(mine)) continue;
     const auto confirmed = confirmed_at(name, leader.name, observers, seen);
     if (!confirmed) {
+      mark(planted::Mark::death_disputed);
       verdict.disputed = true;
       continue;
     }
@@ -114,11 +116,14 @@ Verdict decide_deaths(const Members& members, const Observations& seen,
                              : rules.joining.contains(name) ? mine->since + rules.grace_joining
                                                             : MonoTime{};
     const MonoTime due = std::max({ripe(*mine, rules), started, *leader_counts_from, *confirmed});
+    mark(planted::Mark::verdict_waits_for_leader,
+         ripe(*mine, rules) <= now && now < *leader_counts_from);
     if (due <= now)
       verdict.dead.push_back(name);
     else
       verdict.ask_again = std::min(verdict.ask_again.value_or(due), due);
   }
+  mark(planted::Mark::dead_node_returns, !verdict.back.empty());
   return verdict;
 }
 

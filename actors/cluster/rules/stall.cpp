@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 
 namespace shoal::cluster {
@@ -118,6 +119,10 @@ StallVerdict StallDetector::decide(const Members& members, const std::set<NodeNa
     if (!member.dead && !member.witness) judge(member, suspected.contains(name), now, verdict);
   if (verdict.keeping_up.empty()) verdict.stalled.clear();
   spare_workers_if_most_lag(members, now, verdict);
+  mark(planted::Mark::replica_stalls,
+       std::ranges::any_of(verdict.stalled,
+                           [&](const NodeName& name) { return !members.at(name).worker; }));
+  mark(planted::Mark::stalled_node_recovers, !verdict.recovered.empty());
   // If no other replica can host the duties, a stalled one that keeps up recovers without delay.
   const bool has_host = std::ranges::any_of(members, [&](const auto& each) {
     const Member& member = each.second;

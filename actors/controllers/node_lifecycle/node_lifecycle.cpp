@@ -14,6 +14,7 @@
 #include "storage/objects/operation.hpp"
 #include "storage/objects/outline.hpp"
 #include "storage/objects/pod_move.hpp"
+#include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 
 namespace shoal::controllers {
@@ -274,6 +275,7 @@ struct Reconciliation {
   }
 
   void replace(core::Pod pod) {
+    mark(planted::Mark::pod_replaced_early);
     const std::string why = "replace " + pod.metadata.name + " on another node";
     set_not_ready(pod, objects::node_not_ready_reason, now);
     objects::set_move(pod, objects::Move::node_lost, now);
@@ -309,6 +311,8 @@ struct Reconciliation {
     if (readiness == Readiness::lost && is_lease_bound(pod))
       return remove_after_lease(pod, leaves, inputs, plan);
     if (leaves && *leaves <= now) return evict(pod);
+    mark(planted::Mark::lost_node_tolerated,
+         leaves && readiness == Readiness::lost && !is_terminating(pod.metadata));
     if (leaves) requeue_at(*leaves);
     if (stalled_since && is_lease_bound(pod) && !is_finished(pod))
       return fence_on_stalled_node(pod);

@@ -1,5 +1,7 @@
 #include "actors/controllers/replicated/attachment.hpp"
 
+#include "storage/planted/marks.hpp"
+
 namespace shoal::replicated {
 namespace {
 
@@ -23,6 +25,7 @@ NodeDecision while_assigned(ReplicatedVolumeStatus status,
 NodeDecision while_connected(const ReplicatedVolumeStatus& status, const Attachment& attachment,
                              const std::string& failure) {
   if (attachment.mounted_bytes < status.reservedBytes && failure.empty()) return {NodeStep::mount};
+  mark(planted::Mark::mount_failed, attachment.mounted_bytes == 0);
   if (attachment.mounted_bytes == 0) return {NodeStep::discard};
   ReplicatedVolumeStatus next = status;
   next.writer.phase = phase::mounted;
@@ -44,8 +47,11 @@ NodeDecision decide_on_node(const std::string& node, const ReplicatedVolume* vol
                             const std::optional<Attachment>& attachment,
                             const std::string& failure) {
   const VolumeWriter writer = volume ? volume->status.writer : VolumeWriter();
-  if (writer.node != node || writer.phase == phase::fencing)
+  if (writer.node != node || writer.phase == phase::fencing) {
+    mark(planted::Mark::fenced_node_still_mounts, attachment && attachment->mounted_bytes > 0);
     return {attachment ? NodeStep::discard : NodeStep::none};
+  }
+  mark(planted::Mark::client_of_writer_lost, attachment && attachment->client.empty());
   if (attachment && (attachment->uid != volume->metadata.uid || attachment->epoch != writer.epoch ||
                      attachment->client.empty()))
     return {NodeStep::discard};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "schema/kinds/core/lease_bound.hpp"
+#include "storage/planted/marks.hpp"
 
 namespace shoal::replicated {
 namespace {
@@ -110,6 +111,7 @@ VolumeWriter next_writer(VolumeWriter writer, const Demand& demand) {
   if (writer.phase == phase::fencing) return writer;
   if (writer.phase == phase::releasing) {
     if (!demand.writer_is_alive || demand.release_is_overdue) writer.phase = phase::fencing;
+    mark(planted::Mark::release_given_up, writer.phase == phase::fencing);
     return writer;
   }
   // A pod that was deleted by force may still run, so a job does not inherit its attachment.
@@ -118,6 +120,7 @@ VolumeWriter next_writer(VolumeWriter writer, const Demand& demand) {
   writer.pods = admitted_pods(writer, demand);
   if (!writer.pods.empty()) return writer;
   if (!serves_job) writer.phase = phase::releasing;
+  mark(planted::Mark::dead_writer_fenced, !demand.writer_is_alive);
   if (!demand.writer_is_alive) writer.phase = phase::fencing;
   return writer;
 }

@@ -8,6 +8,7 @@
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "storage/objects/key.hpp"
+#include "storage/planted/marks.hpp"
 
 namespace shoal::sim {
 namespace {
@@ -84,6 +85,7 @@ class HostileTenant {
       return true;
     });
     await_reactions();
+    mark(planted::Mark::owner_forged, !progress_->created.empty());
     for (const auto plural : copied_resources)
       if (!progress_->created.contains(std::string(plural)))
         cluster_.violations().add("enough_happened", fmt::format("the tenant has no {}", plural));

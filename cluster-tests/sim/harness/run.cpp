@@ -11,6 +11,7 @@
 #include "cluster-tests/sim/harness/rollouts.hpp"
 #include "cluster-tests/sim/harness/store_watchers.hpp"
 #include "cluster-tests/sim/harness/trial.hpp"
+#include "cluster-tests/sim/harness/volume_run.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/model/walk/json_encode.hpp"
 #include "storage/objects/key.hpp"
@@ -220,6 +221,23 @@ void restore_after(ClusterUnderTest& tested, const RunOptions& options) {
     lost.violations().add(found.checker, "after the restore: " + found.what);
 }
 
+void run_volume_after(ClusterUnderTest& tested, const RunOptions& options,
+                      const std::vector<Fault>& plan) {
+  auto& violations = tested.cluster.violations();
+  tested.printed_log.reset();
+  VolumeRun run(options.seed, true);
+  const auto printed_log = show(run.cluster(), options.show);
+  run.run_with_faults(plan);
+  if (!run.await_writer(settle_max))
+    violations.add("volume_returns", "the pod does not get its volume" + run.cluster().describe());
+  if (run.late_writes > 0)
+    violations.add("one_writer",
+                   fmt::format("{} writes of a replaced client were accepted", run.late_writes));
+  for (const auto& found : run.cluster().violations().all())
+    violations.add(found.checker, "with a volume: " + found.what);
+  tested.cluster.loop().trace(run.cluster().loop().trace_hash());
+}
+
 void check(ClusterUnderTest& tested) {
   auto& cluster = tested.cluster;
   cluster.every_death_is_answered();
@@ -251,6 +269,7 @@ Report report_of(ClusterUnderTest& tested, const RunOptions& options,
   report.api_events = tested.api_watchers.events();
   report.rollouts = tested.rollouts.changes();
   report.deaths_checked = tested.monitor.deaths_checked();
+  report.marks = planted::mark_counts;
   report.simulated = cluster.loop().now();
   report.trace_hash = cluster.loop().trace_hash();
   for (const auto& fault : plan) report.plan.push_back(print(fault));
@@ -269,11 +288,13 @@ size_t workers_of(const RunOptions& options) {
 }
 
 Report run_seed(const RunOptions& options) {
+  planted::mark_counts = {};
   ClusterUnderTest tested(options);
   auto plan = plan_of(options, tested.cluster);
   live(tested, options, plan, static_cast<Trial>(tested.cluster.random().below(trials)));
   check(tested);
   if (tested.faults.backup() && tested.cluster.violations().empty()) restore_after(tested, options);
+  if (!options.plan && tested.cluster.violations().empty()) run_volume_after(tested, options, plan);
   Report report = report_of(tested, options, plan);
   if (!options.only && !options.plan) enough_happened(report, tested.cluster.violations());
   report.violations = tested.cluster.violations().all();

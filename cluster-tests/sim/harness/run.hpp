@@ -1,7 +1,7 @@
 #pragma once
 // Runs one seed: a minute or more with clients, watches and faults, and then a quiet phase in which
-// everything must converge. If a fault took a backup, a second cluster then starts from it. Equal
-// options give equal reports.
+// everything must converge. If a fault took a backup, a second cluster then starts from it. Another
+// cluster with a replicated volume gets the same faults. Equal options give equal reports.
 
 #include <map>
 #include <memory>
@@ -12,6 +12,7 @@
 #include "cluster-tests/sim/harness/faults.hpp"
 #include "cluster-tests/sim/harness/sim_cluster.hpp"
 #include "schema/base/log/logging.hpp"
+#include "storage/planted/marks.hpp"
 
 namespace shoal::sim {
 
@@ -47,6 +48,7 @@ struct Report {
   uint64_t api_events = 0;    // of watches of the API
   size_t rollouts = 0;        // changes of Deployments that users asked for
   size_t deaths_checked = 0;  // of nodes, by dead_node_is_noticed
+  planted::MarkCounts marks{};
   Duration simulated{0};
   uint64_t trace_hash = 0;
   std::vector<std::string> plan;

@@ -3,6 +3,7 @@
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "cluster-tests/sim/harness/sim_process.hpp"
 #include "schema/base/log/logging.hpp"
+#include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 
 namespace shoal::sim {
@@ -79,6 +80,7 @@ void SimNode::lose_disks() {
   log_of_the_dead_ = nullptr;
   log_disk_ = std::make_unique<engine::MemoryDisk>(engine::Durability::log);
   state_disk_ = std::make_unique<engine::MemoryDisk>(engine::Durability::state);
+  mark(planted::Mark::return_with_empty_disks, joined_ && !worker());
   founder_ = joined_ = false;
   known_.clear();
   // A node with a new log is a new member, because it has forgotten its votes.

@@ -36,6 +36,7 @@ void Totals::add(const Report& report) {
   api_answers += report.api_answers;
   api_events += report.api_events;
   rollouts += report.rollouts;
+  reach.add(report.marks);
   violations += report.violations.size();
   simulated += std::chrono::duration<double>(report.simulated).count();
   for (const auto& [kind, count] : report.faults) faults[kind] += count;
@@ -52,13 +53,15 @@ std::string to_json(const Totals& totals) {
       << "},\"elections\":" << totals.elections
       << ",\"sim_seconds_per_s\":" << per(totals.simulated, totals.real)
       << ",\"seeds_per_minute\":" << per(static_cast<double>(totals.seeds) * 60, totals.real)
-      << ",\"violations\":" << totals.violations << ",\"failing_seeds\":["
+      << ",\"marks\":" << totals.reach.to_json() << ",\"passed\":" << std::boolalpha
+      << totals.passed() << ",\"violations\":" << totals.violations << ",\"failing_seeds\":["
       << joined(totals.failing, ",", [](auto& to, uint64_t seed) { to << seed; }) << "]}";
   return out.str();
 }
 
 std::string to_text(const Totals& totals) {
   std::ostringstream out;
+  if (totals.seeds > 1) out << totals.reach.to_text();
   out << totals.seeds << " seeds, " << totals.operations << " operations answered and "
       << totals.unanswered << " not, " << totals.retries << " repeated, " << totals.watch_events
       << " watch events\n"
@@ -76,6 +79,10 @@ std::string to_text(const Totals& totals) {
   if (!totals.failing.empty())
     out << "\nfailing seeds: "
         << joined(totals.failing, " ", [](auto& to, uint64_t seed) { to << seed; });
+  if (totals.lacks_reach())
+    for (const auto name : totals.reach.missed())
+      out << "\nFAIL: " << name
+          << " was never reached; change the faults or the clients so that it is";
   return out.str();
 }
 

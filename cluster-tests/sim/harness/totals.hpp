@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster-tests/sim/harness/reach.hpp"
 #include "cluster-tests/sim/harness/run.hpp"
 
 namespace shoal::sim {
@@ -27,7 +28,11 @@ struct Totals {
   double real = 0;       // seconds
   std::map<std::string, uint64_t> faults;
   std::vector<uint64_t> failing;
+  Reach reach;
   void add(const Report& report);
+  // Whether there were enough seeds to reach each mark, but one was not reached.
+  bool lacks_reach() const { return seeds >= seeds_for_all_marks && !reach.missed().empty(); }
+  bool passed() const { return violations == 0 && !lacks_reach(); }
 };
 
 std::string to_json(const Totals& totals);

@@ -25,9 +25,27 @@ TEST_P(ManySeeds, survive_their_faults) {
   EXPECT_GE(report.simulated, simulated_min);
   EXPECT_GT(report.elections, 0u);
   EXPECT_GT(report.watch_events, 0u);
+  EXPECT_GT(report.marks[static_cast<size_t>(planted::Mark::dead_node_returns)], 0u);
   for (const auto& violation : report.violations)
     ADD_FAILURE() << violation.checker << ": " << violation.what
                   << "\nagain: " << replay_command(options, "");
+}
+
+TEST(Marks, many_seeds_fail_until_one_has_reached_the_last_mark) {
+  Report report;
+  report.marks.fill(3);
+  report.marks[static_cast<size_t>(planted::Mark::leader_removed)] = 0;
+  Totals totals;
+  while (totals.seeds < seeds_for_all_marks) {
+    ASSERT_TRUE(totals.passed());
+    totals.add(report);
+  }
+  EXPECT_FALSE(totals.passed());
+  EXPECT_NE(to_text(totals).find("leader_removed was never reached"), std::string::npos);
+  report.marks.fill(2);
+  totals.add(report);
+  EXPECT_TRUE(totals.passed());
+  EXPECT_NE(to_json(totals).find(R"("leader_removed":{"seeds":1,"times":2})"), std::string::npos);
 }
 
 TEST(Shrinking, leaves_only_the_faults_that_matter) {
