@@ -58,15 +58,6 @@ def read_profile(lines):
     return counts
 
 
-def largest_change(totals):
-    """Takes {work: {"old": count, "new": count}}. Returns the worst change in percent, and its work. The idle node does
-    not count, because its figures vary too much. Raises ValueError if the counts cannot be right."""
-    counted = {work: counts for work, counts in totals.items() if work != "idle"}
-    if not counted or any(min(counts["old"], counts["new"]) <= 0 for counts in counted.values()):
-        raise ValueError("there are no usable counts; run this again on an idle machine")
-    return max((100 * (counts["new"] - counts["old"]) / counts["old"], work) for work, counts in counted.items())
-
-
 class CountedNode(Node):
     """A node that counts while it is instrumented. It runs several times as fast at other times."""
 

@@ -1,7 +1,7 @@
 """bench/compare reads the profiles of callgrind correctly."""
 import unittest
 
-from callgrind import function_name, largest_change, read_profile
+from callgrind import function_name, read_profile
 
 PROFILE = """\
 events: Ir
@@ -48,16 +48,6 @@ class Callgrind(unittest.TestCase):
 
     def test_names_lose_their_parameters(self):
         self.assertEqual(function_name("a::B<c<d>, e (f)>::g[abi:cxx11](h<i>) const [clone .isra.0]", ""), "a::B::g")
-
-
-class Changes(unittest.TestCase):
-    def test_a_gain_does_not_hide_a_loss_and_idle_does_not_count(self):
-        totals = {"idle": {"old": 1, "new": 2}, "get": {"old": 100, "new": 50}, "pod": {"old": 200, "new": 210}}
-        self.assertEqual(largest_change(totals), (5, "pod"))
-
-    def test_counts_that_cannot_be_right_are_an_error(self):
-        for totals in {"idle": {"old": 1, "new": 1}}, {"get": {"old": 100, "new": -3}}:
-            self.assertRaises(ValueError, largest_change, totals)
 
 
 if __name__ == "__main__":
