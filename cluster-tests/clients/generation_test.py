@@ -6,7 +6,7 @@ import tempfile
 import unittest
 
 from generation import schemas, values
-from generation.findings import Judge, known_symptoms, save, symptoms
+from generation.findings import Finding, Judge, known_symptoms, save, symptoms
 from generation.probes import probe_scenarios
 from generation.resources import custom_resource, places_of
 from generation.sequences import Sequence
@@ -74,6 +74,19 @@ class Findings(unittest.TestCase):
         self.assertEqual("missing cause items.bad FieldValueInvalid", found.symptom)
         small = judge.shrunk(found, 50)
         self.assertEqual([{"x": {"bad": 1}}], [one["body"] for one in small.scenario.steps])
+
+    def test_only_texts_for_people_are_wording(self):
+        def is_wording(status, expected, *actual):
+            recorded = {"status": status, "response": expected}
+            return Finding("", Scenario("", {}, [], [recorded]), 0, compare(recorded, *actual)).is_wording
+        error = {"status": "Failure", "reason": "Invalid", "message": "a"}
+        self.assertTrue(is_wording(422, error, 422, {}, {**error, "message": "b", "details": {}}))
+        self.assertTrue(is_wording(200, {}, 200, {"warning": ["b"]}, {}))
+        self.assertTrue(is_wording(200, {"rows": [{"cells": [1]}]}, 200, {}, {"rows": [{"cells": [2]}]}))
+        self.assertFalse(is_wording(200, {"rows": [{"cells": [1]}]}, 200, {}, {"rows": []}))
+        self.assertFalse(is_wording(422, error, 400, {}, {**error, "message": "b"}))
+        self.assertFalse(is_wording(422, error, 422, {}, {**error, "reason": "BadRequest"}))
+        self.assertFalse(is_wording(200, {"message": "a"}, 200, {"warning": ["b"]}, {"message": "b"}))
 
     def test_a_difference_that_does_not_occur_again_is_not_shrunk(self):
         judge = Judge(Server("bad"), Server())

@@ -16,6 +16,7 @@ from recording.scenario import VARIABLE, Scenario, find
 SETUP = "setup"
 SHRINK_TIME_MAX_S = 20  # no further attempt begins after this time
 SYMPTOMS_MAX = 3  # of the values in one answer
+TABLE_TEXT = re.compile(r"(/\d+/object)?/(rows/\d+/cells|columnDefinitions)\b")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -28,6 +29,16 @@ class Finding:
     @property
     def step(self):
         return self.scenario.steps[self.index]
+
+    @property
+    def is_wording(self):
+        """Whether the status and the stored data are equal, and only a text for people differs:
+        the explanation of an error, a warning, or a cell of a table."""
+        def is_text(path):
+            if is_error(recorded_body(self.step)):
+                return path.startswith(("/message", "/details"))
+            return bool(TABLE_TEXT.match(path))
+        return all(one.path == "headers/warning" or is_text(one.path) for one in self.differences)
 
     @property
     def tag(self):
@@ -197,7 +208,8 @@ class Judge:
     def repeated(self, finding, steps):
         """The finding with the same symptom in a scenario with these steps, or None."""
         again = self.findings(dataclasses.replace(finding.scenario, steps=steps))
-        same = next((one for one in again if one.symptom == finding.symptom), None)
+        same = next((one for one in again
+                     if (one.symptom, one.is_wording) == (finding.symptom, finding.is_wording)), None)
         return same and without_needless_steps(same)
 
     def shrunk(self, finding, attempts):
