@@ -23,9 +23,12 @@ BLOCK = re.compile(r"(?:<!-- test: (\w+) -->\n)?```sh\n(.*?)```", re.DOTALL)
 
 def extract_packages(shoal, scratch):
     """Returns the folder that stands for /."""
-    build = os.path.relpath(pathlib.Path(shoal).resolve().parents[1], ROOT)
-    run(ROOT / "tools/package", scratch / "shoal.deb", env={**os.environ, "SHOAL_NO_BUILD": "1", "SHOAL_BUILD_DIR": build})
-    for package in scratch.glob("*.deb"):
+    given = os.environ.get("SHOAL_PACKAGE")
+    main = pathlib.Path(given or scratch / "shoal.deb")
+    if not given:
+        build = os.path.relpath(pathlib.Path(shoal).resolve().parents[1], ROOT)
+        run(ROOT / "tools/package", main, env={**os.environ, "SHOAL_NO_BUILD": "1", "SHOAL_BUILD_DIR": build})
+    for package in main, main.with_name(main.name.replace("shoal", "shoal-dev", 1)):
         run("dpkg-deb", "--extract", package, scratch / "root")
     kubectl = scratch / "root/usr/bin/kubectl"
     kubectl.write_text(f'#!/bin/sh\nKUBECACHEDIR={scratch}/kubectl exec {ROOT}/tools/kubectl "$@"\n')
