@@ -30,11 +30,14 @@ class PodCluster(LocalCluster):
         with inside(self.networks[place]):
             return subprocess.run(command, stdout=subprocess.PIPE, text=True, check=check).stdout
 
+    def pids_of_node(self, node):
+        return pids_of(self.data_dir(node))
+
     def processes(self, node):
         """The process IDs of the node's guard and of its shoald."""
         def find():
             pids = {}
-            for pid in pids_of(self.data_dir(node)):
+            for pid in self.pids_of_node(node):
                 with contextlib.suppress(OSError), open(f"/proc/{pid}/stat") as file:
                     _, name, _, parent = file.read().split()[:4]
                     pids[pid] = name, int(parent)

@@ -7,6 +7,7 @@ import concurrent.futures
 import contextlib
 import itertools
 import os
+import shlex
 import shutil
 import subprocess
 import sys
@@ -17,6 +18,7 @@ from pathlib import Path
 from harness.api import Api, tls_of
 from harness.containers import is_ready
 from harness.programs import ROOT
+from harness.s3_server import BUCKET, CREDENTIALS
 from harness.waiting import until
 from machine import GATEWAY, NAME, STATE, Machine, cpu_weights, machine_named, make_cgroup, remove_cgroup, workstation_cgroups
 from systems import output, own_architecture
@@ -66,6 +68,14 @@ def start_workstation(images, packages, nodes):
             ip -n {NAME} address add {GATEWAY}/24 dev lan""")
 
 
+def fetch_postgres():
+    """Builds an image from Debian's packages, which the workstation cannot reach."""
+    output(ROOT / "tools/setup", "--for", "long")  # the clients
+    with tempfile.TemporaryDirectory() as folder:
+        output(ROOT / "tools/images", "--folder", folder, "build", "postgres")
+        output("tar", "-cf", Fleet.postgres_archive, "-C", folder, ".")
+
+
 def on_workstation(*words):
     """Returns a command line that runs a program as the workstation."""
     if not Path("/run/netns", NAME).exists():
@@ -87,6 +97,7 @@ def stop_all():
 class Fleet:
     API_ADDRESS = "10.88.0.100"
     package = STATE / f"usr/shoal_{own_architecture()}.deb"  # where the workstation's `shoal create` finds it
+    postgres_archive = STATE / "postgres.tar"
     kubeconfig = HOME / ".kube/config"
 
     def __init__(self):
@@ -144,6 +155,18 @@ class Fleet:
         """Leaves bare machines, and a workstation that knows no cluster."""
         self.discard()
         in_parallel(Machine.power_on, self.machines)
+
+    def restore_on_new_machines(self, server, *more):
+        """Replaces all machines, restores the last backup from the S3Server, and creates the cluster with these further flags."""
+        key = max((HOME / ".kube").glob("*recovery-key"), key=os.path.getmtime).rename(STATE / "recovery-key")
+        self.wipe()
+        first = self.machines[0]
+        first.copy(self.package, "/tmp/shoal.deb")
+        first.copy(key, "/root/recovery.key")
+        credentials = shlex.join(f"{name}={value}" for name, value in CREDENTIALS.items())
+        first.run(f"""apt-get install -y /tmp/shoal.deb
+            env {credentials} shoal backup restore s3://{BUCKET} --s3-endpoint {server.endpoint} --recovery-key /root/recovery.key""")
+        self.create(*more)
 
     def is_cluster(self):
         """Returns whether exactly these machines are the members of the kubeconfig's cluster."""

@@ -1,12 +1,11 @@
 """Backups of a cluster of machines: on by default, in S3, and restored after the loss of all machines."""
 import json
 import os
-import shlex
 import tarfile
 import tempfile
 from pathlib import Path
 
-from fleet import HOME, ClusterTest
+from fleet import ClusterTest
 from harness.s3_server import BUCKET, CREDENTIALS, S3Server
 from harness.waiting import until
 from machine import GATEWAY
@@ -39,15 +38,6 @@ class Backups(ClusterTest):
         self.addCleanup(lambda: self.fleet.kubectl("delete", "secret", "survivor"))
         self.fleet.shoal("backup", "configure", "--s3-url", f"s3://{BUCKET}", "--s3-endpoint", server.endpoint,
                          env=os.environ | CREDENTIALS)
-        key = max((HOME / ".kube").glob("*recovery-key"), key=os.path.getmtime).rename(self.folder / "key")
-
-        self.fleet.wipe()
-        first = self.fleet.machines[0]
-        first.copy(self.fleet.package, "/tmp/shoal.deb")
-        first.copy(key, "/root/recovery.key")
-        credentials = shlex.join(f"{name}={value}" for name, value in CREDENTIALS.items())
-        first.run(f"""apt-get install -y /tmp/shoal.deb
-            env {credentials} shoal backup restore s3://{BUCKET} --s3-endpoint {server.endpoint} --recovery-key /root/recovery.key""")
-        self.fleet.create()
+        self.fleet.restore_on_new_machines(server)
         self.fleet.wait_ready()
         self.assertEqual("kept", self.fleet.kubectl("get", "secret", "survivor", "-o", "go-template={{.data.a | base64decode}}"))

@@ -1,14 +1,13 @@
 """Replicated volumes on a cluster of machines: the data survives its machine, and through the bucket all machines."""
 import json
 import os
-import shlex
 import sys
 import tempfile
 import time
 import unittest
 from pathlib import Path
 
-from fleet import HOME, Fleet, in_parallel
+from fleet import Fleet, in_parallel
 from harness.s3_server import BUCKET, CREDENTIALS, S3Server
 from harness.waiting import until
 from machine import GATEWAY
@@ -57,17 +56,6 @@ class Storage(unittest.TestCase):
         self.assertIn(reason, done.stderr)
         self.assertEqual(done.returncode, code)
 
-    def restore_on_new_machines(self, server):
-        key = max((HOME / ".kube").glob("*recovery-key"), key=os.path.getmtime).rename(self.folder / "key")
-        self.fleet.wipe()
-        first = self.fleet.machines[0]
-        first.copy(self.fleet.package, "/tmp/shoal.deb")
-        first.copy(key, "/root/recovery.key")
-        credentials = shlex.join(f"{name}={value}" for name, value in CREDENTIALS.items())
-        first.run(f"""apt-get install -y /tmp/shoal.deb
-            env {credentials} shoal backup restore s3://{BUCKET} --s3-endpoint {server.endpoint} --recovery-key /root/recovery.key""")
-        self.fleet.create("--storage")
-
     def test_the_data_survives_its_machine_and_then_all_machines(self):
         self.deploy()
         self.fleet.shoal("storage", "enable", "--size", "10Gi")
@@ -93,7 +81,7 @@ class Storage(unittest.TestCase):
         self.fleet.shoal("backup", "configure", "--s3-url", f"s3://{BUCKET}", "--s3-endpoint", server.endpoint,
                          env=os.environ | CREDENTIALS)
         self.fleet.shoal("volume", "backup", "--timeout", "5m")
-        self.restore_on_new_machines(server)
+        self.fleet.restore_on_new_machines(server, "--storage")
         self.refused(1, "add --new", "storage", "enable")
         self.fleet.shoal("storage", "enable", "--new")
         self.assertIn("shoal volume restore default/app-data", self.fleet.shoal("why", "pvc/app-data"))

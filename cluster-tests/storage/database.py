@@ -30,12 +30,12 @@ Commit = collections.namedtuple("Commit", "id node server began acknowledged")
 class Database:
     """Each node has a client that connects whenever it can. So a server that was replaced still gets requests."""
 
-    def __init__(self, cluster):
+    def __init__(self, cluster, image=None):
         self.cluster, self.commits, self.clients, self.stopping = cluster, [], {}, threading.Event()
         cluster.claim("db", "1Gi")
         cluster.create("/apis/apps/v1/namespaces/default/deployments", "db", {
             "selector": {"matchLabels": {"app": "db"}},
-            "template": {"metadata": {"labels": {"app": "db"}}, "spec": postgres_pod("db", "-c max_wal_size=64MB -c shared_buffers=16MB")}})
+            "template": {"metadata": {"labels": {"app": "db"}}, "spec": postgres_pod("db", "-c max_wal_size=64MB -c shared_buffers=16MB", image)}})
         self.volume = cluster.volume_of("db")
         until("PostgreSQL answers", lambda: self.query("SELECT 1"), timeout_s=600, every_s=1)
         self.client("pgbench", "--initialize")
@@ -111,3 +111,10 @@ class Database:
             return str(error)
         balanced = self.query("SELECT (SELECT sum(abalance) FROM pgbench_accounts) = (SELECT sum(bbalance) FROM pgbench_branches)")
         return "" if balanced == ["t"] else "the balances differ"
+
+    def is_intact(self):
+        """Waits for the server, makes all checks, and prints their results."""
+        until("PostgreSQL answers", lambda: self.query("SELECT 1"), timeout_s=600, every_s=1)
+        lost, twice, damage = self.lost_rows(), self.second_writers(), self.damage()
+        print(f"PostgreSQL: {len(self.commits)} commits, {lost} lost, {twice} by a replaced server; {damage or 'no damage'}")
+        return bool(self.commits) and not (lost or twice or damage)

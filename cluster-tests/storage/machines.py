@@ -20,14 +20,20 @@ def call(*command):
     return subprocess.check_output([str(word) for word in command], text=True).strip()
 
 
+def device_of(mount):
+    number = os.stat(mount).st_dev
+    return "/dev/" + os.path.basename(os.readlink(f"/sys/dev/block/{os.major(number)}:{os.minor(number)}"))
+
+
 def cut_power(mount):
     """Stops an ext4 on a loop device, which loses what was not synced."""
-    assert os.path.ismount(mount), "this would shut down the file system of the host"
+    is_own = device_of(mount).startswith("/dev/loop") and os.stat(mount).st_dev not in {os.stat(each).st_dev for each in ("/", "/tmp")}
+    assert is_own, "this would shut down a file system of the host"
     folder = os.open(mount, os.O_RDONLY)
     fcntl.ioctl(folder, EXT4_IOC_SHUTDOWN, struct.pack("I", WITHOUT_FLUSH))
     os.close(folder)
     # Its last unmount would still write old metadata, possibly over a new mount. So the device loses all its sectors.
-    with open(call("findmnt", "--noheadings", "--output", "SOURCE", "--mountpoint", mount), "r+b") as device:
+    with open(device_of(mount), "r+b") as device:
         info = bytearray(fcntl.ioctl(device, LOOP_GET_STATUS64, bytes(LOOP_INFO_BYTES)))
         struct.pack_into("Q", info, SIZE_LIMIT_OFFSET, 1)
         fcntl.ioctl(device, LOOP_SET_STATUS64, info)
@@ -136,10 +142,9 @@ class Machines(StorageCluster):
         node = until("the volume is mounted", lambda: self.writer_of(volume), lambda writer: writer["phase"] == "Mounted")["node"]
         guard = self.processes(node)[0]
         path = f"{self.data_dir(node)}-volumes/.replicated/{volume}/mount"
-        device = call("findmnt", "--task", guard, "--noheadings", "--output", "SOURCE", "--mountpoint", path)
         call("fsfreeze", "--freeze", f"/proc/{guard}/root{path}")
         try:
-            yield device
+            yield device_of(f"/proc/{guard}/root{path}")
         finally:
             call("fsfreeze", "--unfreeze", f"/proc/{guard}/root{path}")
 
