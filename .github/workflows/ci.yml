@@ -1,6 +1,6 @@
-# Tests each change and builds the packages. For a tag such as v1.2.3, it also publishes them as a release.
-# The long tests run every night, for tags, and when somebody starts the workflow by hand.
-# The judges of tools/release-check run once a week, and by hand if the box is ticked.
+# Tests each change and builds the packages. For a tag such as v1.2.3, it runs the gate of tools/release-check on the package,
+# and publishes that same file if it passes. The long tests run every night, and when somebody starts the workflow by hand.
+# The scheduled judges run once a week, and by hand if the box is ticked.
 name: CI
 
 on:
@@ -14,7 +14,7 @@ on:
   workflow_dispatch:
     inputs:
       judges:
-        description: Also run the judges of tools/release-check
+        description: Also run the scheduled judges of tools/release-check
         type: boolean
 
 permissions:
@@ -57,7 +57,7 @@ jobs:
           restore-keys: ccache-${{ matrix.debian }}-${{ matrix.arch }}-
       - name: Test
         env:
-          IS_LONG: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag' }}
+          IS_LONG: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
         run: |
           git config --global --add safe.directory "$PWD"
           if [ "$IS_LONG" = true ]; then tools/test --long; else tools/test; fi
@@ -78,6 +78,8 @@ jobs:
         arch: [amd64, arm64]
     runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
     timeout-minutes: 180
+    outputs:
+      gate: ${{ steps.gate.outputs.names }}
     container:
       image: debian:12
       options: --privileged --init
@@ -86,7 +88,7 @@ jobs:
       CCACHE_MAXSIZE: 1G
     steps:
       - name: Install git
-        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git lintian zstd
+        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git jq lintian zstd
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
@@ -119,6 +121,9 @@ jobs:
           package=$(tools/package ${OPTIMIZE:+--optimize})
           tools/package ${OPTIMIZE:+--optimize} --kit
           SHOAL_PACKAGE=$package python3 tools/packaging/package_test.py
+      - name: List the judges of the gate
+        id: gate
+        run: echo "names=$(tools/release-check --gate build/shoal_*.deb --json | jq -c '[.judges[].name]')" >>"$GITHUB_OUTPUT"
       - uses: actions/upload-artifact@v4
         with:
           name: packages-${{ matrix.arch }}
@@ -185,83 +190,25 @@ jobs:
           names=$(jq -ce '[.judges[].group] | unique' "$RUNNER_TEMP/judges.json")
           echo "names=$names" >>"$GITHUB_OUTPUT"
 
-  # A job may take six hours, so each group of judges has its own. The judges of a group share their builds.
   judges:
-    name: Judges, ${{ matrix.group }}
+    name: Scheduled judges
     needs: groups
-    strategy:
-      fail-fast: false
-      matrix:
-        group: ${{ fromJSON(needs.groups.outputs.names) }}
-    runs-on: ubuntu-24.04
-    timeout-minutes: 360
-    container:
-      image: debian:12
-      options: --privileged --init --cgroupns=host --volume /tmp --volume /lib/modules:/lib/modules:ro
-    steps:
-      - name: Install git
-        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git zstd
-      - uses: actions/checkout@v4
-        with:
-          persist-credentials: false
-          fetch-depth: 0  # the judge `instructions` builds an earlier commit
-      - uses: actions/setup-go@v5
-        with:
-          go-version-file: cluster-tests/conformance/go.mod
-          cache: false
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 20
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          init-shell: none
-      - name: Run the judges
-        timeout-minutes: 340
-        env:
-          GROUP: ${{ matrix.group }}
-        run: |
-          git config --global --add safe.directory "$PWD"
-          rm -rf tools/dev/release/results
-          tools/setup
-          sysctl -w vm.mmap_rnd_bits=28  # the sanitizers of g++ 12 do not start with more
-          tools/release-check --page
-          tools/release-check "$GROUP"
-      - uses: actions/upload-artifact@v4
-        if: always()
-        with:
-          name: results-${{ matrix.group }}
-          path: tools/dev/release/results
-      - uses: actions/upload-artifact@v4
-        if: always()
-        with:
-          name: logs-${{ matrix.group }}
-          path: build/release-check
+    uses: ./.github/workflows/judges.yml
+    with:
+      names: ${{ needs.groups.outputs.names }}
 
-  assurance:
-    name: Results of the judges
-    needs: [groups, judges]
-    if: ${{ !cancelled() && needs.groups.result == 'success' }}
-    runs-on: ubuntu-24.04
-    timeout-minutes: 10
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          persist-credentials: false
-      - run: rm -rf tools/dev/release/results
-      - uses: actions/download-artifact@v4
-        with:
-          pattern: results-*
-          path: tools/dev/release/results
-          merge-multiple: true
-      - name: Show the page, and fail unless all judges have passed
-        run: |
-          tools/release-check --page
-          cat docs/reference/assurance.md >>"$GITHUB_STEP_SUMMARY"
-          tools/release-check --list
+  gate:
+    name: Gate
+    if: github.ref_type == 'tag'
+    needs: packages
+    uses: ./.github/workflows/judges.yml
+    with:
+      names: ${{ needs.packages.outputs.gate }}
+      gate: true
 
   release:
     if: startsWith(github.ref, 'refs/tags/v')
-    needs: [build, install]
+    needs: [build, install, gate]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
@@ -275,6 +222,10 @@ jobs:
           pattern: packages-*
           path: packages
           merge-multiple: true
+      - uses: actions/download-artifact@v4
+        with:
+          name: assurance-gate
+          path: assurance
       - name: Sign the release
         env:
           # The address of the releases. install.sh gets it from here.
@@ -289,4 +240,5 @@ jobs:
         run: |
           awk '/^## / { section++; next } section == 1' CHANGELOG.md |
             sed -E "s|\]\(([^):]+)\)|]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/\1)|g" >notes.md
-          gh release create "$GITHUB_REF_NAME" --verify-tag --title "shoal ${GITHUB_REF_NAME#v}" --notes-file notes.md packages/*
+          gh release create "$GITHUB_REF_NAME" --verify-tag --title "shoal ${GITHUB_REF_NAME#v}" --notes-file notes.md \
+            packages/* assurance/assurance.md

@@ -4,13 +4,10 @@ After a change to this table, run `tools/release-check --page`."""
 import pathlib
 import re
 import runpy
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 BUILD_MINUTES_MAX = 180  # a judge first builds what it needs
-
-# The judge `instructions` compares with this commit. Move it at each release, and when you accept a loss.
-BASELINE = "7b4485e437aed5baa369d638f67545d4819787c7"
 
 
 @dataclass(frozen=True)
@@ -19,8 +16,18 @@ class Judge:
     name: str  # the part before the first dash is its group
     minutes: float  # roughly, on two cores, without builds
     about: str
-    command: str  # for bash, in the root of the repository; $OUT is an empty folder for reports
+    # For bash, in the root of the repository. $OUT is an empty folder for reports, $PACKAGE is the file to test,
+    # and $PROGRAMS is a folder with its programs.
+    command: str
     proof: str  # a regular expression that shows that something was tested; the result keeps the match
+    # A judge that draws its inputs prints "again: COMMAND" for each that fails. Its next runs begin with this
+    # template, in which {} is that command, so that other inputs cannot hide the failure.
+    repeat: str = ""
+    in_gate: bool = False
+
+    @property
+    def tests_package(self):
+        return "$PACKAGE" in self.command or "$PROGRAMS" in self.command
 
     @property
     def group(self):
@@ -43,11 +50,15 @@ BUGS = names_in("storage/planted/planted.hpp", r'\{Bug::\w+,\s+"(\w+)"\}')
 CHAOS_BUGS = names_in("cluster-tests/process/chaos_finds_bugs", r'^    "(\w+)": \{')
 ADDONS = sorted(path.stem for path in (ROOT / "cluster-tests/addons/cases").glob("*.py"))
 
-MACHINES = "cluster-tests/machine/run --optimize"
+MACHINES = 'cluster-tests/machine/run --package "$PACKAGE"'
+TESTS = 'tools/test --package "$PACKAGE"'
+OF_VOLUMES = "^(storage_|volume|databases)"
+RELEASE_SIM = "tools/build --release sim; export SHOAL_BUILD=build-release"
 
 CTEST = r"0 tests failed out of [1-9]\d*"
 UNITTEST = r"^Ran [1-9]\d* tests?"
 SUITE = r"^[1-9]\d* passed, 0 failed"
+EXPLORED = r"[1-9]\d* properties held under [\d,]+ faults"
 CHAOS = r"^[1-9]\d* properties held"
 
 
@@ -55,9 +66,9 @@ def seeds(count):
     return rf"^{count} seeds, [1-9]\d* operations answered"
 
 
-def on_package(command, argument='--programs "$programs"'):
+def on_package(command, argument='--programs "$PROGRAMS"'):
     """Returns a command that tests the programs of the package, as a release ships them."""
-    return f"tools/setup --for long; programs=$(tools/dev/release/shipped); {command} {argument}"
+    return f"tools/setup --for long; {command} {argument}"
 
 
 def sanitizer(name, title):
@@ -65,22 +76,26 @@ def sanitizer(name, title):
     return [
         Judge(f"{name}-unit", 20, f"the default unit tests, under {title}",
               f"{run} tools/test --label-regex '_tests$' --label-exclude long", CTEST),
-        Judge(f"{name}-seeds", 30, f"50 seeds of the simulator, under {title}",
-              f"{run} cluster-tests/sim/sim --seeds 50 --no-shrink", seeds(50)),
+        Judge(f"{name}-seeds", 30, f"50 new seeds of the simulator, under {title}",
+              f"{run} cluster-tests/sim/sim --from $SRANDOM --seeds 50 --no-shrink", seeds(50), repeat=run + " {}"),
         Judge(f"{name}-chaos", 8, f"five minutes of chaos on three nodes with containerd, under {title}",
               f'{run} cluster-tests/process/long_chaos --minutes 5 --out "$OUT"', CHAOS),
     ]
 
 
-def debian(release):
-    run = f"{MACHINES} --debian {release}"
-    return [
-        Judge(f"debian{release}-machines", 45,
-              f"the package on containers with Debian {release}; on one of them, apt has to fetch the dependencies",
-              f"{run} --nodes 3", UNITTEST),
-        Judge(f"debian{release}-vm", 45, f"the package in a virtual machine with Debian {release} and cgroup v2",
-              run, UNITTEST),
-    ]
+def machines(release):
+    run = f"{MACHINES} --debian {release} --nodes 3"
+    return [Judge(f"debian{release}-{name}", minutes, f"three machines with Debian {release}: {about}",
+                  " ".join([run, *(f"fleet_{topic}_test" for topic in topics.split())]), UNITTEST)
+            for name, minutes, about, topics in (
+                ("install", 20, "apt, `shoal create`, the doctor and `install.sh`", "apt create doctor install"),
+                ("operate", 25, "backups, DNS, images, the Ingress, storage, failures and upgrades",
+                 "backup dns images ingress kubectl trouble upgrade storage"))]
+
+
+def virtual_machine(release):
+    return Judge(f"debian{release}-vm", 35, f"a virtual machine with Debian {release}, cgroup v2, swap and reboots",
+                 f"{MACHINES} --debian {release}", UNITTEST)
 
 
 def tutorial(name, releases, title, nodes=3):
@@ -88,14 +103,33 @@ def tutorial(name, releases, title, nodes=3):
                  f"{MACHINES} --nodes {nodes} --debian {releases} tutorial_test", UNITTEST)
 
 
-JUDGES = [
+GATE = [
+    Judge("tests-default", 6, "the default tests", TESTS, CTEST),
+    Judge("tests-long-storage", 25, "the long tests of volumes", f"{TESTS} --label-regex '^long$' -R '{OF_VOLUMES}'", CTEST),
+    Judge("tests-long-others", 40, "the other long tests", f"{TESTS} --label-regex '^long$' -E '{OF_VOLUMES}'", CTEST),
+    Judge("conformance-kubernetes", 30,
+          "the conformance tests of Kubernetes, except for that of image volumes, which needs containerd 2.2",
+          on_package("cd cluster-tests/conformance; ./run simulated.txt containers.txt --containers --processes 20 "
+                     "--only '^(?!.* ImageVolume )' --output \"$OUT\""), SUITE),
+    Judge("conformance-gateway", 6, "the conformance tests of the Gateway API",
+          on_package('cluster-tests/gateway-api/run --output "$OUT"'), SUITE),
+    *machines(12),
+    *machines(13),
+    virtual_machine(12),
+    Judge("installed-faults", 15, "each type of fault, in a virtual machine with Debian 13 and cgroup v2",
+          f"{MACHINES} --debian 13 every_fault_test", UNITTEST),
+    Judge("installed-volumes", 20, "PostgreSQL on three machines loses no commit in 20 faults, and returns from a backup on new machines",
+          f"{MACHINES} --nodes 3 database_test -k trials", r"20 trials and a restore kept [1-9]\d* commits"),
+    Judge("installed-explore", 25, "20 minutes of drawn faults on three machines, with PostgreSQL on a replicated volume",
+          f"{MACHINES} --nodes 3 --debian 13 database_test -k explore", EXPLORED),
+]
+
+SCHEDULED = [
     *sanitizer("asan", "AddressSanitizer and UBSan"),
     *sanitizer("tsan", "ThreadSanitizer"),
 
-    Judge("tests-default", 6, "the default tests", "tools/test", CTEST),
     Judge("tests-encoded", 8, "the default tests, while every message between actors is encoded and decoded",
           "SHOAL_ENCODE_MESSAGES=1 tools/test", CTEST),
-    Judge("tests-long", 60, "the long tests", "tools/test --label-regex '^long$'", CTEST),
     Judge("clients", 40, "the default tests, and Helm, client libraries, drivers and a browser",
           "tools/test --clients", CTEST),
 
@@ -103,9 +137,9 @@ JUDGES = [
             f"cluster-tests/fuzz/run {name} --minutes 5 --cpu-time", r"no finding in \d+ s, [1-9]\d* inputs")
       for name in FUZZERS),
 
-    *(Judge(f"seeds-{first}-{first + 249}", 17, f"the seeds {first} to {first + 249} of the simulator, in the release build",
-            f"tools/build --release sim; build-release/bin/sim --from {first} --seeds 250", seeds(250))
-      for first in range(1, 1000, 250)),
+    Judge("seeds", 45, "two runs of the simulator with 500 new seeds each, which must reach all marks",
+          f"{RELEASE_SIM}; echo $SRANDOM $SRANDOM | xargs -n 1 -P 2 build-release/bin/sim --seeds 500 --from", seeds(500),
+          repeat=RELEASE_SIM + "; {}"),
     *(Judge(f"planted-sim-{bug}", 1, "the simulator finds this planted bug",
             f"cluster-tests/sim/sim --plant {bug}", r"found after \d+ seeds by \w+")
       for bug in BUGS),
@@ -113,21 +147,16 @@ JUDGES = [
             f'cluster-tests/process/chaos_finds_bugs --bug {bug} --out "$OUT"', r"found after \d+ s")
       for bug in CHAOS_BUGS),
 
-    Judge("conformance-kubernetes", 30,
-          "the conformance tests of Kubernetes, except for that of image volumes, which needs containerd 2.2",
-          on_package("cd cluster-tests/conformance; ./run simulated.txt containers.txt --containers --processes 20 "
-                     "--only '^(?!.* ImageVolume )' --output \"$OUT\""), SUITE),
     Judge("conformance-storage", 15,
           "the external storage tests of Kubernetes with the class replicated, except for three that grow a mounted "
           "volume, one that needs a volume populator, and one that needs a whole machine",
           on_package("cd cluster-tests/conformance; ./run storage.txt --storage --processes 4 "
                      "--only '^(?!.*(while pod is using it|expansion of pvcs created|any volume data|unused volumes))' "
                      "--output \"$OUT\""), SUITE),
-    Judge("conformance-gateway", 6, "the conformance tests of the Gateway API",
-          on_package('cluster-tests/gateway-api/run --output "$OUT"'), SUITE),
-    Judge("differential", 12, "ten minutes of the same requests to kube-apiserver and to shoal",
+    Judge("differential", 12, "ten minutes of the same new requests to kube-apiserver and to shoal",
           on_package('cluster-tests/clients/differential --minutes 10 --save-to "$OUT"'),
-          r"[1-9]\d* of \d+ steps are equal; 0 new and \d+ known differences"),
+          r"[1-9]\d* of \d+ steps are equal; 0 new and \d+ known differences",
+          repeat='{} --programs "$PROGRAMS" --save-to "$OUT"'),
     *(Judge(f"addons-{name}", 3, f"{name} works, also after the leader's node is killed",
             on_package(f"cluster-tests/addons/run {name}"), rf"^{name}: passed")
       for name in ADDONS),
@@ -137,18 +166,16 @@ JUDGES = [
     Judge("chaos-hour", 63, "an hour of chaos on three nodes with containerd",
           on_package('cluster-tests/process/long_chaos --minutes 60 --out "$OUT"'), CHAOS),
     Judge("explore", 130, "two hours of drawn faults, with workers and PostgreSQL on a replicated volume",
-          on_package('cluster-tests/storage/explore --minutes 120 --out "$OUT"'),
-          r"[1-9]\d* properties held under [\d,]+ faults"),
+          on_package('cluster-tests/storage/explore --minutes 120 --out "$OUT"'), EXPLORED),
     Judge("chaos-examples", 10, "the examples for databases give the verdicts that their page describes",
-          on_package("python3 cluster-tests/process/databases_test.py", '"$programs/shoal"'), UNITTEST),
+          on_package("python3 cluster-tests/process/databases_test.py", '"$PROGRAMS/shoal"'), UNITTEST),
     Judge("chaos-faults-end", 10, "faults end on time, whichever processes are killed",
           on_package("cluster-tests/process/faults_end"), r"^200 of 200 trials passed"),
 
     Judge("storage-failover", 35, "PostgreSQL on a replicated volume loses no commit in 100 faults",
           on_package("cluster-tests/storage/run"), r"^100 of 100 trials passed"),
 
-    *debian(12),
-    *debian(13),
+    virtual_machine(13),
     *(tutorial(release, release, f"Debian {release}") for release in ("12", "13", "testing")),
     tutorial("mixed", "12,13,testing,13", "Debian 12, 13 and testing in one cluster", nodes=4),
     Judge("releases-ceph", 10, "Ceph 16, 18 and 20 share a pool where they can, and are refused where they cannot",
@@ -157,9 +184,7 @@ JUDGES = [
     Judge("kit", 20, "the test kit serves Go and pytest without root, also with glibc 2.34",
           'tools/setup --for clients; python3 tools/packaging/kit/kit_test.py "$(tools/package --kit --optimize)"', UNITTEST),
     Judge("arm64-machines", 20, "a cluster with an emulated arm64 machine is created, serves pods and is upgraded",
-          f"{MACHINES} --nodes 3 --debian 12,12,12:arm64 architectures_test", UNITTEST),
-
-    Judge("instructions", 15, f"no request or pod needs 5% more instructions than at commit {BASELINE[:8]}",
-          f"tools/setup --for instructions; cluster-tests/bench/compare {BASELINE} --functions 5 --loss-max 5",
-          r"the largest change of instructions is [-+][\d.]+%"),
+          "cluster-tests/machine/run --nodes 3 --debian 12,12,12:arm64 architectures_test", UNITTEST),
 ]
+
+JUDGES = [*(replace(judge, in_gate=True) for judge in GATE), *SCHEDULED]

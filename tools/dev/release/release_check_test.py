@@ -1,4 +1,5 @@
 """Tests the runner with fake judges in a repository of its own, and the real table and page."""
+import hashlib
 import json
 import os
 import pathlib
@@ -11,9 +12,9 @@ import tempfile
 import time
 import unittest
 
-from judges import JUDGES, ROOT
+from judges import GATE, JUDGES, ROOT
 from page import PAGE, render_page
-from results import FOLDER
+from results import FOLDER, git, read_result
 
 HERE = pathlib.Path(__file__).resolve().parent
 PATIENCE_S = 120
@@ -21,7 +22,8 @@ DRIVER = """
 import json, pathlib, sys
 import judges, runner
 judges.BUILD_MINUTES_MAX = 0
-table = [judges.Judge(name, minutes, "a fake", command, r"[1-9] tests") for name, minutes, command in json.loads(sys.argv.pop(1))]
+table = [judges.Judge(name, minutes, "a fake", command, r"[1-9] tests", "sh {}", name.startswith("gate"))
+         for name, minutes, command in json.loads(sys.argv.pop(1))]
 sys.exit(runner.main(pathlib.Path(sys.argv.pop(1)), table))
 """
 GOOD = "echo $OUT >> build/runs; echo 3 tests"
@@ -29,7 +31,7 @@ GOOD = "echo $OUT >> build/runs; echo 3 tests"
 DAEMON = "setsid --fork sh -c 'echo $$ > build/new; mv build/new build/daemon; exec sleep 999'; until [ -e build/daemon ]; do sleep 0.01; done"
 
 
-class FakeJudges(unittest.TestCase):
+class Repository(unittest.TestCase):
     def setUp(self):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.table, self.minutes = {"a-one": GOOD, "a-two": GOOD, "b": GOOD}, 10
@@ -75,6 +77,8 @@ class FakeJudges(unittest.TestCase):
             time.sleep(0.01)
         return pathlib.Path("/proc", file.read_text().strip())
 
+
+class FakeJudges(Repository):
     def test_a_run_continues_with_what_has_not_passed(self):
         self.check(0, "a")
         self.assert_states("passed", "passed", "missing")
@@ -101,20 +105,38 @@ class FakeJudges(unittest.TestCase):
         self.table = {"a": 'test -z "${REWRITE:-}${SHOAL_BUILD_DIR:-}"; echo 1 tests'}
         self.check(0)
 
-    def test_only_changes_of_code_make_a_result_stale(self):
+    def test_a_result_outlasts_changes_of_code_and_shows_its_age(self):
         self.check(0)
-        self.commit("README.md")
+        self.commit("one.cpp")
+        self.commit("two.cpp")
+        self.check(0, "--again", "b")
         self.assert_states("passed", "passed", "passed")
-        self.commit("sdk/template/README.md")
-        self.check(0, "b")
-        self.assert_states("stale", "stale", "passed")
-        self.assertIn("from 2 different versions", (self.root / PAGE).read_text())
+        self.assertRegex((self.root / PAGE).read_text(), r"`a-two`.* \| 2 \| .*\n.*`b`.* \| 0 \| ")
+
+    def test_a_failure_keeps_the_names_of_the_tests_and_the_end_of_the_log(self):
+        self.table = {"a": r"echo '[  FAILED  ] Raft.votes (3 ms)'; seq 99; printf '\t 12 - raft_test (Failed)\n%s/x\n' $PWD; exit 8",
+                      "b": "echo 'no | space'; exit 3"}
+        self.check(1)
+        result = read_result(self.root, "a")
+        self.assertEqual((result.failed_tests, result.log_end[-3::2]), (["Raft.votes", "raft_test"], ["99", "x"]))
+        self.assertRegex((self.root / PAGE).read_text(), r": Raft.votes, raft_test \|.*\n.*exit code 3: no / space")
+
+    def test_new_inputs_do_not_hide_one_that_has_failed(self):
+        self.commit("cluster-tests/sim", 'echo "again: cluster-tests/sim $1"; [ "$1" != 7 ]')
+        for seed in 7, 8:
+            self.table = {"a": f"sh cluster-tests/sim {seed}; echo 1 tests"}
+            self.check(1)
+            self.assertIn("repeat with `cluster-tests/sim 7`", (self.root / PAGE).read_text())
+        self.commit("cluster-tests/sim", "true")
+        self.check(0)
+        self.assertEqual([(each["command"], each["open"]) for each in read_result(self.root, "a").failed_inputs],
+                         [("cluster-tests/sim 7", False)])
 
     def test_uncommitted_code_has_no_results(self):
         self.check(0, "b")
         (self.root / "new.cpp").touch()
         self.assertIn("new.cpp", self.check(3))
-        self.assert_states("missing", "missing", "stale")
+        self.assert_states("missing", "missing", "passed")
 
     def test_a_change_during_the_run_discards_the_result_even_if_it_is_undone(self):
         os.utime(self.root / "code.cpp", (1, 1))
@@ -162,9 +184,80 @@ class FakeJudges(unittest.TestCase):
         self.assert_states("failed")
 
 
+class Gate(Repository):
+    def setUp(self):
+        super().setUp()
+        self.table = {"gate-one": 'echo $OUT >> build/runs; sh "$PROGRAMS/shoal"', "gate-two": 'sh "$PROGRAMS/shoal"', "a": "false"}
+        self.file = self.root / "build/shoal.deb"
+        self.pack("echo 1 tests")
+
+    def pack(self, script, name="shoal", suffix=""):
+        self.packed = git(self.root, "rev-parse", "HEAD")[:12]
+        control = f"Package: {name}\nVersion: 1+0.g{self.packed}{suffix}\nArchitecture: all\nMaintainer: a\nDescription: a\n"
+        folder = self.root / "build/files"
+        for path, text in ("DEBIAN/control", control), ("usr/bin/shoal", script):
+            (folder / path).parent.mkdir(parents=True, exist_ok=True)
+            (folder / path).write_text(text)
+        subprocess.run(["dpkg-deb", "--nocheck", "--build", folder, self.file], check=True, capture_output=True)
+
+    def gate(self, code, *words):
+        return self.check(code, "--gate", self.file, *words)
+
+    def assert_verdict(self, verdict):
+        page = (self.root / PAGE).read_text()
+        self.assertRegex(page, rf"^# Assurance\n\n\*\*The gate {verdict} on the commit {self.packed}")
+
+    def test_it_continues_after_a_change_of_tests_and_records_the_checksum(self):
+        self.gate(0, "gate-one")
+        self.assert_verdict("has not passed")
+        self.commit("code_test.cpp")
+        self.commit("README.md")
+        self.gate(0)
+        self.assert_verdict("has passed")
+        self.assertEqual(self.runs(), ["gate-one"])
+        self.assertIn(hashlib.sha256(self.file.read_bytes()).hexdigest(), (self.root / PAGE).read_text())
+
+    def test_results_do_not_count_for_other_bytes_of_the_same_commit(self):
+        self.gate(0)
+        self.pack("echo 2 tests")
+        self.assertIn("0 passed, 0 failed, 2 missing", self.gate(1, "--list"))
+        self.assertIn("2 tests", self.gate(0, "gate-two"))
+        self.assert_verdict("has not passed")
+
+    def test_a_package_that_changes_during_the_run_gets_no_result(self):
+        self.pack('echo >> "$PACKAGE"; echo 1 tests')
+        self.assertIn("shoal.deb changed during the run", self.gate(3))
+        self.assertIsNone(read_result(self.root, "gate-one"))
+
+    def test_only_a_package_of_this_code_is_judged(self):
+        self.commit("sdk/template/README.md")
+        self.assertIn("differs from HEAD in sdk/template/README.md", self.gate(2))
+        self.pack("", suffix=".modified.1")
+        self.assertIn("commit your changes", self.gate(2))
+        self.pack("", name="shoal-dev")
+        self.assertIn("is not the package shoal", self.gate(2))
+        self.assertIn("is not the package shoal", self.check(2, "--gate", ""))
+        self.assertIn("add --gate", self.check(2, "gate-one"))
+
+    def test_the_age_of_a_scheduled_result_is_that_of_its_package(self):
+        self.table["a"] = self.table["gate-two"]
+        self.commit("other.cpp")
+        self.assertRegex(self.check(0, "--package", self.file), rf"passed +{self.packed[:8]} +1 ")
+
+
 class RealJudges(unittest.TestCase):
     def test_the_page_shows_the_results(self):
-        self.assertEqual((ROOT / PAGE).read_text(), render_page(ROOT, JUDGES), "run tools/release-check --page")
+        page = (ROOT / PAGE).read_text()
+        head, commits = re.search(r"at the commit (\w+), number (\d+)", page).groups()
+        self.assertEqual(page, render_page(ROOT, JUDGES, head, int(commits)), "run tools/release-check --page")
+
+    def test_the_gate_tests_the_package_within_five_hours_in_parts_of_one(self):
+        self.assertTrue(all(judge.tests_package and judge.minutes <= 60 for judge in GATE))
+        self.assertLessEqual(sum(judge.minutes for judge in GATE), 300)
+
+    def test_the_gate_has_each_test_of_three_machines(self):
+        words = {word for judge in GATE for word in judge.command.split()}
+        self.assertLessEqual({path.stem for path in ROOT.glob("cluster-tests/machine/fleet_*_test.py")}, words)
 
     def test_each_result_belongs_to_one_judge(self):
         names = {judge.name for judge in JUDGES}

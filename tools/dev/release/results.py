@@ -1,7 +1,7 @@
 """The results of the judges, and the code to which they belong.
 
-Each judge has one JSON file with its last result. A result names its commit and the digest of the code in that commit.
-It is current for every commit with the same digest, so a commit of results or of prose leaves it current."""
+Each judge has one JSON file with its last result. A result of the gate holds for one package. That of a scheduled judge
+holds until the judge runs again."""
 import dataclasses
 import hashlib
 import json
@@ -12,18 +12,32 @@ import subprocess
 FOLDER = "tools/dev/release/results"
 # Programs embed the pages of templates, and a slow test runs the commands of the tutorial.
 PAGES_THAT_ARE_CODE = re.compile(r"(.*/)?(template|testdata)/.*|docs/tutorials/(controller|platform)\.md")
+TEST_CODE = re.compile(r"(cluster-tests|tools/dev/release|\.github)/.*|.*/testdata/.*|.*_test\.\w+|tools/test")
 
 
 @dataclasses.dataclass(frozen=True)
 class Result:
     passed: bool
     detail: str  # the judge's proof, or why it has failed
-    commit: str
-    code: str  # the digest
+    commit: str  # of the package, if the judge tests one
+    commit_count: int  # of that commit and its ancestors
+    package: str  # its SHA-256, or empty
+    code: str  # the digest of the tree, which has the tests
     date: str  # in UTC
     seconds: int
     system: str
     earlier_failures: int  # of this judge on the same code
+    failed_tests: list  # their names
+    log_end: list  # the last lines of the log, if the judge has failed
+    # All drawn inputs with which the judge has ever failed: {"command", "commit", "open"}. The judge repeats the open ones.
+    failed_inputs: list
+
+
+def state_of(judge, result, checksum):
+    """`checksum` is that of the package at the gate."""
+    if result is None or (judge.in_gate and result.package != checksum):
+        return "missing"
+    return "passed" if result.passed else "failed"
 
 
 def read_result(root, name):
@@ -56,6 +70,21 @@ def is_code(path):
     return not path.endswith(".md") or bool(PAGES_THAT_ARE_CODE.fullmatch(path))
 
 
+def git(root, *words):
+    output = subprocess.check_output(["git", "--no-optional-locks", "-C", root, *words], text=True)
+    return output.split("\0")[:-1] if "-z" in words else output.strip()
+
+
+def count_commits(root, commit):
+    return int(git(root, "rev-list", "--count", commit))
+
+
+def product_changes_since(root, commit):
+    """Returns the paths that would make a package of HEAD behave differently from one of that commit."""
+    return [path for path in git(root, "diff", "--name-only", "--no-renames", "-z", commit, "HEAD")
+            if is_code(path) and not TEST_CODE.fullmatch(path)]
+
+
 @dataclasses.dataclass(frozen=True)
 class Tree:
     """The state of the working tree at one moment."""
@@ -66,14 +95,10 @@ class Tree:
 
     @staticmethod
     def read(root):
-        def git(*words):
-            output = subprocess.check_output(["git", "--no-optional-locks", "-C", root, *words], text=True)
-            return output.split("\0")[:-1] if "-z" in words else output.strip()
-
-        commit = git("rev-parse", "HEAD")
-        entries = {entry.partition("\t")[2]: entry for entry in git("ls-tree", "-r", "-z", commit)}
+        commit = git(root, "rev-parse", "HEAD")
+        entries = {entry.partition("\t")[2]: entry for entry in git(root, "ls-tree", "-r", "-z", commit)}
         paths = list(filter(is_code, entries))
-        changed = [line[3:] for line in git("status", "--porcelain", "-z", "--no-renames", "--untracked-files=all")]
+        changed = [line[3:] for line in git(root, "status", "--porcelain", "-z", "--no-renames", "--untracked-files=all")]
         return Tree(commit=commit,
                     code=hashlib.sha256("\0".join(entries[path] for path in paths).encode()).hexdigest()[:16],
                     uncommitted=list(filter(is_code, changed)),
@@ -83,10 +108,3 @@ class Tree:
         """Returns the paths of code that have changed since a tree without uncommitted code."""
         touched = {path for path, _ in self.written.items() ^ earlier.written.items()}
         return sorted(touched.union(self.uncommitted)) or (["HEAD"] if self.code != earlier.code else [])
-
-    def state_of(self, result):
-        if result is None:
-            return "missing"
-        if self.uncommitted or result.code != self.code:
-            return "stale"
-        return "passed" if result.passed else "failed"
