@@ -117,7 +117,7 @@ class Progress {
   Seconds next_ = progress_every;
 };
 
-// The line that repeats the current seed, in case the seed crashes, or hangs until it is interrupted.
+// The line that repeats the current seed. It is printed after a crash or an interrupt.
 char repeat_line[512];
 
 void print_repeat_line(int signal) {
