@@ -12,6 +12,7 @@ import threading
 # Without a timeout of its own, a client waits longer than the 30 s after which a node answers that it has given up.
 # A request that is repeated anyway gets less time, so that a wait also looks at other things.
 AUTOMATIC, SINGLE_S, REPEATED_S = object(), 40, 5
+NO_CHECK_TIME = 0x200000  # one of the verify_flags of OpenSSL, for nodes with a false clock
 _THREAD = threading.local()
 
 

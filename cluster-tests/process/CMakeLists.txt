@@ -72,7 +72,7 @@ set_tests_properties(secrets_at_rest PROPERTIES TIMEOUT 600)
 add_library(false_clock MODULE false_clock.cpp)
 target_compile_options(false_clock PRIVATE -fno-sanitize=all)  # it must not load a second runtime into shoald
 target_link_options(false_clock PRIVATE -fno-sanitize=all)
-foreach(story adapter_metrics faults logs looking_inside promotion proxy quarantine metrics_api raft_status recover snapshot harsh_places replicas removed_node rotation stale_replica moved_nodes clocks first_year disk_space)
+foreach(story adapter_metrics faults logs looking_inside promotion proxy quarantine metrics_api raft_status recover snapshot harsh_places replicas removed_node rotation stale_replica moved_nodes clocks first_year released_data disk_space)
   add_test(NAME ${story}
            COMMAND ${Python3_EXECUTABLE} -B ${story}_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
@@ -87,7 +87,7 @@ set_tests_properties(root_on_worker PROPERTIES TIMEOUT 600)
 add_test(NAME access COMMAND ${Python3_EXECUTABLE} -B access_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(access PROPERTIES TIMEOUT 600)
-set_tests_properties(harsh_places clocks first_year PROPERTIES ENVIRONMENT FALSE_CLOCK=$<TARGET_FILE:false_clock>)
+set_tests_properties(harsh_places clocks first_year released_data PROPERTIES ENVIRONMENT FALSE_CLOCK=$<TARGET_FILE:false_clock>)
 # With `tools/test --clients`: 10,000 Jobs.
 add_test(NAME many_jobs CONFIGURATIONS Clients
          COMMAND ${Python3_EXECUTABLE} -B many_jobs_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>

@@ -20,7 +20,6 @@ NODES = "/api/v1/nodes"
 SECRETS = "/api/v1/namespaces/default/secrets"
 SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io/service-name=web"
 REPLICAS = 6
-NO_CHECK_TIME = 0x200000  # a flag of OpenSSL: the clock of this process does not move with those of the nodes
 
 
 class FirstYear(unittest.TestCase):
@@ -118,7 +117,7 @@ class FirstYear(unittest.TestCase):
         first.ready()
         first.until((first.data / "join-token").exists)
         self.tls = api.tls_of(self.private_file("kubeconfig", self.shoal("kubeconfig", on="first")))
-        self.tls.verify_flags |= NO_CHECK_TIME
+        self.tls.verify_flags |= api.NO_CHECK_TIME
         self.add_secret("first")
 
     def grow_after_two_days(self):
