@@ -80,8 +80,9 @@ Result<std::string> choose_node(const objects::View& view, const RestoreWish& wi
   return std::ranges::min_element(volumes, {}, [](const auto& it) { return it.second; })->first;
 }
 
+// A node repeats its report. With the unique word, an old report cannot answer a new order.
 std::string order_text(const RestoreWish& wish, const Repository& from) {
-  return fmt::format("{} {}", from.id, wish.at_s);
+  return fmt::format("{} {} {}", from.id, wish.unique, wish.at_s);
 }
 
 // Whether a new volume of this class is replicated. The class of the backup need not exist anymore.
@@ -177,8 +178,10 @@ bool must_move(const objects::View& view, const RestoreWish& wish, const Source&
 Result<RestoreStep> annotate_volume(const RestoreWish& wish, const Repository& from,
                                     const Source& source) {
   const auto& volume = source.volume->metadata;
-  const std::string order = order_text(wish, from);
-  if (const auto* other = volume.annotations.get(restore_annotation); other && *other != order)
+  // A repeated command waits for the order that is under way.
+  const auto* pending = volume.annotations.get(restore_annotation);
+  const std::string order = pending ? *pending : order_text(wish, from);
+  if (!order.starts_with(from.id + " ") || !order.ends_with(fmt::format(" {}", wish.at_s)))
     return Status(Code::conflict, "another backup is being restored into it");
   return patch_metadata(
       volume,

@@ -13,7 +13,7 @@ struct RestoreWish {
   std::string node;               // empty: any
   int64_t at_s = 0;               // 0: the newest backup
   bool own_only = false;          // not the backups of an earlier claim with the same name
-  std::string unique;             // random, for the name of a new folder
+  std::string unique;             // random, for the order and the name of a new folder
   // For a new claim. By default, it gets those of the saved one.
   std::string storage_class = "";
   std::optional<api::Quantity> size = {};

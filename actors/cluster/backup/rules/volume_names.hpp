@@ -13,8 +13,8 @@ inline constexpr const char* backup_annotation = "shoal.dev/backup";
 // the pod's other commands can set it.
 inline constexpr const char* command_annotation = "shoal.dev/backup-command";
 
-// On a PersistentVolume, which tenants and workers cannot annotate. The first is "REPOSITORY TIME".
-// The node's Outcome replaces it with the second.
+// On a PersistentVolume, which tenants and workers cannot annotate. The first is
+// "REPOSITORY UNIQUE TIME". The node's Outcome replaces it with the second.
 inline constexpr const char* restore_annotation = "shoal.dev/restore";
 inline constexpr const char* restored_annotation = "shoal.dev/restore-result";
 

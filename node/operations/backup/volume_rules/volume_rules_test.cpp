@@ -101,6 +101,16 @@ TEST_F(VolumeDispatch, a_restore_only_reads_and_stays_in_its_namespace) {
   EXPECT_FALSE(may("w2", ticket, "GET"));
 }
 
+TEST_F(VolumeDispatch, a_repeated_report_does_not_answer_the_next_order_for_the_same_backup) {
+  const std::string annotation = "shoal.dev/restore: " + order_of("w1").value().ticket.repository;
+  put_volume("default", "copy", "w3", annotation + " first 7");
+  const Order order = next_restore(at("w3")).order.value();
+  EXPECT_EQ(order.at_s, 7);
+  EXPECT_EQ(record_result(at("w3"), order.ticket, {}).size(), 1u);
+  put_volume("default", "copy", "w3", annotation + " second 7");
+  EXPECT_TRUE(record_result(at("w3"), order.ticket, {}).empty());
+}
+
 TEST_F(VolumeDispatch, a_restore_in_progress_does_not_hide_the_next_one) {
   const std::string annotation =
       "shoal.dev/restore: " + order_of("w1").value().ticket.repository + " 0";
