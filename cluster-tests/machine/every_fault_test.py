@@ -73,7 +73,7 @@ class Faults:
                   lambda: guest.run(f"POD={self.cgroup}; ({IN_THE_KERNEL[type]}) || true"), lambda text: bool(text) == is_active, every_s=0.5)
 
     def check(self, type, spec):
-        """A fault with a duration keeps the node from answering. The others last until the test deletes them."""
+        """A fault needs a duration if it keeps the node from answering. The test ends the others, except for kills."""
         name, api = f"f{next(NUMBERS)}", self.node.api
         until("n1 allows faults", lambda: api.get("/apis/shoal.dev/v1alpha1/peers/n1")["status"]["faultsAllowed"], every_s=0.5)
         self.await_kernel(type, False)
@@ -81,7 +81,9 @@ class Faults:
             api.call("POST", FAULTS, {"metadata": {"name": name}, "spec": {"type": type, "node": "n1", "duration": "10m", **spec}})
         try:
             self.await_kernel(type, True)
-            status = until(f"the evidence of {type}", lambda: self.status_after_a_write(name), lambda found: found["effective"], every_s=0.5)
+            ends_itself = "duration" in spec or type.startswith(("Kill", "Crash"))
+            status = until(f"the evidence of {type}", lambda: self.status_after_a_write(name),
+                           lambda found: found["effective"] and (found["phase"] == "Ended") == ends_itself, every_s=0.5)
         finally:
             until(f"{type} is ended", lambda: api.call("DELETE", FAULTS), every_s=0.5)
         until(f"{type} has ended", lambda: api.get(f"{FAULTS}/{name}")["status"], lambda found: found["phase"] == "Ended", every_s=0.5)
