@@ -271,8 +271,8 @@ Parsers node_parsers() {
       cri_parser<v1::ContainerStatusResponse, read_container>("node/cri-container"),
       cri_parser<v1::StatsList, read_stats>("node/cri-stats"),
       cri_parser<v1::ImageListResponse, read_images>("node/cri-images"),
-      cri_parser<v1::StatusResponse, read_features, read_problem, read_sandbox_image,
-                 read_runtime_settings>("node/cri-status"),
+      cri_parser<v1::StatusResponse, read_features, read_problem, read_runtime_settings>(
+          "node/cri-status"),
       {"node/image-name", read_image_name, written({"r.example:5000/a_b/c:1.0"})},
       {"node/image-config", read_image_config,
        written({R"({"os":"linux","config":{"Cmd":["a"]},"rootfs":{"diff_ids":[]}})"})},
