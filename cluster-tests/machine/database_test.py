@@ -81,6 +81,8 @@ class InstalledMachines(Machines):
 
     def power_on(self, node):
         self.nodes[node].power_on()
+        empty = self.nodes[node].run("find /var/lib/containerd -path '*/fs/bin/*' -type f -empty")
+        assert not empty, f"the loss of power has damaged an image on {node}: {empty}"
 
 
 class Postgres(unittest.TestCase):

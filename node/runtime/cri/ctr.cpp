@@ -19,6 +19,7 @@
 #include "node/runtime/shim/host/files.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/parse.hpp"
+#include "schema/base/log/logging.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
 
@@ -210,6 +211,12 @@ Status ctr_import(const CtrCall& call, const oci::Loadable& image) {
 Status import_program(const std::string& program, const std::string& name, const CtrCall& call) {
   SHOAL_ASSIGN(std::string content, read_whole_file(program));
   return ctr_import(call, oci::pause_image(name, std::move(content)));
+}
+
+void sync_unpacked_images(const std::string& folder) {
+  const Fd opened(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!opened || syncfs(opened.get()) != 0)
+    log_warning("images_not_synced", {{"reason", file_status(folder).message()}});
 }
 
 Status ctr_pull(const CtrCall& call, const CtrPull& pull) {

@@ -22,6 +22,10 @@ Status ctr_import(const CtrCall& call, const oci::Loadable& image);
 // Imports an image that contains only this program, which must be linked statically.
 Status import_program(const std::string& program, const std::string& name, const CtrCall& call);
 
+// containerd records an image as unpacked, but does not sync its files. A loss of power would leave
+// them empty for good. This syncs the file system of the folder, and logs a failure.
+void sync_unpacked_images(const std::string& folder);
+
 struct CtrPull {
   std::string name;  // with the registry
   RegistryLogin login;

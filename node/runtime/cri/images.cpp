@@ -78,6 +78,16 @@ Task<Status> Images::run_job(std::string kind, CtrJob job) {
   co_return co_await running;
 }
 
+Task<> Images::sync() {
+  const auto disks = co_await client_.call(method::image_disks);
+  if (!disks.ok()) co_return;  // the kernel writes the files a little later
+  const CtrJob job = [folder = read_image_folder(*disks)](const CtrCall&) {
+    sync_unpacked_images(folder);
+    return Status();
+  };
+  (void)co_await run_job("image-syncs", job);
+}
+
 Task<Result<StoredImage>> Images::with_ctr(std::string kind, std::string name, CtrJob job) {
   SHOAL_CO_TRY(co_await run_job(kind, job));
   // CRI learns of the image from an event.
@@ -115,13 +125,16 @@ Task<Result<Image>> Images::load(PushedImage image) {
     (void)co_await client_.remove(method::remove_image, image_query(name));
     co_return as_failed_pull("cannot load the pushed image: ", stored.status());
   }
+  co_await sync();
   stored->image.pulled = true;
   co_return stored->image;
 }
 
 Task<Result<StoredImage>> Images::import_pause(std::string name) {
   const CtrJob job = std::bind_front(import_program, options_.pause_program, name);
-  return with_ctr("sandbox-image", name, job);
+  SHOAL_CO_ASSIGN(const StoredImage stored, co_await with_ctr("sandbox-image", name, job));
+  co_await sync();
+  co_return stored;
 }
 
 Task<Status> Images::provide_sandbox_image() {

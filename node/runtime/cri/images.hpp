@@ -50,6 +50,8 @@ class Images {
   std::set<std::string> unfinished_pulls() const { return access_.records().unfinished_names(); }
   Task<Result<oci::Name>> full_name(std::string image);
   Task<Result<ContainerdSettings>> settings();  // empty for other runtimes
+  // Makes a new image survive a loss of power; see sync_unpacked_images().
+  Task<> sync();
   // Runs the job in the pool.
   Task<Status> run_job(std::string kind, CtrJob job);
   // Like run_job(), and returns the image that the job has created.

@@ -149,10 +149,12 @@ Task<Result<Image>> Pulls::run(Attempt attempt) {
 }
 
 Task<Result<Image>> Pulls::download_and_verify(Attempt attempt) {
+  const auto before = co_await images_.find(attempt.request.image);
   SHOAL_CO_ASSIGN(Image image, co_await download(attempt));
   if (has_ctr()) {
     const auto kept = unverified_.insert(image.id);
     const AtEnd end{[this, kept] { unverified_.erase(kept); }};
+    if (!before.ok() || before->id != image.id) co_await images_.sync();
     SHOAL_CO_TRY(co_await verify(attempt, image));
     SHOAL_CO_TRY(co_await images_.find(image.id));  // counts as a use
   }

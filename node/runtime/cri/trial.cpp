@@ -78,6 +78,10 @@ Task<Status> run_trial(const SandboxTrial& trial, std::shared_ptr<IoLoop> loop) 
     status = started.status();
   }
   const Status removed = co_await remove_trial_sandboxes(client);
+  if (!read_image(before) && trial.has_node) {
+    const auto disks = co_await client.call(method::image_disks);
+    if (disks.ok()) sync_unpacked_images(read_image_folder(*disks));
+  }
   if (!read_image(before) && !trial.has_node)
     (void)co_await client.call(method::remove_image, image);
   co_return status.ok() ? removed : status;
