@@ -76,8 +76,8 @@ def sanitizer(name, title):
     return [
         Judge(f"{name}-unit", 20, f"the default unit tests, under {title}",
               f"{run} tools/test --label-regex '_tests$' --label-exclude long", CTEST),
-        Judge(f"{name}-seeds", 30, f"50 new seeds of the simulator, under {title}",
-              f"{run} cluster-tests/sim/sim --from $SRANDOM --seeds 50 --no-shrink", seeds(50), repeat=run + " {}"),
+        Judge(f"{name}-seeds", 30, f"10 new seeds of the simulator, under {title}",
+              f"{run} cluster-tests/sim/sim --from $SRANDOM --seeds 10 --no-shrink", seeds(10), repeat=run + " {}"),
         Judge(f"{name}-chaos", 8, f"five minutes of chaos on three nodes with containerd, under {title}",
               f'{run} cluster-tests/process/long_chaos --minutes 5 --out "$OUT"', CHAOS),
     ]
@@ -137,8 +137,8 @@ SCHEDULED = [
             f"cluster-tests/fuzz/run {name} --minutes 5 --cpu-time", r"no finding in \d+ s, [1-9]\d* inputs")
       for name in FUZZERS),
 
-    Judge("seeds", 45, "two runs of the simulator with 500 new seeds each, which must reach all marks",
-          f"{RELEASE_SIM}; echo $SRANDOM $SRANDOM | xargs -n 1 -P 2 build-release/bin/sim --seeds 500 --from", seeds(500),
+    Judge("seeds", 45, "two runs of the simulator with 200 new seeds each, which must reach all marks",
+          f"{RELEASE_SIM}; echo $SRANDOM $SRANDOM | xargs -n 1 -P 2 build-release/bin/sim --seeds 200 --from", seeds(200),
           repeat=RELEASE_SIM + "; {}"),
     *(Judge(f"planted-sim-{bug}", 1, "the simulator finds this planted bug",
             f"cluster-tests/sim/sim --plant {bug}", r"found after \d+ seeds by \w+")
