@@ -11,6 +11,9 @@
 namespace shoal::runtime::cri {
 namespace {
 
+// A sync also writes the data of other pods on that disk. After this time, it goes on alone.
+constexpr Duration image_sync_wait_max = 5s;
+
 // Blocks.
 Result<ImageDisk> measure_space(const std::string& folder) {
   struct statvfs space;
@@ -81,11 +84,16 @@ Task<Status> Images::run_job(std::string kind, CtrJob job) {
 Task<> Images::sync() {
   const auto disks = co_await client_.call(method::image_disks);
   if (!disks.ok()) co_return;  // the kernel writes the files a little later
-  const CtrJob job = [folder = read_image_folder(*disks)](const CtrCall&) {
+  const auto loop = client_.loop();
+  const Completion<bool> ended(loop);
+  const std::function<void()> job = [folder = read_image_folder(*disks), done = ended.callback()] {
     sync_unpacked_images(folder);
-    return Status();
+    done(true);
   };
-  (void)co_await run_job("image-syncs", job);
+  const Wait limit(*loop, -1, Readiness::readable, loop->now() + image_sync_wait_max,
+                   ended.callback());
+  const Status posted = options_.pool->post({"image-syncs"}, job);
+  if (posted.ok()) co_await ended;
 }
 
 Task<Result<StoredImage>> Images::with_ctr(std::string kind, std::string name, CtrJob job) {
