@@ -73,7 +73,8 @@ Report shrunk(RunOptions& options, const Report& failed) {
   };
   std::vector<size_t> all;
   for (size_t i = 0; i < failed.plan.size(); ++i) all.push_back(i);
-  options.only = shrink(std::move(all), still_fails);
+  // A list of faults switches off the check that enough has happened.
+  if (auto fewer = shrink(all, still_fails); fewer != all) options.only = std::move(fewer);
   return best;
 }
 

@@ -26,9 +26,9 @@ enum class Mark : uint8_t {
   leader_without_quorum,
 
   watch_behind_compaction,
-  state_loaded,
+  state_loaded_after_update,
   transaction_repeated,
-  answer_needs_current_view,
+  stale_answer_avoided,
   owner_forged,
 
   verdict_waits_for_leader,
@@ -39,7 +39,7 @@ enum class Mark : uint8_t {
   lost_node_tolerated,
   pod_replaced_early,
 
-  dead_writer_fenced,
+  dead_writer_fenced,  // this and the following ones are about volumes
   release_given_up,
   fenced_node_still_mounts,
   client_of_writer_lost,

@@ -44,7 +44,9 @@ void Store::load(Content content) {
   machine.state.feature_level = log::level_first;
   const auto edit = machine.edit();
   auto& state = machine.state;
+  Revision last_creation{};
   for (auto& object : content.objects) {
+    last_creation = std::max(last_creation, object->created);
     for (const auto& key : object->indexes)
       state.indexes.put({index_entry(key, object->key), object}, edit);
     state.objects.put(std::move(object), edit);
@@ -67,14 +69,9 @@ void Store::load(Content content) {
   // After the origins, to which the outcomes belong.
   for (const auto& [key, value] : content.records)
     if (value && key.starts_with(record_key::outcome)) machine.origins.recall(key, *value);
-  mark(planted::Mark::state_loaded, !content.objects.empty());
-  if (planted::on(planted::Bug::revision_goes_back_after_crash)) {
-    machine.registers.revision = {};
-    state.objects.scan("", [&](const ObjectPtr& object) {
-      machine.registers.revision = std::max(machine.registers.revision, object->created);
-      return true;
-    });
-  }
+  mark(planted::Mark::state_loaded_after_update, last_creation < machine.registers.revision);
+  if (planted::on(planted::Bug::revision_goes_back_after_crash))
+    machine.registers.revision = last_creation;
   machine.applied_index = state.applied = content.applied;
   state.revision = machine.registers.revision;
   state.last_changes.fill(state.revision);

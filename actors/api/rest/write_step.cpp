@@ -207,9 +207,10 @@ WriteDecision WriteStep::plan(const objects::View& view, const WriteContext& con
   const Status read = read_ ? *std::exchange(read_, std::nullopt) : read_request();
   auto decision = read.ok() ? decide(view, context) : status_answer(read, call_.response_format);
   auto* answer = std::get_if<Answer>(&decision);
+  mark(planted::Mark::stale_answer_avoided, answer_withheld_ && !answer);
   if (!answer) return decision;
-  mark(planted::Mark::answer_needs_current_view, read.ok() && !current_);
-  if (read.ok() && !may_answer()) return NeedsCurrentView{};
+  answer_withheld_ = read.ok() && !may_answer();
+  if (answer_withheld_) return NeedsCurrentView{};
   add_warnings(*answer);
   return decision;
 }

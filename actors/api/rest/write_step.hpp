@@ -92,7 +92,8 @@ class WriteStep {
   std::optional<PlannedWrite> planned_;
   WallTime now_{};
   int tries_ = 0;
-  bool current_ = false;  // see views_are_current()
+  bool answer_withheld_ = false;  // because its view may have been stale
+  bool current_ = false;          // see views_are_current()
   // A collection is deleted in batches, in the order of the keys.
   std::string done_through_;  // the last key of the completed batches
   std::string batch_end_;     // ... and of the current batch

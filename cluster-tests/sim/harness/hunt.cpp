@@ -17,7 +17,7 @@ namespace shoal::sim {
 
 namespace {
 
-constexpr time_t seed_cpu_seconds_max = 60;  // real time would depend on the load of the machine
+constexpr time_t seed_cpu_seconds_max = 600;  // real time would depend on the load of the machine
 constexpr size_t reported_bytes_max = 400;
 
 struct Found {

@@ -225,6 +225,7 @@ void run_volume_after(ClusterUnderTest& tested, const RunOptions& options,
                       const std::vector<Fault>& plan) {
   auto& violations = tested.cluster.violations();
   tested.printed_log.reset();
+  const planted::MarkCounts before = planted::mark_counts;
   VolumeRun run(options.seed, true);
   const auto printed_log = show(run.cluster(), options.show);
   run.run_with_faults(plan);
@@ -236,6 +237,9 @@ void run_volume_after(ClusterUnderTest& tested, const RunOptions& options,
   for (const auto& found : run.cluster().violations().all())
     violations.add(found.checker, "with a volume: " + found.what);
   tested.cluster.loop().trace(run.cluster().loop().trace_hash());
+  // No client checks the history of this cluster, so only its marks about volumes count.
+  std::copy_n(before.begin(), static_cast<size_t>(planted::Mark::dead_writer_fenced),
+              planted::mark_counts.begin());
 }
 
 void check(ClusterUnderTest& tested) {

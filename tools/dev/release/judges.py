@@ -77,7 +77,8 @@ def sanitizer(name, title):
         Judge(f"{name}-unit", 20, f"the default unit tests, under {title}",
               f"{run} tools/test --label-regex '_tests$' --label-exclude long", CTEST),
         Judge(f"{name}-seeds", 30, f"10 new seeds of the simulator, under {title}",
-              f"{run} cluster-tests/sim/sim --from $SRANDOM --seeds 10 --no-shrink", seeds(10), repeat=run + " {}"),
+              f'sim="cluster-tests/sim/sim --from $SRANDOM --seeds 10 --no-shrink"; echo "again: $sim"; {run} $sim',
+              seeds(10), repeat=run + " {}"),
         Judge(f"{name}-chaos", 8, f"five minutes of chaos on three nodes with containerd, under {title}",
               f'{run} cluster-tests/process/long_chaos --minutes 5 --out "$OUT"', CHAOS),
     ]
@@ -141,7 +142,7 @@ SCHEDULED = [
           f"{RELEASE_SIM}; echo $SRANDOM $SRANDOM | xargs -n 1 -P 2 build-release/bin/sim --seeds 200 --from", seeds(200),
           repeat=RELEASE_SIM + "; {}"),
     *(Judge(f"planted-sim-{bug}", 1, "the simulator finds this planted bug",
-            f"cluster-tests/sim/sim --plant {bug}", r"found after \d+ seeds by \w+")
+            f"cluster-tests/sim/sim --plant {bug}", r"found after \d+ seeds by (?!never_ends)\w+")
       for bug in BUGS),
     *(Judge(f"planted-chaos-{bug}", 5, "a chaos run finds this planted bug",
             f'cluster-tests/process/chaos_finds_bugs --bug {bug} --out "$OUT"', r"found after \d+ s")
