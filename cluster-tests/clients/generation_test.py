@@ -71,16 +71,18 @@ class Findings(unittest.TestCase):
     def test_a_difference_is_shrunk_to_its_cause(self):
         judge = Judge(Server("bad"), Server())
         found, = judge.findings(scenario({"a": 1}, {"a": 1, "x": {"bad": 1, "y": 2}}, {"bad": 2}))
-        self.assertEqual("missing cause items.bad FieldValueInvalid", found.symptom)
+        self.assertEqual("status 422/200 missing cause items.bad FieldValueInvalid", found.symptom)
         small = judge.shrunk(found, 50)
         self.assertEqual([{"x": {"bad": 1}}], [one["body"] for one in small.scenario.steps])
 
     def test_only_texts_for_people_are_wording(self):
-        def is_wording(status, expected, *actual):
-            recorded = {"status": status, "response": expected}
+        def is_wording(status, expected, *actual, mode="exact"):
+            recorded = {"status": status, "response": expected, "mode": mode}
             return Finding("", Scenario("", {}, [], [recorded]), 0, compare(recorded, *actual)).is_wording
-        error = {"status": "Failure", "reason": "Invalid", "message": "a"}
-        self.assertTrue(is_wording(422, error, 422, {}, {**error, "message": "b", "details": {}}))
+        error = {"status": "Failure", "reason": "Invalid", "message": "a", "details": {"causes": [{}]}}
+        for mode in "exact", "reason":
+            self.assertTrue(is_wording(422, error, 422, {}, {**error, "message": "b", "details": {}}, mode=mode))
+            self.assertFalse(is_wording(422, error, 422, {}, {**error, "details": {"name": "b"}}, mode=mode))
         self.assertTrue(is_wording(200, {}, 200, {"warning": ["b"]}, {}))
         self.assertTrue(is_wording(200, {"rows": [{"cells": [1]}]}, 200, {}, {"rows": [{"cells": [2]}]}))
         self.assertFalse(is_wording(200, {"rows": [{"cells": [1]}]}, 200, {}, {"rows": []}))

@@ -36,7 +36,7 @@ class Finding:
         the explanation of an error, a warning, or a cell of a table."""
         def is_text(path):
             if is_error(recorded_body(self.step)):
-                return path.startswith(("/message", "/details"))
+                return path.startswith(("/message", "/details/causes", "/causes"))
             return bool(TABLE_TEXT.match(path))
         return all(one.path == "headers/warning" or is_text(one.path) for one in self.differences)
 
@@ -115,7 +115,8 @@ def symptoms(step, result):
         return [f"creation through the status of {step['path'].split('/')[-3]}"]
     wanted, found = causes_of(expected), causes_of(answer.body)
     if step["status"] != 500 and (of_causes := cause_symptoms(step, wanted, found)):
-        return of_causes
+        statuses = f"status {step['status']}/{answer.status} " * (step["status"] != answer.status)
+        return [statuses + each for each in of_causes]
     if step["status"] != answer.status:
         error = next((body for body in (expected, answer.body) if is_error(body)), {})
         return [f"status {step['status']}/{answer.status} "
