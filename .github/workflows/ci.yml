@@ -105,6 +105,7 @@ jobs:
             echo "The first section of CHANGELOG.md must have the version and the date, but it is: $heading" >&2
             exit 1
           fi
+          ls "cluster-tests/process/testdata/releases/${GITHUB_REF_NAME#v}.tar.xz"
       - uses: actions/cache@v4
         with:
           path: /var/cache/ccache

@@ -61,7 +61,7 @@ jobs:
           tools/release-check ${GATE:+"$GATE"} --again "$NAME"
       - name: Collect the new results
         if: always()
-        run: mkdir -p build/results && git ls-files --modified --others tools/dev/release/results | xargs -r cp -t build/results
+        run: mkdir -p build/results && find tools/dev/release/results -name '*.json' -newer build/release-check/lock -exec cp {} build/results ';'
       - uses: actions/upload-artifact@v4
         if: always()
         with:
@@ -91,6 +91,7 @@ jobs:
         with:
           name: packages-amd64
           path: build/packages
+      - run: rm -rf tools/dev/release/results  # only those of this run count
       - uses: actions/download-artifact@v4
         with:
           pattern: results-${{ env.KIND }}-*

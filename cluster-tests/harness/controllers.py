@@ -28,11 +28,12 @@ def run(*command, **options):
 
 def new_website(shoal, folder, language):
     """Creates the controller website in an empty folder, builds it, and returns its program. C++ needs the target
-    shoal_sdk, which is built next to the folder of `shoal`."""
+    shoal_sdk, which is built next to the folder of `shoal`, or else the package shoal-dev."""
     run(shoal, "controller", "new", "website", "--lang", language, cwd=folder)
     if language == "python":
         return pathlib.Path(folder, "website/website.py")
-    sdk = pathlib.Path(shoal).resolve().parents[1] / "sdk"
+    prefix = pathlib.Path(shoal).resolve().parents[1]
+    sdk = prefix if prefix.name == "usr" else prefix / "sdk"
     run("cmake", "-B", "build", "-DCMAKE_BUILD_TYPE=Release", f"-DCMAKE_PREFIX_PATH={sdk}", cwd=folder)
     run("cmake", "--build", "build", cwd=folder)
     return pathlib.Path(folder, "build/website/website")

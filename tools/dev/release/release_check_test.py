@@ -239,6 +239,12 @@ class Gate(Repository):
         self.assertIn("is not the package shoal", self.check(2, "--gate", ""))
         self.assertIn("add --gate", self.check(2, "gate-one"))
 
+    def test_no_package_is_built_that_would_be_refused(self):
+        self.table["a"] = self.table["gate-two"]
+        self.commit("README.md")
+        (self.root / "README.md").write_text("other")
+        self.assertIn("commit README.md, or name a file", self.check(3))
+
     def test_the_age_of_a_scheduled_result_is_that_of_its_package(self):
         self.table["a"] = self.table["gate-two"]
         self.commit("other.cpp")

@@ -9,7 +9,8 @@ npm and micromamba, and an otherwise idle machine. Commit your changes first, an
 a worktree of its own is best. Changes of prose (*.md), pictures and results do not count.
 
 examples:
-  tools/release-check --gate "$(tools/package --optimize)"
+  tools/package --optimize                 build the FILE once; each build has another checksum
+  tools/release-check --gate FILE          run the gate, or continue it
   tools/release-check --gate FILE --list   which parts of the gate this file has passed
   tools/release-check --gate FILE tests    run the parts whose names begin with tests-
   tools/release-check --list               the results of the scheduled judges, and their ages
@@ -143,6 +144,8 @@ class Runner:
             self.run_one(judge, tree)
 
     def build_package(self):
+        if changed := git(self.root, "diff", "--name-only", "-z", "HEAD"):
+            give_up(f"a package needs a commit; commit {some_of(changed)}, or name a file with --package")
         say("building the package as a release does; --package names a file instead")
         built = subprocess.run([self.root / "tools/package", "--optimize", "--no-sdk", self.root / f"{UNPACKED}.deb"],
                                env=clean_environment(), stdout=subprocess.PIPE, text=True, check=False)
@@ -160,7 +163,8 @@ class Runner:
         log, began = folder / "log", time.monotonic()
         code = self.execute(judge, "; ".join([*repeated, judge.command]), log)
         if self.interrupts:
-            give_up(f"interrupted; {judge.name} has no new result. The same command continues the run", 130)
+            flag = f" with {'--gate' if judge.in_gate else '--package'} {self.package.file}" if self.package else ""
+            give_up(f"interrupted; {judge.name} has no new result. To continue, run this script again{flag}", 130)
         passed, detail = verdict_of(judge, code, log)
         seconds = round(time.monotonic() - began)
         changes = Tree.read(self.root).changes_since(tree)
