@@ -138,7 +138,7 @@ class Upgrade(WithApplication):
 
     def test_an_interrupted_upgrade_is_finished_without_a_failed_request(self):
         def start_slowly(folder):
-            unit = folder / "lib/systemd/system/shoal.service"
+            unit = folder / "usr/lib/systemd/system/shoal.service"
             unit.write_text(unit.read_text().replace("ExecStart=", "ExecStartPre=/bin/sleep 4\nExecStart=", 1))
 
         package = self.fleet.repackage("90.1", start_slowly)
@@ -156,7 +156,7 @@ class Upgrade(WithApplication):
         last = self.leader().name
 
         def spoil(folder):
-            unit = folder / "lib/systemd/system/shoal.service"
+            unit = folder / "usr/lib/systemd/system/shoal.service"
             unit.write_text(unit.read_text().replace("ExecStart=", f"ExecStartPre=/bin/test %H != {last}\nExecStart=", 1))
 
         before = self.versions()
