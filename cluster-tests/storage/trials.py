@@ -56,7 +56,7 @@ def break_link(of_writer, cluster, database, node):
     first, second = random.sample([each for each in cluster.nodes if each != node], 2)
     other, third = (node, second) if of_writer else (second, node)
     # Only the third node is sure to reach the leader.
-    with cluster.cut(first, others=[other]), unittest.mock.patch.object(cluster, "api", cluster.client(third)):
+    with contextlib.closing(cluster.client(third)) as api, unittest.mock.patch.object(cluster, "api", api), cluster.cut(first, others=[other]):
         return longest_gap(database, time.time())
 
 
