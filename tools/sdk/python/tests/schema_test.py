@@ -124,6 +124,12 @@ class SchemaTest(unittest.TestCase):
         texts = [json.dumps({"spec": {"floors": floors}}) for floors in (3, "3")]
         self.assertEqual(reviews.answer("validate", "", texts), {"problems": ["3 None"]})
 
+    def test_a_request_with_a_value_of_the_wrong_type_is_invalid(self):
+        reviews = Reviews(self.load(SHARED, "everything_schema").Library, [], self.fail, lambda new, old: [])
+        text = json.dumps({"spec": {"floors": "3"}})
+        self.assertEqual(reviews.answer("setDefaults", "", [text]), {"objects": [text, text]})
+        self.assertIn("spec.floors", reviews.answer("validate", "", [text])["problems"][0])
+
     def test_a_value_without_a_form_in_json_is_refused_with_its_field(self):
         library = self.load(SHARED, "everything_schema").Library()
         library.spec.extra = {"all": [1, {2}]}

@@ -59,7 +59,11 @@ class Reviews:
         """Returns the fields of the message Reviewed."""
         if task == "convert" and self._conversions:
             return {"objects": [self._converted_text(text, api_version) for text in texts]}
-        new = self._primary.from_json(json.loads(texts[0]))
+        try:
+            new = self._primary.from_json(json.loads(texts[0]))
+        except WrongType as error:
+            # The API checks the schema after the defaults. It lets a stored value pass if the update does not change it.
+            return {"objects": [texts[0], texts[0]]} if task == "setDefaults" else {"problems": [str(error)]}
         if task == "setDefaults" and self._defaults:
             before = to_text(new)
             _fill(self._defaults, new)
