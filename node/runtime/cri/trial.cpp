@@ -78,7 +78,8 @@ Task<Status> run_trial(const SandboxTrial& trial, std::shared_ptr<IoLoop> loop) 
     status = started.status();
   }
   const Status removed = co_await remove_trial_sandboxes(client);
-  if (!read_image(before) && trial.has_node) {
+  // A sync cannot be interrupted, so it needs a disk that has just been seen to work.
+  if (!read_image(before) && trial.has_node && status.ok() && removed.ok()) {
     const auto disks = co_await client.call(method::image_disks);
     if (disks.ok()) sync_unpacked_images(read_image_folder(*disks));
   }
