@@ -79,17 +79,40 @@ void write_targets(const schema::Box& object, const AgeFormatter& ages, json::Wr
 
 void default_cpu_target(autoscaling::HorizontalPodAutoscaler& autoscaler) {
   auto& target = autoscaler.spec.targetCPUUtilizationPercentage;
-  if (!target &&
-      !autoscaler.metadata.annotations.contains("autoscaling.alpha.kubernetes.io/metrics"))
-    target = cpu_usage_default;
+  if (!target && !autoscaler.metadata.annotations.contains(metrics_key)) target = cpu_usage_default;
   // The stored form has the current usage as a metric, which comes back as an annotation.
-  constexpr std::string_view current = "autoscaling.alpha.kubernetes.io/current-metrics";
   const auto& usage = autoscaler.status.currentCPUUtilizationPercentage;
-  if (usage && !autoscaler.metadata.annotations.contains(current))
-    autoscaler.metadata.annotations[std::string(current)] =
+  if (usage && !autoscaler.metadata.annotations.contains(current_metrics_key))
+    autoscaler.metadata.annotations[current_metrics_key] =
         R"([{"type":"Resource","resource":{"name":"cpu","currentAverageUtilization":)" +
         std::to_string(*usage) + R"(,"currentAverageValue":"0"}}])";
 }
+
+void keep_annotations(std::initializer_list<std::string_view> keys, schema::Box& next,
+                      const schema::Box& old) {
+  auto& annotations = next.as<autoscaling::HorizontalPodAutoscaler>().metadata.annotations;
+  for (const std::string_view key : keys) {
+    const auto* last = old.as<autoscaling::HorizontalPodAutoscaler>().metadata.annotations.get(key);
+    if (last)
+      annotations[key] = *last;
+    else
+      annotations.erase(key);
+  }
+}
+
+void keep_status_annotations(schema::Box& next, const schema::Box& old) {
+  keep_annotations({current_metrics_key, conditions_key}, next, old);
+}
+
+void clear_status_annotations(schema::Box& object, const Author&) {
+  keep_status_annotations(object, schema::Box(object.type()));
+}
+
+void keep_spec_annotations(schema::Box& next, const schema::Box& old, WallTime) {
+  keep_annotations({metrics_key, behavior_key}, next, old);
+}
+
+constexpr ObjectPart autoscaler_v1_parts[] = {{"status", keep_spec_annotations, nullptr}};
 
 schema::Box as_v2(const schema::Box& object) {
   schema::Box stored(*autoscaler_conversion.stored);
@@ -121,6 +144,9 @@ const Behaviour autoscaling_v2::HorizontalPodAutoscaler::behaviour{.rules = auto
                                                                    .cells = autoscaler_cells};
 const Behaviour autoscaling::HorizontalPodAutoscaler::behaviour{
     .rules = autoscaler_v1_rules,
+    .prepare_create = clear_status_annotations,
+    .prepare_update = keep_status_annotations,
+    .parts = autoscaler_v1_parts,
     .spec_annotation = "autoscaling.alpha.kubernetes.io/",
     .conversion = &autoscaler_conversion,
     .validate = validate_as_v2,

@@ -16,11 +16,6 @@ namespace {
 namespace v1 = autoscaling;
 namespace v2 = autoscaling_v2;
 
-constexpr std::string_view metrics_key = "autoscaling.alpha.kubernetes.io/metrics";
-constexpr std::string_view behavior_key = "autoscaling.alpha.kubernetes.io/behavior";
-constexpr std::string_view current_metrics_key = "autoscaling.alpha.kubernetes.io/current-metrics";
-constexpr std::string_view conditions_key = "autoscaling.alpha.kubernetes.io/conditions";
-
 // The one metric that v1 has a field for: the average CPU usage as a percentage.
 template <class Metric, class Usage>
 const int32_t* cpu_usage(const Metric& metric, Usage usage) {

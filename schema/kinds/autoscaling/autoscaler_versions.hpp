@@ -9,6 +9,13 @@ namespace shoal {
 
 inline constexpr int32_t cpu_usage_default = 80;  // percent, for an autoscaler without metrics
 
+// The annotations of v1 that stand for fields of the spec, and those for fields of the status.
+inline constexpr std::string_view metrics_key = "autoscaling.alpha.kubernetes.io/metrics",
+                                  behavior_key = "autoscaling.alpha.kubernetes.io/behavior";
+inline constexpr std::string_view current_metrics_key =
+                                      "autoscaling.alpha.kubernetes.io/current-metrics",
+                                  conditions_key = "autoscaling.alpha.kubernetes.io/conditions";
+
 extern const Conversion autoscaler_conversion;
 
 // autoscaling/v1 keeps the metrics and the behavior of an autoscaler in annotations, in older
