@@ -112,6 +112,14 @@ void keep_spec_annotations(schema::Box& next, const schema::Box& old, WallTime) 
   keep_annotations({metrics_key, behavior_key}, next, old);
 }
 
+bool spec_annotations_differ(const meta::ObjectMeta& next, const meta::ObjectMeta& old) {
+  const auto differs = [&](std::string_view key) {
+    const auto *one = next.annotations.get(key), *other = old.annotations.get(key);
+    return one && other ? *one != *other : one != other;
+  };
+  return differs(metrics_key) || differs(behavior_key);
+}
+
 constexpr ObjectPart autoscaler_v1_parts[] = {{"status", keep_spec_annotations, nullptr}};
 
 schema::Box as_v2(const schema::Box& object) {
@@ -147,6 +155,7 @@ const Behaviour autoscaling::HorizontalPodAutoscaler::behaviour{
     .prepare_create = clear_status_annotations,
     .prepare_update = keep_status_annotations,
     .parts = autoscaler_v1_parts,
+    .counts_change = spec_annotations_differ,
     .spec_annotation = "autoscaling.alpha.kubernetes.io/",
     .conversion = &autoscaler_conversion,
     .validate = validate_as_v2,
