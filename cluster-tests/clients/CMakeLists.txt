@@ -63,8 +63,8 @@ list(APPEND tests worker_stories)
 # npm fetches it. Without npm, the newest one is used.
 add_test(NAME leader_kills
          COMMAND ${story} kill-leaders ${stories}/many_objects.txt ${stories}/apply_more.txt)
-# Without stories that talk to all nodes, or measure times.
-list(FILTER kubectl_stories EXCLUDE REGEX "/(custom_resources|discovery|faults|shoal_resources)\\.txt$")
+# Without stories that talk to all nodes, measure times, or expect an Event that a killed node may not have written yet.
+list(FILTER kubectl_stories EXCLUDE REGEX "/(custom_resources|discovery|faults|pod_events|shoal_resources)\\.txt$")
 add_test(NAME client_leader_kills CONFIGURATIONS Clients
          COMMAND ${story} kill-leaders ${kubectl_stories} ${stories}/helm.txt ${stories}/javascript.txt
                  ${stories}/python.txt)
