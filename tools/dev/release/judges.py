@@ -74,9 +74,9 @@ def on_package(command, argument='--programs "$PROGRAMS"'):
 def sanitizer(name, title):
     run = f"tools/dev/release/sanitized {name}"
     return [
-        Judge(f"{name}-unit", 20, f"the default unit tests, under {title}",
+        Judge(f"{name}-unit", 10, f"the default unit tests, under {title}",
               f"{run} tools/test --label-regex '_tests$' --label-exclude long", CTEST),
-        Judge(f"{name}-seeds", 30, f"10 new seeds of the simulator, under {title}",
+        Judge(f"{name}-seeds", 15, f"10 new seeds of the simulator, under {title}",
               f'sim="cluster-tests/sim/sim --from $SRANDOM --seeds 10 --no-shrink"; echo "again: $sim"; {run} $sim',
               seeds(10), repeat=run + " {}"),
         Judge(f"{name}-chaos", 8, f"five minutes of chaos on three nodes with containerd, under {title}",
@@ -100,7 +100,7 @@ def virtual_machine(release):
 
 
 def tutorial(name, releases, title, nodes=3):
-    return Judge(f"tutorial-{name}", 10, f"the commands of the platform tutorial, on {title}",
+    return Judge(f"tutorial-{name}", 6, f"the commands of the platform tutorial, on {title}",
                  f"{MACHINES} --nodes {nodes} --debian {releases} tutorial_test", UNITTEST)
 
 
@@ -131,7 +131,7 @@ SCHEDULED = [
 
     Judge("tests-encoded", 8, "the default tests, while every message between actors is encoded and decoded",
           "SHOAL_ENCODE_MESSAGES=1 tools/test", CTEST),
-    Judge("clients", 40, "the default tests, and Helm, client libraries, drivers and a browser",
+    Judge("clients", 26, "the default tests, and Helm, client libraries, drivers and a browser",
           "tools/test --clients", CTEST),
 
     *(Judge(f"fuzz-{name}", 6, f"the fuzzer {name} for 5 CPU-minutes, after the engine has found its canary",
@@ -173,7 +173,7 @@ SCHEDULED = [
     Judge("chaos-faults-end", 10, "faults end on time, whichever processes are killed",
           on_package("cluster-tests/process/faults_end"), r"^200 of 200 trials passed"),
 
-    Judge("storage-failover", 35, "PostgreSQL on a replicated volume loses no commit in 100 faults",
+    Judge("storage-failover", 40, "PostgreSQL on a replicated volume loses no commit in 100 faults",
           on_package("cluster-tests/storage/run"), r"^100 of 100 trials passed"),
 
     virtual_machine(13),
