@@ -112,20 +112,22 @@ void keep_spec_annotations(schema::Box& next, const schema::Box& old, WallTime) 
   keep_annotations({metrics_key, behavior_key}, next, old);
 }
 
-bool spec_annotations_differ(const meta::ObjectMeta& next, const meta::ObjectMeta& old) {
-  const auto differs = [&](std::string_view key) {
-    const auto *one = next.annotations.get(key), *other = old.annotations.get(key);
-    return one && other ? *one != *other : one != other;
-  };
-  return differs(metrics_key) || differs(behavior_key);
-}
-
 constexpr ObjectPart autoscaler_v1_parts[] = {{"status", keep_spec_annotations, nullptr}};
 
 schema::Box as_v2(const schema::Box& object) {
   schema::Box stored(*autoscaler_conversion.stored);
   autoscaler_conversion.to_stored(object, stored);
   return stored;
+}
+
+// Compares what the annotations mean, because a client may format their JSON in its own way.
+bool spec_annotations_differ(const meta::ObjectMeta& next, const meta::ObjectMeta& old) {
+  const auto spec_of = [](const meta::ObjectMeta& metadata) {
+    schema::Box object(autoscaling::HorizontalPodAutoscaler::descriptor());
+    object.as<autoscaling::HorizontalPodAutoscaler>().metadata.annotations = metadata.annotations;
+    return as_v2(object).as<autoscaling_v2::HorizontalPodAutoscaler>().spec;
+  };
+  return spec_of(next) != spec_of(old);
 }
 
 void write_v1_targets(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {
