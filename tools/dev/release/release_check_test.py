@@ -230,6 +230,9 @@ class Gate(Repository):
         self.assertIsNone(read_result(self.root, "gate-one"))
 
     def test_only_a_package_of_this_code_is_judged(self):
+        self.commit("tools/dev/tsan_suppressions")
+        self.commit("tools/operations/ui/tests/server.py")
+        self.gate(0)
         self.commit("sdk/template/README.md")
         self.assertIn("differs from HEAD in sdk/template/README.md", self.gate(2))
         self.pack("", suffix=".modified.1")

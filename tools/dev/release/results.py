@@ -12,7 +12,8 @@ import subprocess
 FOLDER = "tools/dev/release/results"
 # Programs embed the pages of templates, and a slow test runs the commands of the tutorial.
 PAGES_THAT_ARE_CODE = re.compile(r"(.*/)?(template|testdata)/.*|docs/tutorials/(controller|platform)\.md")
-TEST_CODE = re.compile(r"(cluster-tests|tools/dev/release|\.github)/.*|.*/testdata/.*|.*_test\.\w+|tools/test")
+TEST_CODE = re.compile(r"(cluster-tests|tools/dev/release|\.github)/.*|.*/testdata/.*|.*_test\.\w+"
+                       r"|tools/(test|dev/tsan_suppressions|(operations/ui|sdk/python)/tests/.*)")
 
 
 @dataclasses.dataclass(frozen=True)
