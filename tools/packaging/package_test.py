@@ -21,7 +21,7 @@ def output(*command):
 def setUpModule():
     global PACKAGE, PACKAGES, FILES
     FILES = Path(unittest.enterModuleContext(tempfile.TemporaryDirectory()))
-    PACKAGE = Path(os.environ.get("SHOAL_PACKAGE") or output(ROOT / "tools/package", FILES / "shoal.deb"))
+    PACKAGE = Path(os.environ.get("SHOAL_PACKAGE") or output(ROOT / "tools/package", FILES / "shoal_1.2.3.deb"))
     PACKAGES = [PACKAGE.with_name(PACKAGE.name.replace("shoal", name, 1)) for name in ("shoal", "shoal-dev", "shoal-dbgsym")]
     for package in PACKAGES:
         output("dpkg-deb", "--extract", package, FILES)
