@@ -204,7 +204,11 @@ del LocalCluster  # only its two subclasses run its tests
 if __name__ == "__main__":
     # The user nobody may be unable to enter the repository, for example in /root.
     with tempfile.TemporaryDirectory(prefix="shoal-programs-") as copies:
-        SHOAL = shutil.copy(sys.argv.pop(1), copies)
+        program = pathlib.Path(sys.argv.pop(1)).resolve()
+        os.mkdir(f"{copies}/bin")
+        SHOAL = shutil.copy(program, f"{copies}/bin")
+        if (libraries := program.parents[1] / "lib/shoal/lib").is_dir():  # those of a package
+            shutil.copytree(libraries, f"{copies}/lib/shoal/lib")
         STANDIN = ("--programs", shutil.copytree(HERE / "standin", f"{copies}/standin"), "--runtime", "process")
         subprocess.run(["chmod", "-R", "a+rX", copies], check=True)
         unittest.main()
