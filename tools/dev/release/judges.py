@@ -76,7 +76,7 @@ def sanitizer(name, title):
     return [
         Judge(f"{name}-unit", 10, f"the default unit tests, under {title}",
               f"{run} tools/test --label-regex '_tests$' --label-exclude long", CTEST),
-        Judge(f"{name}-seeds", 15, f"10 new seeds of the simulator, under {title}",
+        Judge(f"{name}-seeds", 15 if name == "asan" else 50, f"10 new seeds of the simulator, under {title}",
               f'sim="cluster-tests/sim/sim --from $SRANDOM --seeds 10 --no-shrink"; echo "again: $sim"; {run} $sim',
               seeds(10), repeat=run + " {}"),
         Judge(f"{name}-chaos", 8, f"five minutes of chaos on three nodes with containerd, under {title}",
