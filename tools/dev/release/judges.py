@@ -73,6 +73,8 @@ def on_package(command, argument='--programs "$PROGRAMS"'):
 
 def sanitizer(name, title):
     run = f"tools/dev/release/sanitized {name}"
+    # Three nodes under ThreadSanitizer overload two cores. The judge chaos-hour checks the time limits.
+    chaos = "cluster-tests/process/long_chaos --minutes 5" + (" --allow-overload" if name == "tsan" else "")
     return [
         Judge(f"{name}-unit", 10, f"the default unit tests, under {title}",
               f"{run} tools/test --label-regex '_tests$' --label-exclude long", CTEST),
@@ -80,7 +82,7 @@ def sanitizer(name, title):
               f'sim="cluster-tests/sim/sim --from $SRANDOM --seeds 10 --no-shrink"; echo "again: $sim"; {run} $sim',
               seeds(10), repeat=run + " {}"),
         Judge(f"{name}-chaos", 8, f"five minutes of chaos on three nodes with containerd, under {title}",
-              f'{run} cluster-tests/process/long_chaos --minutes 5 --out "$OUT"', CHAOS),
+              f'{run} {chaos} --out "$OUT"', CHAOS),
     ]
 
 
