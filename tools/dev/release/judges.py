@@ -136,9 +136,8 @@ SCHEDULED = [
     Judge("clients", 26, "the default tests, and Helm, client libraries, drivers and a browser",
           "tools/test --clients", CTEST),
 
-    *(Judge(f"fuzz-{name}", 6, f"the fuzzer {name} for 5 CPU-minutes, after the engine has found its canary",
-            f"cluster-tests/fuzz/run {name} --minutes 5 --cpu-time", r"no finding in \d+ s, [1-9]\d* inputs")
-      for name in FUZZERS),
+    Judge("fuzz", 3 * len(FUZZERS), f"{len(FUZZERS)} fuzzers for 5 CPU-minutes each, after the engine has found its canaries",
+          "cluster-tests/fuzz/run --minutes 5 --cpu-time", r"no finding in \d+ fuzzers, each with at least [1-9]\d* inputs"),
 
     Judge("seeds", 45, "two runs of the simulator with 200 new seeds each, which must reach all marks",
           f"{RELEASE_SIM}; echo $SRANDOM $SRANDOM | xargs -n 1 -P 2 build-release/bin/sim --seeds 200 --from", seeds(200),

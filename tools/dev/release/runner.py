@@ -14,7 +14,7 @@ examples:
   tools/release-check --gate FILE --list   which parts of the gate this file has passed
   tools/release-check --gate FILE tests    run the parts whose names begin with tests-
   tools/release-check --list               the results of the scheduled judges, and their ages
-  tools/release-check asan fuzz-dns        run a group of scheduled judges, and one fuzzer
+  tools/release-check asan chaos-hour      run a group of scheduled judges, and a single one
   tools/release-check --again soak         run it even if it has passed
 
 files:
