@@ -124,7 +124,10 @@ schema::Box as_v2(const schema::Box& object) {
 bool spec_annotations_differ(const meta::ObjectMeta& next, const meta::ObjectMeta& old) {
   const auto spec_of = [](const meta::ObjectMeta& metadata) {
     schema::Box object(autoscaling::HorizontalPodAutoscaler::descriptor());
-    object.as<autoscaling::HorizontalPodAutoscaler>().metadata.annotations = metadata.annotations;
+    auto& autoscaler = object.as<autoscaling::HorizontalPodAutoscaler>();
+    autoscaler.metadata.annotations = metadata.annotations;
+    // Without a target, no annotation would mean the same as one with the default metric.
+    autoscaler.spec.targetCPUUtilizationPercentage = cpu_usage_default;
     return as_v2(object).as<autoscaling_v2::HorizontalPodAutoscaler>().spec;
   };
   return spec_of(next) != spec_of(old);
