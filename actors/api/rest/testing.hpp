@@ -57,18 +57,11 @@ class Log {
     return made;
   }
 
-  store::Outcome commit(log::Transaction transaction) {
-    transaction.origin = {"node/test", 1};
-    transaction.sequence = {++sequence_};
-    const auto bytes = log::encode(transaction);
-    const auto entry = log::encode_entry(ClusterEpoch{1}, wall_from_unix_ns(1), {&*bytes, 1});
-    entries_.push_back(*entry);
-    return store_.apply(store_.applied().next(), Term{1}, *entry).outcomes.front().outcome;
-  }
+  store::Outcome commit(log::Transaction transaction) { return *propose(std::move(transaction)); }
 
   std::vector<Result<store::Outcome>> commit_all(std::vector<log::Transaction> transactions) {
     std::vector<Result<store::Outcome>> outcomes;
-    for (auto& transaction : transactions) outcomes.emplace_back(commit(std::move(transaction)));
+    for (auto& transaction : transactions) outcomes.push_back(propose(std::move(transaction)));
     return outcomes;
   }
 
@@ -91,6 +84,17 @@ class Log {
   }
 
  private:
+  // Refuses a transaction that cannot be encoded, as the outbox of a replica does.
+  Result<store::Outcome> propose(log::Transaction transaction) {
+    transaction.origin = {"node/test", 1};
+    transaction.sequence = {sequence_ + 1};
+    SHOAL_ASSIGN(const auto bytes, log::encode(transaction));
+    ++sequence_;
+    const auto entry = log::encode_entry(ClusterEpoch{1}, wall_from_unix_ns(1), {&bytes, 1});
+    entries_.push_back(*entry);
+    return store_.apply(store_.applied().next(), Term{1}, *entry).outcomes.front().outcome;
+  }
+
   store::Store store_;
   std::vector<Bytes> entries_;
   std::shared_ptr<objects::Cache> cache_ = std::make_shared<objects::Cache>();

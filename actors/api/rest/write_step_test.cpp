@@ -261,5 +261,16 @@ TEST(Writes, choose_the_default_class) {
   EXPECT_EQ(chosen("d", R"("ingressClassName":"other",)"), "other");
 }
 
+TEST(WriteStep, NameThatCannotBeStoredIsRefused) {
+  Log log;
+  const auto create = [&](const std::string& name) {
+    const char* path = "/apis/policy/v1/namespaces/default/poddisruptionbudgets";
+    return log.write(call("POST", path, R"({"metadata":{"name":")" + name + R"("}})")).status;
+  };
+  EXPECT_EQ(create(R"(a\u0000)"), 400);
+  EXPECT_EQ(create(std::string(log::key_bytes_max, 'a')), 413);
+  EXPECT_EQ(create("a"), 201);
+}
+
 }  // namespace
 }  // namespace shoal::api
