@@ -261,7 +261,7 @@ TEST(Writes, choose_the_default_class) {
   EXPECT_EQ(chosen("d", R"("ingressClassName":"other",)"), "other");
 }
 
-TEST(WriteStep, NameThatCannotBeStoredIsRefused) {
+TEST(WriteStep, a_name_that_cannot_be_stored_is_refused) {
   Log log;
   const auto create = [&](const std::string& name) {
     const char* path = "/apis/policy/v1/namespaces/default/poddisruptionbudgets";
