@@ -244,6 +244,10 @@ std::string StandingWorkloads::unsettled() {
   for (const auto& row : rows)
     if (const auto why = unsettled(row, *view); !why.empty())
       return fmt::format("{}/{} {}", row.plural, row.name, why);
+  // The garbage collector deletes these after a delay, even if they have finished.
+  for (const auto& pod : view->list<core::Pod>(""))
+    if (const auto& node = pod->spec.nodeName; !node.empty() && !view->get<core::Node>("", node))
+      return fmt::format("the pod {} is on the deleted node {}", pod->metadata.name, node);
   return "";
 }
 
