@@ -124,6 +124,9 @@ class Runner:
     def note_interrupt(self, *_):
         self.interrupts += 1
 
+    def without_paths(self, text):
+        return text.replace(f"{self.root}/", "").replace(os.path.expanduser("~/.cache/"), "~/.cache/")
+
     def write_page(self):
         head = git(self.root, "rev-parse", "HEAD")
         write_atomically(self.root / PAGE, render_page(self.root, self.judges, head, count_commits(self.root, head)))
@@ -173,9 +176,9 @@ class Runner:
         if changes:
             give_up(f"{judge.name} has no new result ({detail}), because {some_of(changes)} changed during the run")
         commit, checksum = (self.package.commit, self.package.sha256) if judge.tests_package else (tree.commit, "")
-        log_end = [] if passed else [line.replace(f"{self.root}/", "") for line in last_lines(log, FAILURE_LINES)]
+        log_end = [] if passed else [self.without_paths(line) for line in last_lines(log, FAILURE_LINES)]
         write_result(self.root, judge.name, Result(
-            passed=passed, detail=detail.replace(f"{self.root}/", ""), commit=commit, commit_count=count_commits(self.root, commit),
+            passed=passed, detail=self.without_paths(detail), commit=commit, commit_count=count_commits(self.root, commit),
             package=checksum, code=tree.code, seconds=seconds, system=this_system(), date=time.strftime("%Y-%m-%d", time.gmtime()),
             earlier_failures=earlier.earlier_failures + (not earlier.passed) if earlier and earlier.code == tree.code else 0,
             failed_tests=[] if passed else failed_tests(log), log_end=log_end,
