@@ -10,11 +10,15 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 public class JavaClient {
   static final String NAMESPACE = System.getenv("NAMESPACE");
   static final long PATIENCE_S = 60;
   static final int OBJECTS = 20;
+  // On a busy machine, Vert.x warns of slow threads. Java forgets the level of a logger that no field refers to.
+  static final Logger SLOW_THREADS = Logger.getLogger("io.vertx.core.impl.BlockedThreadChecker");
 
   static ConfigMap configMap(String name, String value) {
     return new ConfigMapBuilder().withNewMetadata().withName(name).addToLabels("by", "java").endMetadata()
@@ -64,6 +68,7 @@ public class JavaClient {
   }
 
   public static void main(String[] words) throws InterruptedException {
+    SLOW_THREADS.setLevel(Level.OFF);
     try (KubernetesClient client = new KubernetesClientBuilder().build()) {
       System.out.println("the namespace is " + client.namespaces().withName(NAMESPACE).get().getStatus().getPhase());
       if (words.length > 0) return;
