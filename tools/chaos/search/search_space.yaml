@@ -42,7 +42,9 @@ patterns:
 - - {}
   - {fault: KillProcess, node: any, count: all, after: 1500ms}
 # Time limits count only while nothing else disturbs the cluster, so these outages are long and begin alone.
-- - {fault: [HangDisk, HangDisk, PauseNode], hosts: [deployment, replicaset, scheduler], after: 2s, duration: 11s}
+- - {fault: HangDisk, hosts: [deployment, replicaset, scheduler], after: 2s, duration: 11s}
+  - {after: 12s}
+- - {fault: PauseNode, hosts: [deployment, replicaset, scheduler], after: 2s, duration: 11s}
   - {after: 12s}
 - - {fault: [CutLink, CutLink, PauseNode, PowerOff], workload: singleton, after: 2s, duration: 16s}
   - [{fault: [KillProcess, StopProcess, DriftClock, JumpClock], workload: singleton, after: [2500ms, 4s]}, {after: [8s, 17s]}]

@@ -28,6 +28,9 @@ ClusterInventory explored_cluster(bool local) {
       cluster.pods.back().has_fixed_name = true;
     }
   }
+  cluster.pods.push_back({"own", "singleton", "uid", "n1"});
+  cluster.pods.back().labels["app"] = "singleton";
+  cluster.pods.back().controller = "StatefulSet";
   cluster.actors.push_back({"n3/only-here", "RareActor"});
   return cluster;
 }
@@ -71,6 +74,22 @@ TEST(ExplorerTest, RestartsAllNodesOnlyInALocalCluster) {
     Explorer explorer(*preset_game_day("all"), 1);
     EXPECT_EQ(std::ranges::any_of(draw_steps(explorer, explored_cluster(local)), restarts_all),
               local);
+  }
+}
+
+// Only these outages show whether a node's controllers move in time.
+TEST(ExplorerTest, HangsAndPausesAHostOfControllersInEachRound) {
+  ClusterInventory cluster = explored_cluster(true);
+  cluster.nodes.front().shards = {"deployment-0", "replicaset-0", "scheduler"};
+  for (uint64_t seed = 0; seed < 10; ++seed) {
+    Explorer explorer(*preset_game_day("all"), seed);
+    DrawnSteps steps = draw_steps(explorer, cluster);
+    steps.resize(19);  // one round
+    std::set<std::string> outages;
+    for (const auto& step : steps)
+      for (const auto& fault : step)
+        if (Duration(fault.spec.duration.ns()) == 11s) outages.insert(fault.spec.type);
+    EXPECT_EQ(outages, (std::set<std::string>{"HangDisk", "PauseNode"})) << seed;
   }
 }
 
