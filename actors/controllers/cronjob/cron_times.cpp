@@ -1,5 +1,7 @@
 #include "actors/controllers/cronjob/cron_times.hpp"
 
+#include "actors/controllers/framework/seconds.hpp"
+
 namespace shoal::controllers {
 namespace {
 
@@ -49,7 +51,7 @@ CronTimes::Seconds CronTimes::begin_of(const cctz::civil_second& civil) const {
 
 std::optional<WallTime> CronTimes::next(WallTime from) const {
   Seconds at = in_seconds(from);
-  if (schedule_.every_s > 0) return WallTime(at + seconds(schedule_.every_s));
+  if (schedule_.every_s > 0) return at + bounded_seconds(schedule_.every_s);
   at = std::chrono::floor<minutes>(at) + minutes(1);
   const cctz::civil_year end = cctz::civil_year(zone_.lookup(at).cs) + years_max + 1;
   for (;;) {

@@ -21,7 +21,7 @@ class CronTimes {
   static Result<CronTimes> of(const std::string& schedule, const std::string& zone);
 
   // Returns the first run after `from`. Nothing if there is none within five years, such as for
-  // 31 February.
+  // 31 February. An interval of more than 100 years counts as 100 years.
   std::optional<WallTime> next(WallTime from) const;
   // Returns the last run after `from` and not after `until`.
   std::optional<WallTime> latest(WallTime from, WallTime until) const;

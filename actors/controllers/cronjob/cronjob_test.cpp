@@ -51,6 +51,10 @@ TEST(CronTimes, knows_schedules_that_never_run) {
   EXPECT_FALSE(times->latest(at("1970-01-01T00:00:00Z"), at("2027-01-15T00:00:00Z")));
 }
 
+TEST(CronTimes, limits_an_interval_that_ends_after_the_last_wall_time) {
+  EXPECT_EQ(runs("@every 2562047h", "", "2027-01-15T00:00:00Z", 1), "2126-12-22T00:00:00Z");
+}
+
 // Berlin skips 02:00 to 03:00 on 28 March 2027, and repeats it on 31 October.
 TEST(CronTimes, follows_time_zones_when_clocks_change) {
   EXPECT_EQ(runs("30 2 * * *", "Europe/Berlin", "2027-03-27T00:00:00Z", 2),
