@@ -202,8 +202,13 @@ void validate_data_source(const core::PersistentVolumeClaimSpec& spec, const std
   };
   core_kind(source, ".dataSource");
   core_kind(reference, ".dataSourceRef");
+  // A claim loses a reference to another namespace before it is validated; a template keeps it.
+  const std::string other_namespace = reference ? reference->namespace_.value_or("") : "";
+  if (!other_namespace.empty())
+    add_invalid(errors, path + ".dataSourceRef.namespace", other_namespace,
+                schema::check_dns1123_label(other_namespace));
   if (!source || !reference) return;
-  if (reference->namespace_ && !reference->namespace_->empty())
+  if (!other_namespace.empty())
     errors.push_back(schema::invalid(
         path, "{}", "may not be specified when dataSourceRef.namespace is specified"));
   else if (source->apiGroup != reference->apiGroup || source->kind != reference->kind ||
