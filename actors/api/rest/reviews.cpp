@@ -62,10 +62,14 @@ void check_selector(const schema::Boxed<Selector>& selector, std::string path,
   for (size_t i = 0; i < selector->requirements.size(); ++i) {
     const auto& [key, how, values] = selector->requirements[i];
     const std::string place = item_path(path, "requirements", i);
-    if (path.ends_with("labelSelector"))
+    if (path.ends_with("labelSelector")) {
       add_invalid(causes, place + ".key", key, schema::check_label_key(key));
-    else if (key.empty())
+      for (size_t n = 0; n < values.size(); ++n)
+        add_invalid(causes, item_path(place, "values", n), values[n],
+                    schema::check_label_value(values[n]));
+    } else if (key.empty()) {
       causes.push_back(field_required(place + ".key", "must be specified"));
+    }
     if ((how == "In" || how == "NotIn") && values.empty())
       causes.push_back(field_required(place + ".values",
                                       "must be specified when `operator` is 'In' or 'NotIn'"));
