@@ -80,6 +80,7 @@ void write_targets(const schema::Box& object, const AgeFormatter& ages, json::Wr
 void default_cpu_target(autoscaling::HorizontalPodAutoscaler& autoscaler) {
   auto& target = autoscaler.spec.targetCPUUtilizationPercentage;
   if (!target && !autoscaler.metadata.annotations.contains(metrics_key)) target = cpu_usage_default;
+  take_cpu_usage_from_annotation(autoscaler);
   // The stored form has the current usage as a metric, which comes back as an annotation.
   const auto& usage = autoscaler.status.currentCPUUtilizationPercentage;
   if (usage && !autoscaler.metadata.annotations.contains(current_metrics_key))
@@ -102,6 +103,9 @@ void keep_annotations(std::initializer_list<std::string_view> keys, schema::Box&
 
 void keep_status_annotations(schema::Box& next, const schema::Box& old) {
   keep_annotations({current_metrics_key, conditions_key}, next, old);
+  // The defaults may have taken the CPU usage from the request's annotation.
+  next.as<autoscaling::HorizontalPodAutoscaler>().status =
+      old.as<autoscaling::HorizontalPodAutoscaler>().status;
 }
 
 void clear_status_annotations(schema::Box& object, const Author&) {

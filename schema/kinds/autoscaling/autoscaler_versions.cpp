@@ -152,4 +152,15 @@ void autoscaler_to_stored(const schema::Box& object, schema::Box& stored) {
 const Conversion autoscaler_conversion{&v2::HorizontalPodAutoscaler::descriptor(),
                                        autoscaler_from_stored, autoscaler_to_stored};
 
+void take_cpu_usage_from_annotation(v1::HorizontalPodAutoscaler& autoscaler) {
+  meta::ObjectMeta metadata = autoscaler.metadata;
+  const auto metrics =
+      take_list<v2::MetricStatus>(current_metrics_key, MetricPart::status, metadata);
+  if (metrics.empty()) return;
+  auto& usage = autoscaler.status.currentCPUUtilizationPercentage;
+  usage.reset();
+  for (const auto& metric : metrics)
+    if (const int32_t* cpu = cpu_current(metric)) usage = *cpu;
+}
+
 }  // namespace shoal

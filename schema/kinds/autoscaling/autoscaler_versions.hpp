@@ -3,6 +3,7 @@
 // a client that reads and writes v1 loses nothing.
 
 #include "schema/base/json/value.hpp"
+#include "schema/kinds/autoscaling/autoscaling_v1.hpp"
 #include "schema/kinds/common/behaviour.hpp"
 
 namespace shoal {
@@ -17,6 +18,10 @@ inline constexpr std::string_view current_metrics_key =
                                   conditions_key = "autoscaling.alpha.kubernetes.io/conditions";
 
 extern const Conversion autoscaler_conversion;
+
+// If the annotation lists current metrics, only they are stored. Sets the status's CPU usage to
+// what a later read will show.
+void take_cpu_usage_from_annotation(autoscaling::HorizontalPodAutoscaler& autoscaler);
 
 // autoscaling/v1 keeps the metrics and the behavior of an autoscaler in annotations, in older
 // forms. These functions convert between their JSON and that of autoscaling/v2. Pure; they accept
