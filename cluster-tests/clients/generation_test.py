@@ -124,6 +124,15 @@ class Findings(unittest.TestCase):
         for expected, actual in ("123", "13"), ("12", "122"):
             self.assertEqual(["other number of events of things"], symptoms_of(expected, actual))
 
+    def test_a_missing_manager_of_one_field_does_not_hide_that_of_another(self):
+        def symptoms_of(field):
+            entry = {"manager": "a", "operation": "Update", "fieldsV1": {"f:spec": {f"f:{field}": {}}}}
+            write = {"path": "/", "status": 200, "response": {"metadata": {"managedFields": [entry]}}}
+            return symptoms(write, Result("", "", compare(write, 200, {}, {"metadata": {}}),
+                                          Answer(200, {}, {"metadata": {}})))
+        self.assertEqual(["missing Update entry of object for spec.one"], symptoms_of("one"))
+        self.assertNotEqual(symptoms_of("one"), symptoms_of("two"))
+
     def test_messages_with_internals_of_go_are_not_compared(self):
         for message, mode in {"spec: Required value": None, "scheme.go:111": "reason"}.items():
             answer = Answer(400, {}, {"status": "Failure", "message": message})

@@ -109,11 +109,17 @@ def symptoms(step, result):
         return [f"no answer to {result.request}"]
     if step["status"] == 500 and answer.status == 400:
         return []  # see docs/compatibility.md
+    if step["status"] == 500 and answer.status == 422:
+        return ["422 in place of 500"]  # both refuse the request, whatever made kube-apiserver fail
     if answer.status == 406 != step["status"] and is_error(answer.body):
         return ["406 " + general(answer.body["message"])]  # whatever the request would have done
     if answer.status == 404 and step["status"] in (201, 422) and step["path"].endswith("/status"):
         return [f"creation through the status of {step['path'].split('/')[-3]}"]
     wanted, found = causes_of(expected), causes_of(answer.body)
+    if step["status"] < 300 and found and all(
+            cause.get("message", "").endswith('must be of type string: "array"')
+            for causes in found.values() for cause in causes):
+        return ["refused list in place of a string"]  # whichever field and format it is
     if step["status"] != 500 and (of_causes := cause_symptoms(step, wanted, found)):
         statuses = f"status {step['status']}/{answer.status} " * (step["status"] != answer.status)
         return [statuses + each for each in of_causes]
@@ -134,17 +140,26 @@ def symptoms(step, result):
                               if not one.path.startswith(lists)))[:SYMPTOMS_MAX]
 
 
+def owned_fields(fields, path=""):
+    """The ends of the paths in the fieldsV1 of an entry of managedFields."""
+    return {end for name, inner in fields.items()
+            for end in owned_fields(inner, f"{path}.{name[2:]}" if name.startswith("f:") else path)
+            } or {short(path)}
+
+
 def managers_symptom(expected, actual):
-    """Describes the entries of managedFields that only one of the servers has."""
-    def counted(entries):
-        return collections.Counter(
-            (entry.get("manager"), entry.get("operation"), entry.get("subresource", "object"))
-            for entry in entries)
-    wanted, found = counted(expected), counted(actual)
-    return ", ".join(sorted({
-        f"{'repeated' if entry in wanted and entry in found else how} {entry[1]} entry of {entry[2]}"
-        for how, entries in (("missing", wanted - found), ("extra", found - wanted))
-        for entry in entries}))
+    """Describes the entries of managedFields that only one of the servers has. A missing entry
+    also names its fields, so that a known one does not hide all others."""
+    def key(entry):
+        return entry.get("manager"), entry.get("operation"), entry.get("subresource", "object")
+    def described(entry, how):
+        if entry in wanted and entry in found:
+            return f"repeated {entry[1]} entry of {entry[2]}"
+        fields = [owned_fields(one.get("fieldsV1", {})) for one in expected if key(one) == entry]
+        return f"{how} {entry[1]} entry of {entry[2]}" + "".join(f" for {min(one)}" for one in fields[:1])
+    wanted, found = (collections.Counter(map(key, entries)) for entries in (expected, actual))
+    return ", ".join(sorted({described(entry, how) for how, entries in
+                             (("missing", wanted - found), ("extra", found - wanted)) for entry in entries}))
 
 
 def value_symptom(difference, expected, actual):
