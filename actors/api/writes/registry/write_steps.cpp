@@ -136,9 +136,15 @@ Status validate(const schema::Kind& kind, const schema::Box& object, const Updat
       if (known.field.starts_with("spec.")) std::erase(causes, known);
   }
   // The rules of a custom resource depend on the errors of its name. Others replace all errors.
-  const bool name_first = custom::as_custom(kind) != nullptr;
+  const auto* custom_kind = custom::as_custom(kind);
+  const bool name_first = custom_kind != nullptr;
   if (!old && name_first) check_name(kind, objects::metadata_of(kind, object), causes);
   if (behaviour.validate) behaviour.validate(kind, object, old, causes);
+  // The subresource scale may be newer than the spec. The status must stay writable.
+  if (custom_kind && custom_kind->scale && update && update->status_of_client)
+    std::erase_if(causes, [&](const Cause& cause) {
+      return cause.field == custom_kind->scale->spec_replicas;
+    });
   if (!old && !name_first) check_name(kind, objects::metadata_of(kind, object), causes);
   check_finalizer_names(kind, objects::metadata_of(kind, object).finalizers, "metadata.finalizers",
                         causes);
