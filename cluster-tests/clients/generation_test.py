@@ -133,6 +133,15 @@ class Findings(unittest.TestCase):
         self.assertEqual(["missing Update entry of object for spec.one"], symptoms_of("one"))
         self.assertNotEqual(symptoms_of("one"), symptoms_of("two"))
 
+    def test_a_refused_field_has_one_symptom_in_all_empty_types_and_another_elsewhere(self):
+        def symptoms_of(path):
+            write = {"path": "/", "method": "PATCH", "status": 200, "response": {}}
+            error = {"kind": "Status", "status": "Failure", "message": f"{path}: field not declared in schema"}
+            return symptoms(write, Result("", "", compare(write, 500, {}, error), Answer(500, {}, error)))
+        known = symptoms_of(".spec.scheduling.disruptionMode.single.a")
+        self.assertEqual(known, symptoms_of(".spec.jobTemplate.spec.scheduling.disruptionMode.all.a"))
+        self.assertNotEqual(known, symptoms_of(".spec.scheduling.disruptionMode.a"))
+
     def test_messages_with_internals_of_go_are_not_compared(self):
         for message, mode in {"spec: Required value": None, "scheme.go:111": "reason"}.items():
             answer = Answer(400, {}, {"status": "Failure", "message": message})

@@ -16,6 +16,7 @@ from recording.scenario import VARIABLE, Scenario, find
 SETUP = "setup"
 SHRINK_TIME_MAX_S = 20  # no further attempt begins after this time
 SYMPTOMS_MAX = 3  # of the values in one answer
+FIELD_OF_EMPTY_TYPE = re.compile(r"\.scheduling\.\w+\.(all|basic|single)\.\w+: field not declared in schema$")
 TABLE_TEXT = re.compile(r"(/\d+/object)?/(rows/\d+/cells|columnDefinitions)\b")
 
 
@@ -115,6 +116,8 @@ def symptoms(step, result):
         return ["406 " + general(answer.body["message"])]  # whatever the request would have done
     if answer.status == 404 and step["status"] in (201, 422) and step["path"].endswith("/status"):
         return [f"creation through the status of {step['path'].split('/')[-3]}"]
+    if step["status"] < 300 and is_error(answer.body) and FIELD_OF_EMPTY_TYPE.search(answer.body["message"]):
+        return ["refused field in a type that has no fields"]  # in whichever kind it is
     wanted, found = causes_of(expected), causes_of(answer.body)
     if step["status"] < 300 and found and all(
             cause.get("message", "").endswith('must be of type string: "array"')
