@@ -192,6 +192,9 @@ annotation patchMergeKey(field) :Text;
 # Strategic merge patch merges the list's elements by this field. Empty: the elements are plain
 # values and are merged as a set.
 
+annotation patchReplace(field) :Void;
+# Strategic merge patch replaces the whole struct, and does not look for directives in it.
+
 annotation retainKeys(field) :Void;
 # Strategic merge patch removes fields that the patch does not contain.
 

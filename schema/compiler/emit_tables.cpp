@@ -48,6 +48,7 @@ std::string rules_text(const FieldModel& field, Tables& tables) {
   if (field.list_type == ListType::map) set("list_type", "s::ListType::map");
   set_true("atomic", field.atomic);
   set_true("patch_merge", field.patch_merge);
+  set_true("patch_replace", field.patch_replace);
   set_true("patch_retain_keys", field.retain_keys);
   set_text("merge_key", field.merge_key);
   if (!field.list_keys.empty()) set("list_keys", tables.texts(field.list_keys));

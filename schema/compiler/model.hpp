@@ -30,7 +30,7 @@ struct FieldModel {
   uint16_t proto = 0, proto_embed = 0;
   bool required = false, listed = false, immutable = false, atomic = false;
   bool other_members = false;
-  bool patch_merge = false, retain_keys = false;
+  bool patch_merge = false, patch_replace = false, retain_keys = false;
   ListType list_type = ListType::atomic;
   std::string merge_key, default_json, one_of, format;
   std::vector<std::string> list_keys, enumeration;

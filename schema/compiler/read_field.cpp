@@ -166,6 +166,7 @@ class FieldReader {
     field_.since = static_cast<uint16_t>(annotations_.number("since"));
     field_.patch_merge = annotations_.has("patchMergeKey");
     field_.merge_key = annotations_.text("patchMergeKey");
+    field_.patch_replace = annotations_.has("patchReplace");
     field_.retain_keys = annotations_.has("retainKeys");
   }
 

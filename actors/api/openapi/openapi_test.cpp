@@ -84,6 +84,14 @@ TEST(OpenApi, a_schema_says_how_lists_are_merged) {
   EXPECT_EQ(*json::parse(R"([{"group":"","kind":"Pod","version":"v1"}])"), *gvk);
 }
 
+TEST(OpenApi, a_schema_says_that_a_patch_replaces_the_selector_of_a_budget) {
+  auto doc = document("/openapi/v3/apis/policy/v1");
+  const auto* strategy = at(*schema_of(doc, "io.k8s.api.policy.v1.PodDisruptionBudgetSpec"),
+                            {"properties", "selector", "x-kubernetes-patch-strategy"});
+  ASSERT_TRUE(strategy);
+  EXPECT_EQ(strategy->text(), "replace");
+}
+
 TEST(OpenApi, writes_declare_field_validation_and_dry_runs) {
   auto doc = document("/openapi/v3/apis/apps/v1");
   const auto* item = at(doc, {"paths", "/apis/apps/v1/namespaces/{namespace}/deployments/{name}"});

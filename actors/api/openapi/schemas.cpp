@@ -130,7 +130,9 @@ void list_extensions(const Field& field, json::Writer& out) {
 
 void patch_extensions(const Field& field, json::Writer& out) {
   if (!field.merge_key.empty()) put_pair(out, "x-kubernetes-patch-merge-key", field.merge_key);
-  if (field.patch_merge && field.patch_retain_keys)
+  if (field.patch_replace)
+    put_pair(out, "x-kubernetes-patch-strategy", "replace");
+  else if (field.patch_merge && field.patch_retain_keys)
     put_pair(out, "x-kubernetes-patch-strategy", "merge,retainKeys");
   else if (field.patch_merge || field.patch_retain_keys)
     put_pair(out, "x-kubernetes-patch-strategy", field.patch_merge ? "merge" : "retainKeys");

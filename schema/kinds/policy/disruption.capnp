@@ -30,7 +30,7 @@ struct PodDisruptionBudgetSpec {
   minAvailable @0 :Api.IntOrString $Api.proto(1) $Api.optional;
   # How many of the selected pods must still be available after an eviction: a number or a
   # percentage. 100% prevents all evictions. Cannot be combined with maxUnavailable.
-  selector @1 :Meta.LabelSelector $Api.proto(2) $Api.atomic;
+  selector @1 :Meta.LabelSelector $Api.proto(2) $Api.atomic $Api.patchReplace;
   # Selects the pods by label. An empty selector selects all pods in the namespace; an unset one
   # selects none.
   maxUnavailable @2 :Api.IntOrString $Api.proto(3) $Api.optional;

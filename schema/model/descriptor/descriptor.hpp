@@ -95,6 +95,7 @@ struct Field {
   ListType list_type = ListType::atomic;
   bool atomic = false;       // apply replaces the whole map or struct
   bool patch_merge = false;  // strategic merge patch merges the list instead of replacing it
+  bool patch_replace = false;  // strategic merge patch replaces the struct instead of merging it
   bool patch_retain_keys = false;
   std::string_view merge_key;                   // for strategic merge patch
   std::span<const std::string_view> list_keys;  // for ListType::map

@@ -193,7 +193,7 @@ class Merger {
         old.erase(change.key);
       else
         old.set(change.key, as_new(change.value));
-    } else if (change.value.is_object()) {
+    } else if (change.value.is_object() && !(field && field->patch_replace)) {
       Value base = std::move(*old.find(change.key));
       old.set(change.key, merge_content(std::move(base), change.value, field, entry_of));
     } else if (change.value.is_array() && field && field->shape == Shape::list &&

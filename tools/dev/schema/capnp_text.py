@@ -137,6 +137,8 @@ def merging(field):
         out.append("$Api.atomic")
     if "merge" in field.patch_strategy.split(","):
         out.append(f'$Api.patchMergeKey("{field.merge_key}")')
+    if field.patch_strategy == "replace":
+        out.append("$Api.patchReplace")
     if "retainKeys" in field.patch_strategy.split(","):
         out.append("$Api.retainKeys")
     return out
