@@ -134,13 +134,26 @@ class Findings(unittest.TestCase):
         self.assertNotEqual(symptoms_of("one"), symptoms_of("two"))
 
     def test_a_refused_field_has_one_symptom_in_all_empty_types_and_another_elsewhere(self):
-        def symptoms_of(path):
-            write = {"path": "/", "method": "PATCH", "status": 200, "response": {}}
+        def symptoms_of(path, status=200):
+            write = {"path": "/", "method": "PATCH", "status": status, "response": {}}
             error = {"kind": "Status", "status": "Failure", "message": f"{path}: field not declared in schema"}
             return symptoms(write, Result("", "", compare(write, 500, {}, error), Answer(500, {}, error)))
         known = symptoms_of(".spec.scheduling.disruptionMode.single.a")
         self.assertEqual(known, symptoms_of(".spec.jobTemplate.spec.scheduling.disruptionMode.all.a"))
+        self.assertEqual(known, symptoms_of(".spec.scheduling.disruptionMode.single.a", 422))
         self.assertNotEqual(known, symptoms_of(".spec.scheduling.disruptionMode.a"))
+
+    def test_a_status_of_the_wrong_type_explains_only_other_managers(self):
+        def symptoms_of(target, metadata):
+            write = {"path": "/", "status": 200, "body": [{"op": "move", "from": "/spec/a", "path": target}],
+                     "response": {"metadata": metadata}}
+            return symptoms(write, Result("", "", compare(write, 200, {}, {"metadata": {}}),
+                                          Answer(200, {}, {"metadata": {}})))
+        managers = {"managedFields": [{"manager": "a", "operation": "Update"}]}
+        known = ["managers after a status of the wrong type"]
+        self.assertEqual(known, symptoms_of("/status", managers))
+        self.assertNotEqual(known, symptoms_of("/status/a", managers))
+        self.assertNotEqual(known, symptoms_of("/status", {**managers, "finalizers": ["a"]}))
 
     def test_messages_with_internals_of_go_are_not_compared(self):
         for message, mode in {"spec: Required value": None, "scheme.go:111": "reason"}.items():

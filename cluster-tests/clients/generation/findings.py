@@ -101,6 +101,12 @@ def events_symptom(step, expected, actual):
     return f"other number of events of {step['path'].rpartition('/')[2]}"
 
 
+def puts_field_into_status(step):
+    """Whether the step is a JSON patch that replaces the whole status with another field."""
+    return isinstance(step.get("body"), list) and any(
+        isinstance(one, dict) and one.get("path") == "/status" and "from" in one for one in step["body"])
+
+
 def symptoms(step, result):
     """Describes how an answer differs, without the names and values of the example."""
     expected, answer = recorded_body(step), result.answer
@@ -116,8 +122,10 @@ def symptoms(step, result):
         return ["406 " + general(answer.body["message"])]  # whatever the request would have done
     if answer.status == 404 and step["status"] in (201, 422) and step["path"].endswith("/status"):
         return [f"creation through the status of {step['path'].split('/')[-3]}"]
-    if step["status"] < 300 and is_error(answer.body) and FIELD_OF_EMPTY_TYPE.search(answer.body["message"]):
-        return ["refused field in a type that has no fields"]  # in whichever kind it is
+    if is_error(answer.body) and FIELD_OF_EMPTY_TYPE.search(answer.body["message"]):
+        return ["refused field in a type that has no fields"]  # in any kind, and whatever else is wrong
+    if puts_field_into_status(step) and all("/managedFields" in one.path for one in result.differences):
+        return ["managers after a status of the wrong type"]  # whichever fields they own
     wanted, found = causes_of(expected), causes_of(answer.body)
     if step["status"] < 300 and found and all(
             cause.get("message", "").endswith('must be of type string: "array"')

@@ -175,7 +175,7 @@ class Sequence:
     def watch(self):
         if self.resource.kind == "Namespace":
             return []  # it stays until the scenario has ended
-        query = {**self._by_name(), "watch": "true", "resourceVersion": "${first}",
+        query = {**self._by_name(), "watch": "true", "resourceVersion": "${before}",
                  "timeoutSeconds": "2"}
         return [step("watch", "GET", self.resource.collection, query=query, stream="DELETED",
                      headers=self._accept(""))]
@@ -190,9 +190,11 @@ class Sequence:
         if created_by_apply or self.random.random() < 0.5:
             first = step("apply", "PATCH", self.path, self.minimal, headers=APPLY,
                          query={"fieldManager": "one"})
-        return [{**first, "capture": {"first": "/metadata/resourceVersion"}},
-                *(one for operation in [*chosen, self.delete, self.read] for one in operation())]
+        return [first, *(one for operation in [*chosen, self.delete, self.read] for one in operation())]
 
     def scenario(self):
-        steps = numbered(self.steps()) + removal(self.resource) + numbered(self.watch())
+        # The watch includes the creation, so that each later event has one to be compared with.
+        before = step("before", "GET", self.resource.collection, query=self._by_name(), mode="setup",
+                      capture={"before": "/metadata/resourceVersion"})
+        steps = [before, *numbered(self.steps()), *removal(self.resource), *numbered(self.watch())]
         return scenario_of(self.resource, steps)
