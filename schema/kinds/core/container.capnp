@@ -194,7 +194,7 @@ struct FileKeySelector $Api.atomic {
   # Path of the file within the volume.
   key @2 :Text $Api.proto(3) $Api.always $Api.required $Api.format("environment-name");
   # The key.
-  optional :union $Api.proto(4) { unset @3 :Void; value @4 :Bool; }
+  optional :union $Api.proto(4) $Api.default("false") { unset @3 :Void; value @4 :Bool; }
   # Whether the file or the key may be missing. Otherwise the container does not start. Defaults to
   # false.
 }
