@@ -1,6 +1,7 @@
 """A local cluster with the process runtime, for tests of the class replicated."""
 import contextlib
 import pathlib
+import shutil
 import subprocess
 import time
 
@@ -30,6 +31,15 @@ class StorageCluster(PodCluster):
         return until("the pool is healthy", lambda: self.api.get(POOL)["status"],
                      lambda status: status["health"]["checkedAt"] >= began - 1 and status["health"]["settled"]
                      and [each["inQuorum"] for each in status["monitors"]] == 3 * [True], timeout_s, every_s=0.3)
+
+    def copy_logs(self, folder):
+        """Also saves the state of the pool and the logs of Ceph, because shoald's log does not say why a volume hangs."""
+        super().copy_logs(folder)
+        status = self.storage("status", "-o", "json")
+        pathlib.Path(folder, "pool.json").write_text(status.stdout or status.stderr)
+        for node in self.nodes:
+            for log in pathlib.Path(f"{self.data_dir(node)}-volumes").glob(".ceph/*/*/ceph-*.log"):
+                shutil.copy(log, f"{folder}/{node}-{log.name}")
 
     def claim(self, name, size, **spec):
         self.create(CLAIMS, name, {"storageClassName": "replicated", "accessModes": ["ReadWriteOnce"],
