@@ -3,11 +3,13 @@ import contextlib
 import fcntl
 import mmap
 import os
+import pathlib
 import signal
 import struct
 import subprocess
 import threading
 
+from harness.local_cluster import inside
 from harness.storage_cluster import POOL, StorageCluster
 from harness.waiting import until
 
@@ -70,6 +72,24 @@ def crawling(mount, delay_s=1.5):
         ended.set()
         thread.join()
         os.close(folder)
+
+
+def start_with_pid(pid, command, **options):
+    """Starts a daemon of Ceph with the PID of one that was killed, as can happen after a reboot."""
+    def prepare():
+        if os.getpid() != pid:
+            os._exit(1)
+        lock = os.open(f"{command[0]}.lock", os.O_RDWR)
+        os.set_inheritable(lock, True)
+        fcntl.lockf(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+
+    def attempt():
+        with contextlib.suppress(ChildProcessError):  # this function may have started the previous one
+            os.waitpid(pid, 0)
+        pathlib.Path("/proc/sys/kernel/ns_last_pid").write_text(str(pid - 1))
+        return subprocess.Popen(command, preexec_fn=prepare, close_fds=False, **options)
+
+    return until(f"the PID {pid} is free", attempt, lambda process: process.pid == pid or not process.wait())
 
 
 class Machines(StorageCluster):
@@ -147,6 +167,23 @@ class Machines(StorageCluster):
             yield device_of(f"/proc/{guard}/root{path}")
         finally:
             call("fsfreeze", "--unfreeze", f"/proc/{guard}/root{path}")
+
+    def restart_disks_with_same_pid(self, node, keeps_environment):
+        """Kills all disks at once, so that Ceph marks none down. That of this node returns with its PID. The caller must kill it."""
+        pid, = (pid for pid, name in self.programs(node).items() if name == "ceph-osd")
+        command, variables = (pathlib.Path(f"/proc/{pid}/{each}").read_text().split("\0")[:-1] for each in ("cmdline", "environ"))
+        folder, = (self.folder / "nodes" / node).glob("data-volumes/.ceph/*/osd")
+        environment = dict(each.split("=", 1) for each in variables) if keeps_environment else None
+        _, shoald = self.processes(node)
+        os.kill(shoald, signal.SIGSTOP)  # it would start the disk first
+        try:
+            for number in signal.SIGSTOP, signal.SIGKILL:
+                for each in self.nodes:
+                    self.signal(each, number, "ceph-osd")
+            with inside(self.network(node)):
+                return start_with_pid(pid, command, cwd=folder, env=environment, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        finally:
+            os.kill(shoald, signal.SIGCONT)
 
     def taken_out(self):
         """Returns the nodes whose disks are taken out."""

@@ -9,6 +9,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import time
 import unittest
 
 from harness.local_cluster import inside
@@ -111,6 +112,24 @@ class Pool(unittest.TestCase):
         cluster.shoal("kill", "--node", "n1")
         until("a leader", lambda: cluster.api.get(POOL))
         self.assertEqual(cluster.run_on("data", READ, nodeName="n3"), written)
+
+    def test_a_disk_returns_with_its_old_pid(self):
+        cluster = self.start(3)
+        cluster.enable()
+        daemons = []  # only the last one, because they all have the same PID
+        self.addCleanup(lambda: [(each.kill(), each.wait()) for each in daemons])
+
+        def restart(keeps_environment, copies, timeout_s):
+            cluster.await_health()
+            daemons[:] = [cluster.restart_disks_with_same_pid("n1", keeps_environment)]
+            restarted = time.time()
+            until(f"the pool has {copies} copies", lambda: cluster.api.get(POOL)["status"]["health"],
+                  lambda health: health["checkedAt"] > restarted and health["copies"] >= copies, timeout_s, every_s=0.3)
+
+        restart(keeps_environment=True, copies=3, timeout_s=120)
+        # Ceph 16 takes the second run without shoal's environment for the first. Peering is then stuck until shoal restarts it.
+        restart(keeps_environment=False, copies=3, timeout_s=120)
+        restart(keeps_environment=False, copies=2, timeout_s=300)
 
     def test_unequal_disks_are_renamed_and_swapped(self):
         cluster = self.start(3)

@@ -3,6 +3,7 @@
 The state comes from the disks themselves, so it does not depend on a manager daemon.
 """
 import contextlib
+import datetime
 import json
 import math
 import pathlib
@@ -19,6 +20,7 @@ from shoal_ceph.system import BLOCK_BYTES, Failure, ext4_bytes, run
 
 COPIES = 3
 QUERIES_S = 8
+PEERING_S_MAX = 60  # it normally takes about a second
 WARNINGS = ["MON_CLOCK_SKEW", "MON_DISK_CRIT", "OSD_FULL", "OSD_BACKFILLFULL", "OSD_NEARFULL"]
 UNCOUNTED = {"problem": "a disk does not answer, so the number of copies is unknown"}
 VOLUME_BYTES_MIN = 64 << 20
@@ -107,6 +109,20 @@ def measure_disks(cluster, disks):
     return not silent & times.keys()
 
 
+def is_stuck(group):
+    """Whether the disks of a placement group have tried for too long to agree on its state."""
+    if not {"peering", "activating"} & set(group["state"].split("+")):
+        return False
+    began = datetime.datetime.strptime(group["recovery_state"][-1]["enter_time"], "%Y-%m-%dT%H:%M:%S.%f%z")
+    return time.time() - began.timestamp() > PEERING_S_MAX
+
+
+def restart_peering(cluster, groups):
+    """Ceph never repeats a lost message of peering. A disk that is marked down returns at once with new connections."""
+    if stuck := {str(number) for each in groups for number in each["stuck_disks"]}:
+        cluster.command("osd down", ids=sorted(stuck))
+
+
 def read_group(cluster, name, disks):
     """Returns the state of one placement group."""
     command = json.dumps({"prefix": "query", "pgid": name, "format": "json"})
@@ -121,10 +137,12 @@ def read_group(cluster, name, disks):
         disk["dispensable"] &= copies >= COPIES
     objects = stats["stat_sum"]["num_objects_degraded"] + stats["stat_sum"]["num_objects_misplaced"]
     return {"copies": copies if "active" in states and "laggy" not in states else min(copies, 1), "repair_bytes": objects * OBJECT_BYTES,
-            "settled": copies >= COPIES and "clean" in states and not states & {"remapped", "laggy"}, "damaged": "inconsistent" in states}
+            "settled": copies >= COPIES and "clean" in states and not states & {"remapped", "laggy"}, "damaged": "inconsistent" in states,
+            "stuck_disks": group["acting"] if is_stuck(group) else []}
 
 
-def read_health(cluster, pool, disks):
+def check_groups(cluster, pool, disks):
+    """Returns the health of the pool, and restarts the peering of groups that are stuck."""
     groups, deadline = [], time.monotonic() + QUERIES_S
     try:
         for number in range(pool["pg_num"]):
@@ -133,6 +151,8 @@ def read_health(cluster, pool, disks):
                 raise Failure()
     except Failure:
         return UNCOUNTED
+    finally:
+        restart_peering(cluster, groups)
     checks = cluster.read("health")["checks"]
     problems = ["Ceph reports: " + checks[name]["summary"]["message"] for name in WARNINGS if name in checks]
     if any(each["damaged"] for each in groups):
@@ -168,7 +188,7 @@ def check_pool(request):
     all_answer = measure_disks(cluster, disks)
     health = {}
     if pool := next((each for each in osd_map["pools"] if each["pool_name"] == POOL), None):
-        health = read_health(cluster, pool, disks) if all_answer else UNCOUNTED
+        health = check_groups(cluster, pool, disks) if all_answer else UNCOUNTED
     elif sum(not each["draining"] for each in disks.values()) >= COPIES:
         create_pool(cluster)
     for disk in list(disks.values()):

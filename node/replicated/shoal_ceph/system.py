@@ -20,6 +20,8 @@ LIBC = ctypes.CDLL(None, use_errno=True)
 PR_SET_IO_FLUSHER = 57
 PROGRAMS = ["ceph-mon", "ceph-osd", "qemu-nbd", "nbdfuse", "mkfs.ext4"]
 INHERITED_VARIABLES = ["PATH", "SHOAL_LOCAL_NODE"]
+# Otherwise Ceph 16 tells the runs of a daemon apart by their PIDs, which can be equal after a reboot.
+CEPH_VARIABLES = {"CEPH_USE_RANDOM_NONCE": "1"}
 # When memory runs out, the kernel kills Ceph after most pods, but before shoald and its other children.
 OOM_SCORE = -500
 QUOTED_LENGTH_MAX = 300
@@ -144,7 +146,7 @@ def start_daemon(name, *command, memory_max=None, lifetime_s=0, **options):
             signal.alarm(lifetime_s)
 
         subprocess.Popen([str(word) for word in command], stdin=subprocess.DEVNULL, stdout=log, stderr=log, pass_fds=[lock],
-                         env={each: os.environ[each] for each in INHERITED_VARIABLES if each in os.environ},
+                         env={each: os.environ[each] for each in INHERITED_VARIABLES if each in os.environ} | CEPH_VARIABLES,
                          start_new_session=True, preexec_fn=prepare, **options)
 
 
