@@ -35,11 +35,11 @@ class StorageCluster(PodCluster):
     def copy_logs(self, folder):
         """Also saves the state of the pool and the logs of Ceph, because shoald's log does not say why a volume hangs."""
         super().copy_logs(folder)
-        status = self.storage("status", "-o", "json")
-        pathlib.Path(folder, "pool.json").write_text(status.stdout or status.stderr)
         for node in self.nodes:
             for log in pathlib.Path(f"{self.data_dir(node)}-volumes").glob(".ceph/*/*/ceph-*.log"):
                 shutil.copy(log, f"{folder}/{node}-{log.name}")
+        status = self.storage("status", "-o", "json")
+        pathlib.Path(folder, "pool.json").write_text(status.stdout or status.stderr)
 
     def claim(self, name, size, **spec):
         self.create(CLAIMS, name, {"storageClassName": "replicated", "accessModes": ["ReadWriteOnce"],
