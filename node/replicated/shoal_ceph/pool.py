@@ -118,7 +118,7 @@ def is_stuck(group):
 
 
 def restart_peering(cluster, groups):
-    """Ceph never repeats a lost message of peering. A disk that is marked down returns at once with new connections."""
+    """Marks the disks of stuck groups down. Their daemons then register again with the monitors, and peering starts anew."""
     if stuck := {str(number) for each in groups for number in each["stuck_disks"]}:
         cluster.command("osd down", ids=sorted(stuck))
 
