@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
 #include "schema/apply/field_set.hpp"
 #include "schema/base/json/member_index.hpp"
@@ -98,15 +97,16 @@ class ConfigReader {
 
   std::vector<FieldSet::Node> items(const Array& items, const Rule& rule) {
     std::vector<FieldSet::Node> nodes;
-    std::set<std::string> seen;
+    std::map<std::string, size_t> node_of;
     for (size_t i = 0; i < items.size(); ++i) {
       auto element = element_of(rule, items[i]);
       if (!element) {
         error("element " + std::to_string(i) + ": " + element.status().message());
         continue;
       }
-      if (!seen.insert(*element).second) {
+      if (const auto [first, added] = node_of.emplace(*element, nodes.size()); !added) {
         error("duplicate entries for key " + shown(*element));
+        nodes[first->second].below = {};
         continue;
       }
       const Step step(*this, *element);

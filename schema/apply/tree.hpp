@@ -21,7 +21,7 @@ Rule rule_for(const Rule& rule, const json::Value& value);
 
 // Returns the fields that an applied configuration sets. Adds a message for each field that its
 // type does not declare, and for each invalid or repeated item, such as ".spec.foo: field not
-// declared in schema".
+// declared in schema". Repeated items count as one field without parts, as in Kubernetes.
 FieldSet fields_of(const json::Value& object, const Rule& rule, std::vector<std::string>& errors);
 // Code::internal with these messages, in the form of Kubernetes.
 Status undeclared(const std::vector<std::string>& errors);
