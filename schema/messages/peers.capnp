@@ -148,6 +148,7 @@ struct Inspection {
 struct GetNodeStatus {
   reply @0 :Mail.Reply(NodeStatus);  # Answered at once.
   withChecks @1 :Bool;  # The answer must have the checks. The failure detector does not need them.
+  entry @2 :Mail.LogIndex;  # The answer must say whether the node skips this entry. 0: none.
 }
 
 struct NodeStatus {
@@ -169,6 +170,7 @@ struct NodeStatus {
   saveTime @13 :Mail.Duration;  # The median time of its last writes to the log. 0: not known.
   portTests @14 :List(PortTest) $Mail.max(32);  # Its last tests of the other replicas.
   checks @15 :List(Check) $Mail.max(64);  # Whether the parts of the node work.
+  skipsEntry @16 :Bool;  # It skips the request's entry, although `applied` may be beyond it.
 }
 
 struct Check $Mail.cpp("cluster::Check") {

@@ -115,6 +115,9 @@ class Disk final : public LogDisk, public StateMachine {
   // Returns the entry before which this replica is held because it repeatedly crashed the process,
   // or 0. Thread safe.
   LogIndex held_at() const { return {held_at_.load()}; }
+  // Whether this replica has skipped the entry or is about to. It is true before the applied index
+  // passes the entry. Thread safe.
+  bool is_skipping(LogIndex entry) const;
   // Passes no more jobs to the executors, and makes waiting jobs do nothing. Must be called before
   // the executors are destroyed.
   void close();
@@ -205,8 +208,8 @@ class Disk final : public LogDisk, public StateMachine {
   std::atomic<uint64_t> generation_{0};
   std::optional<raft::SnapshotMeta> applied_membership_;  // used by the applier
   std::atomic<uint64_t> held_at_{0};
+  std::atomic<uint64_t> skips_{0};  // the newest entry that is skipped
   LogIndex sought_;  // used by the applier: the entries up to here were searched for a skip record
-  LogIndex skips_;   // used by the applier: the newest entry that is skipped
   LogTail tail_;     // used by the applier
   mutable std::mutex staging_mutex_;
   std::optional<Staging> staging_;             // incomplete

@@ -22,11 +22,17 @@ void Disk::seek_skip(uint64_t generation, LogIndex readable, std::function<void(
     const auto held = held_at();
     const bool found = held && find_skip(held, readable);
     if (found) {
-      store_.skip(skips_ = held);
+      skips_ = held.value;
+      store_.skip(held);
       hold({});
     }
     done(found || !held);
   });
+}
+
+// The state knows about a skip only when it reaches the record, which follows the entry.
+bool Disk::is_skipping(LogIndex entry) const {
+  return entry && (skips_ == entry.value || store_.snapshot().skipped(entry));
 }
 
 // Searches each entry only once.

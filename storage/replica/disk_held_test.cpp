@@ -108,6 +108,8 @@ TEST_F(HeldDisk, continues_after_the_log_skips_the_entry) {
   const auto other = append({put("/pods/a/other")}), skip = append({skip_of(poison.index)});
   EXPECT_TRUE(seek());
   EXPECT_EQ(disk->held_at(), LogIndex{});
+  EXPECT_TRUE(disk->is_skipping(poison.index)) << "before the record is applied";
+  EXPECT_FALSE(disk->is_skipping(other.index));
   for (const auto& entry : {poison, other, skip}) apply(entry);
   EXPECT_TRUE(fault.ok()) << fault.to_string();
   EXPECT_FALSE(holds("/pods/a/poison"));

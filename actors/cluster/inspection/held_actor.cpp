@@ -35,8 +35,9 @@ void HeldActor::reconcile() {
       reply_here<raft::RaftStatus>(status_deadline, [this, held](Result<raft::RaftStatus> status) {
         if (!status.ok()) return check_later();
         ask_positions(
-            cluster_, [back = context().reentry(), this, held,
-                       group = status->membership](std::vector<ReplicaPosition> reachable) {
+            cluster_, held,
+            [back = context().reentry(), this, held,
+             group = status->membership](std::vector<ReplicaPosition> reachable) {
               back.post([this, held, group,
                          reachable = std::move(reachable)] { judge(held, reachable, group); },
                         "standing");

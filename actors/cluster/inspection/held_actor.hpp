@@ -28,7 +28,8 @@ class HeldActor final : public Actor<HeldActor, HeldMail> {
 };
 
 // Returns the positions of the replicas that answer within view_deadline, starting with this node.
-void ask_positions(const ClusterContextPtr& cluster,
+// Each says whether it skips `entry`.
+void ask_positions(const ClusterContextPtr& cluster, LogIndex entry,
                    std::function<void(std::vector<ReplicaPosition>)> done);
 
 // Serves an operator's request to skip the entry.

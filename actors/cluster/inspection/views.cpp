@@ -75,7 +75,9 @@ void ask_sampler(const ClusterContext& cluster, const SampleUsage& request) {
 struct InspectionAnswers {
   const ClusterContextPtr& cluster;
   void operator()(const GetNodeStatus& m) const {
-    m.reply.answer(status_of(*cluster, m.with_checks));
+    auto status = status_of(*cluster, m.with_checks);
+    status.skips_entry = cluster->setup.disk->is_skipping(m.entry);  // read after `applied`
+    m.reply.answer(std::move(status));
   }
   void operator()(const GetRaftReport& m) const { report_raft(cluster, m.reply); }
   void operator()(const ListActors& m) const { m.reply.answer(local_rows(*cluster, m.under)); }

@@ -52,11 +52,15 @@ std::string who_is_held(const std::vector<ReplicaPosition>& reachable) {
 
 }  // namespace
 
+bool is_skipped(const std::vector<ReplicaPosition>& reachable) {
+  return std::ranges::any_of(reachable, [](const auto& one) { return one.skips && !one.witness; });
+}
+
 HeldDecision decide_held(const NodeName& self, const std::vector<ReplicaPosition>& reachable,
                          const raft::Membership& group) {
   HeldDecision verdict;
   const auto* own = find_if_there(reachable, [&](const auto& one) { return one.node == self; });
-  if (!own) return verdict;
+  if (!own || !own->held_at || is_skipped(reachable)) return verdict;
   if (const auto* one = first_that_applied(own->held_at, reachable)) verdict.applied_by = one->node;
   verdict.rebuild = verdict.applied_by && !somebody_goes_first(self, reachable) &&
                     is_quorum(group, reachable, [&](const auto& one) { return one.node != self; });

@@ -19,7 +19,12 @@ struct ReplicaPosition {
   LogIndex applied;
   LogIndex held_at;      // the entry before which it is held; 0: not held
   bool witness = false;  // has no state, so it only counts for a quorum
+  bool skips = false;    // the entry in question; `applied` passes it as if it were applied
 };
+
+// Whether the cluster has decided to skip the entry in question. A replica that is still held will
+// then find that decision in its log.
+bool is_skipped(const std::vector<ReplicaPosition>& reachable);
 
 struct HeldDecision {
   // The first member, by name, that has applied the entry. This replica can be rebuilt from its
@@ -32,7 +37,8 @@ struct HeldDecision {
   // acknowledged, except by a member that does not answer now.
   bool readable = false;
 };
-// `self` is held and must be contained in `reachable`. `group` is the configuration in its log.
+// `self` was held when it asked, and must be contained in `reachable`. The entry in question is
+// that before which it was held. `group` is the configuration in its log.
 HeldDecision decide_held(const NodeName& self, const std::vector<ReplicaPosition>& reachable,
                          const raft::Membership& group);
 

@@ -1,6 +1,6 @@
 // Tables of what a held replica does, and of which entries may be skipped. "n1@56!57" means that n1
 // has applied entry 56 and is held before 57. A member's id is the number in its name; w3 is a
-// witness.
+// witness. "n1@60s" means that n1 skips the entry in question.
 #include "actors/cluster/rules/replica_position.hpp"
 
 #include <gtest/gtest.h>
@@ -19,6 +19,7 @@ std::vector<ReplicaPosition> positions(const std::string& text) {
     one.node = word.substr(0, at);
     one.member = {std::stoul(one.node.substr(1))};
     one.witness = word[0] == 'w';
+    one.skips = word.back() == 's';
     one.applied = {std::stoul(word.substr(at + 1))};
     if (held != word.npos) one.held_at = {std::stoul(word.substr(held + 1))};
     out.push_back(one);
@@ -53,6 +54,12 @@ TEST(ReplicaPosition, decides_what_a_held_replica_does) {
       {"n2", "n1@58!59 n2@56!57 n3@60", "n1", false, false},
       {"n1", "n1@56!57 n2@60 w3@60", "n2", true, false},
       {"n1", "n1@56!57 n2@56!57 w3@60", "", false, true},
+      // It was released while it waited for the answers.
+      {"n2", "n1@60 n2@56 n3@60", "", false, false},
+      {"n2", "n1@56!57 n2@56 n3@56!57", "", false, false},
+      // Another replica has found the skip record first. A witness has no state that could show it.
+      {"n2", "n1@60s n2@56!57 n3@56!57", "", false, false},
+      {"n1", "n1@56!57 n2@60 w3@60s", "n2", true, false},
       // A learner.
       {"n4", "n4@56!57 n1@60 n2@60", "n1", true, false},
   };
