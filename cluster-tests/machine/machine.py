@@ -154,13 +154,16 @@ class Machine:
 
         Unlike after a real loss of power, all writes reach the disk."""
         pid = self.pid()
-        link = ["ip", "-n", NAME, "link"]
-        subprocess.run([*link, "set", f"to-{self.name}", "down"], capture_output=True, check=False)
+        ip, port = ["ip", "-n", NAME], f"to-{self.name}"
+        # The bridge forgets the machine first. Otherwise, a SYN that arrives while the link goes down reaches no other
+        # machine, so no node can rescue it, and a test would measure TCP's retransmission after one second.
+        unplug = f"link set {port} type bridge_slave learning off fdb_flush\nlink set {port} down\n"
+        subprocess.run([*ip, "-force", "-batch", "-"], input=unplug, text=True, capture_output=True, check=False)
         moment = time.monotonic()
         if pid:
             os.kill(pid, signal.SIGKILL)
             until(f"the end of {self.name}", lambda: not process_runs(pid) and not self.pid())
-        subprocess.run([*link, "delete", f"to-{self.name}"], capture_output=True, check=False)
+        subprocess.run([*ip, "link", "delete", port], capture_output=True, check=False)
         for path in self.cgroups():
             until(f"the removal of {path}", lambda path=path: remove_cgroup(path))
         return moment
