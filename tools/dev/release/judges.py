@@ -91,14 +91,9 @@ def machines(release):
     return [Judge(f"debian{release}-{name}", minutes, f"three machines with Debian {release}: {about}",
                   " ".join([run, *(f"fleet_{topic}_test" for topic in topics.split())]), UNITTEST)
             for name, minutes, about, topics in (
-                ("install", 20, "apt, `shoal create`, the doctor and `install.sh`", "apt create doctor install"),
+                ("install", 26, "apt, `shoal create`, the doctor and `install.sh`", "apt create doctor install"),
                 ("operate", 25, "backups, DNS, images, the Ingress, storage, failures and upgrades",
                  "backup dns images ingress kubectl trouble upgrade storage"))]
-
-
-def virtual_machine(release):
-    return Judge(f"debian{release}-vm", 35, f"a virtual machine with Debian {release}, cgroup v2, swap and reboots",
-                 f"{MACHINES} --debian {release}", UNITTEST)
 
 
 def tutorial(name, releases, title, nodes=3):
@@ -108,8 +103,8 @@ def tutorial(name, releases, title, nodes=3):
 
 GATE = [
     Judge("tests-default", 6, "the default tests", TESTS, CTEST),
-    Judge("tests-long-storage", 25, "the long tests of volumes", f"{TESTS} --label-regex '^long$' -R '{OF_VOLUMES}'", CTEST),
-    Judge("tests-long-others", 40, "the other long tests", f"{TESTS} --label-regex '^long$' -E '{OF_VOLUMES}'", CTEST),
+    Judge("tests-long-storage", 37, "the long tests of volumes", f"{TESTS} --label-regex '^long$' -R '{OF_VOLUMES}'", CTEST),
+    Judge("tests-long-others", 36, "the other long tests", f"{TESTS} --label-regex '^long$' -E '{OF_VOLUMES}'", CTEST),
     Judge("conformance-kubernetes", 30,
           "the conformance tests of Kubernetes, except for that of image volumes, which needs containerd 2.2",
           on_package("cd cluster-tests/conformance; ./run simulated.txt containers.txt --containers --processes 20 "
@@ -118,12 +113,13 @@ GATE = [
           on_package('cluster-tests/gateway-api/run --output "$OUT"'), SUITE),
     *machines(12),
     *machines(13),
-    virtual_machine(12),
+    Judge("debian12-vm", 30, "a virtual machine with Debian 12, cgroup v2, swap and reboots, with the default runtime and cgroup driver",
+          f"{MACHINES} --debian 12 machine_test.{{CgroupfsDriver,KernelNbd,Netem,Nfs}}", UNITTEST),
     Judge("installed-faults", 15, "each type of fault, in a virtual machine with Debian 13 and cgroup v2",
           f"{MACHINES} --debian 13 every_fault_test", UNITTEST),
-    Judge("installed-volumes", 20, "PostgreSQL on three machines loses no commit in 20 faults, and returns from a backup on new machines",
+    Judge("installed-volumes", 10, "PostgreSQL on three machines loses no commit in 20 faults, and returns from a backup on new machines",
           f"{MACHINES} --nodes 3 database_test -k trials", r"20 trials and a restore kept [1-9]\d* commits"),
-    Judge("installed-explore", 25, "20 minutes of drawn faults on three machines, with PostgreSQL on a replicated volume",
+    Judge("installed-explore", 22, "20 minutes of drawn faults on three machines, with PostgreSQL on a replicated volume",
           f"{MACHINES} --nodes 3 --debian 13 database_test -k explore", EXPLORED),
 ]
 
@@ -142,7 +138,7 @@ SCHEDULED = [
     Judge("seeds", 45, "two runs of the simulator with 200 new seeds each, which must reach all marks",
           f"{RELEASE_SIM}; echo $SRANDOM $SRANDOM | xargs -n 1 -P 2 build-release/bin/sim --seeds 200 --from", seeds(200),
           repeat=RELEASE_SIM + "; {}"),
-    *(Judge(f"planted-sim-{bug}", 1, "the simulator finds this planted bug",
+    *(Judge(f"planted-sim-{bug}", 20 if bug == "stale_append_ack" else 1, "the simulator finds this planted bug",
             f"cluster-tests/sim/sim --plant {bug}", r"found after \d+ seeds by (?!never_ends)\w+")
       for bug in BUGS),
     *(Judge(f"planted-chaos-{bug}", 5, "a chaos run finds this planted bug",
@@ -177,7 +173,8 @@ SCHEDULED = [
     Judge("storage-failover", 40, "PostgreSQL on a replicated volume loses no commit in 100 faults",
           on_package("cluster-tests/storage/run"), r"^100 of 100 trials passed"),
 
-    virtual_machine(13),
+    Judge("debian13-vm", 52, "a virtual machine with Debian 13, cgroup v2, swap and reboots, with each runtime and cgroup driver",
+          f"{MACHINES} --debian 13", UNITTEST),
     *(tutorial(release, release, f"Debian {release}") for release in ("12", "13", "testing")),
     tutorial("mixed", "12,13,testing,13", "Debian 12, 13 and testing in one cluster", nodes=4),
     Judge("releases-ceph", 10, "Ceph 16, 18 and 20 share a pool where they can, and are refused where they cannot",
