@@ -392,7 +392,7 @@ void AgentActor::see_pod(const core::Pod& pod, const store::ObjectPtr& stored) {
       entry->last_seen = {stored, epoch_};
       table_->put(id, *entry);
     }
-    (void)entry->ref.send(ReconcilePod{!first});
+    (void)entry->ref.send(ReconcilePod{});
   }
   seen.references = claim_keys(pod);
   // Changes of its configuration do not matter to a finished pod.

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include <atomic>
+
 #include "actors/api/writes/registry/write.hpp"
 #include "node/agent/agent.hpp"
 #include "schema/codec/yaml/yaml.hpp"
@@ -58,6 +60,7 @@ class Replica : public objects::LocalReplica {
     notify();
   }
   void notify() {
+    if (!notifies) return;
     for (const auto& agent : agents) (void)agent.send(Changed{view().revision()});
   }
 
@@ -141,6 +144,7 @@ class Replica : public objects::LocalReplica {
   size_t writes() const { return writes_; }
 
   std::vector<AgentRef> agents;
+  std::atomic<bool> notifies = true;
 
  private:
   std::mutex mutex_;

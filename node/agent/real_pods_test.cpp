@@ -16,6 +16,7 @@
 #include "node/agent/resources/node_shutdown.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 #include "node/runtime/shim/host/cgroup.hpp"
+#include "schema/base/files.hpp"
 #include "storage/replica/applied_gate.hpp"
 
 namespace shoal::agent {
@@ -201,6 +202,29 @@ spec:
   ASSERT_TRUE(replica_.remove("default", "web", now()).ok());
   EXPECT_TRUE(eventually([&] { return replica_.phase("web") == "gone"; }));
   EXPECT_TRUE(eventually([&] { return !std::filesystem::exists(dir_ + "/pods/" + uid); }));
+}
+
+TEST_F(RealPods, a_label_that_changes_during_a_relist_reaches_the_volume) {
+  create(R"(
+metadata: {name: web, labels: {color: red}}
+spec:
+  nodeName: real
+  hostNetwork: true
+  volumes: [{name: info, downwardAPI: {items: [{path: labels, fieldRef: {fieldPath: metadata.labels}}]}}]
+  containers: [{name: app, image: any, command: [sleep, "600"]}]
+)");
+  ASSERT_TRUE(eventually([&] { return replica_.is_ready("web"); })) << replica_.phase("web");
+  const std::string file = dir_ + "/pods/" + replica_.pod("web")->metadata.uid +
+                           "/volumes/kubernetes.io~downward-api/info/labels";
+  // The first change may still be noticed together with the pod's last status.
+  for (const std::string color : {"green", "blue"}) {
+    replica_.notifies = false;
+    const auto relabel = [&](core::Pod& pod) { pod.metadata.labels["color"] = color; };
+    EXPECT_TRUE(replica_.change<core::Pod>("default", "web", now(), relabel).ok());
+    (void)replica_.agents[0].send(Relist{});
+    EXPECT_TRUE(eventually([&] { return read_file(file) == "color=\"" + color + "\""; })) << color;
+    replica_.notifies = true;
+  }
 }
 
 TEST_F(RealPods, hooks_run_after_the_start_and_before_the_end) {

@@ -46,6 +46,8 @@ void PodVolumes::write(const core::Pod& pod, const objects::View& view) {
   if (ended || pod_.tracked.eviction) return wanted_.reset();
   if (state_ == State::writing) return;
   if (certificates_.renew(pod, view)) stale_ = true;
+  if (pod.metadata.resourceVersion != pod_version_) stale_ = true;
+  pod_version_ = pod.metadata.resourceVersion;
   if (!is_due()) return;
   awaits_token_ = false;
   auto plans = plan(pod, view);

@@ -44,6 +44,7 @@ class PodVolumes {
   std::vector<VolumePlan> plans_;
   enum class State : uint8_t { missing, writing, ready } state_ = State::missing;
   bool stale_ = false;
+  std::string pod_version_;  // as last seen; the pod itself is the source of the downward API
   Duration backoff_{};
   std::optional<MonoTime> retry_at_;  // set while a volume cannot be updated
   std::shared_ptr<void> wanted_;      // resetting it cancels a running fsGroup change
