@@ -210,7 +210,9 @@ metadata: {name: web, labels: {color: red}}
 spec:
   nodeName: real
   hostNetwork: true
-  volumes: [{name: info, downwardAPI: {items: [{path: labels, fieldRef: {fieldPath: metadata.labels}}]}}]
+  volumes:
+  - name: info
+    downwardAPI: {items: [{path: labels, fieldRef: {fieldPath: metadata.labels}}]}
   containers: [{name: app, image: any, command: [sleep, "600"]}]
 )");
   ASSERT_TRUE(eventually([&] { return replica_.is_ready("web"); })) << replica_.phase("web");
