@@ -310,7 +310,10 @@ class KernelNbd(unittest.TestCase):
         self.repeat("run_disk", reported="", **disk)
         folder = f"{self.VOLUMES}/.ceph/{self.POOL}/osd"
         self.repeat("run_disk", reported=json.loads(guest.run(f"cat {folder}/record.json"))["uuid"], **disk)
-        for command in ("osd crush reweight osd.0 1", "osd pool create shoal 1", "osd pool set shoal min_size 1"):
+        # In Ceph 16, a placement group with one disk stays "laggy" forever once its read lease has expired, so the lease
+        # must outlast the test. A real pool serves requests only with two disks or more.
+        for command in ("config set osd osd_pool_default_read_lease_ratio 1000", "osd crush reweight osd.0 1",
+                        "osd pool create shoal 1", "osd pool set shoal min_size 1"):
             guest.run(f"ceph --conf {folder}/ceph.conf --keyring /dev/null --key {self.KEY} {command}")
 
     def attach(self, epoch, key):
