@@ -1,6 +1,10 @@
 #include <gtest/gtest.h>
+#include <signal.h>
+#include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
+#include <set>
 
 #include "tools/machines/remote/package.hpp"
 
@@ -39,17 +43,37 @@ TEST(Ssh, ExplainsAFailedLogin) {
   EXPECT_EQ(login_error("a", "No route to host").code(), Code::unavailable);
 }
 
-TEST(Ssh, CtrlCDoesNotEndTheRemovalOfItsFolder) {
+std::set<std::string> connection_folders() {
+  std::set<std::string> folders;
+  for (const auto& entry : std::filesystem::directory_iterator("/tmp"))
+    if (entry.path().filename().string().starts_with("shoal-ssh-")) folders.insert(entry.path());
+  return folders;
+}
+
+// In each round, one of the programs that a connection runs interrupts the whole process group.
+TEST(Ssh, CtrlCAtAnyStepLeavesNoFolder) {
   const std::string folder = *output_of({"sh", "-ec", R"sh(
-cd "$(mktemp -d)"
-printf '#!/bin/sh\nexit 255\n' > ssh
-printf '#!/bin/sh\nkill -INT $$\n: > "$0.survived"\n' > rm
-chmod +x ssh rm; printf %s "$PWD")sh"});
-  const std::string path = getenv("PATH");
-  setenv("PATH", (folder + ":" + path).c_str(), 1);
-  EXPECT_FALSE(Machine::connect("a", {}).ok());
-  setenv("PATH", path.c_str(), 1);
-  EXPECT_TRUE(std::filesystem::exists(folder + "/rm.survived"));
+cd "$(mktemp -d)"; mkdir all sh mktemp ssh rm
+program() { printf '#!/bin/sh\n%s\n' "$2" > "$1"; chmod +x "$1"; }
+program all/ssh 'exit 255'
+program sh/sh 'kill -INT 0'
+program mktemp/mktemp 'made=$(/bin/mktemp "$@"); kill -INT 0; echo "$made"'
+program ssh/ssh 'case "$*" in *ControlMaster=yes*) kill -INT 0; esac; exit 255'
+program rm/rm 'kill -INT 0; exec /bin/rm "$@"'
+printf %s "$PWD")sh"});
+  const auto connect = [&](const std::string& step) {
+    setpgid(0, 0);
+    signal(SIGINT, SIG_DFL);
+    setenv("PATH", (folder + "/" + step + ":" + folder + "/all:" + getenv("PATH")).c_str(), 1);
+    (void)Machine::connect("a", {});
+  };
+  for (const std::string step : {"sh", "mktemp", "ssh", "rm"}) {
+    const auto before = connection_folders();
+    EXPECT_EXIT(connect(step), testing::KilledBySignal(SIGINT), "") << step;
+    const auto is_clean = [&] { return std::ranges::includes(before, connection_folders()); };
+    for (int round = 0; round < 3000 && !is_clean(); ++round) usleep(10'000);
+    EXPECT_TRUE(is_clean()) << step;
+  }
   std::filesystem::remove_all(folder);
 }
 

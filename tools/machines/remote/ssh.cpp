@@ -2,11 +2,11 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cstring>
-#include <filesystem>
 #include <sstream>
 
 #include "schema/base/files.hpp"
@@ -31,9 +31,20 @@ address=$(timeout 15 getent ahostsv4 "$0" | sed 's/ .*//; q')
 [ -n "$address" ] || { [ "$0" = "$(uname -n)" ]; exit; }
 case " 127.0.1.1 $(hostname -I) " in *" $address "*) printf %s "$address" ;; *) exit 1 ;; esac
 )sh";
-// Ctrl-C ends ssh, but neither the shell nor rm.
-constexpr std::string_view remove_folder_afterwards =
-    R"(trap 'trap "" HUP INT TERM; rm -rf "$0"' EXIT; trap : HUP INT TERM; "$@")";
+// Runs the program $0 with its socket in a new folder, and prints the folder's name first. The trap
+// exists for longer than the folder, so Ctrl-C cannot leave it behind. A socket needs a short path.
+constexpr std::string_view with_socket_folder_script = R"sh(
+finish() { code=$?; trap '' HUP INT PIPE TERM; rm -rf "$folder"; exit $code; }
+folder=
+trap finish HUP INT PIPE TERM
+folder=$(trap '' HUP INT TERM; mktemp -d /tmp/shoal-ssh-XXXXXX) && echo "$folder" &&
+  "$0" -oControlPath="$folder/socket" "$@"
+finish
+)sh";
+
+std::string path_of(int descriptor) {
+  return fmt::format("/proc/self/fd/{}", descriptor);
+}
 
 bool is_plain(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) ||
@@ -87,9 +98,10 @@ Status login_error(const std::string& destination, const std::string& complaint)
 
 // The first value of an option counts, so the user's options come before the defaults.
 std::vector<std::string> Machine::ssh_command(std::vector<std::string> flags) const {
+  const std::string socket = folder_.empty() ? "none" : folder_ + "/socket";
   std::vector<std::string> command = {"ssh",
                                       "-T",
-                                      "-oControlPath=" + folder_ + "/socket",
+                                      "-oControlPath=" + socket,
                                       "-oControlPersist=no",
                                       "-oRemoteCommand=none",
                                       "-oClearAllForwardings=yes"};
@@ -101,23 +113,20 @@ std::vector<std::string> Machine::ssh_command(std::vector<std::string> flags) co
   return command;
 }
 
-// The shared connection runs `cat`, which reads the lifeline. A shell around ssh removes the
-// folder.
+// The shared connection runs `cat`, which reads the lifeline.
 Status Machine::open_connection() {
-  char folder[] = "/tmp/shoal-ssh-XXXXXX";  // the path of a socket must be short
+  greeting_.reset(memfd_create("greeting", MFD_CLOEXEC));
   int ends[2];
-  if (!mkdtemp(folder) || pipe2(ends, O_CLOEXEC) != 0)
-    return {Code::internal, fmt::format("cannot create a folder in /tmp of this machine: {}",
-                                        std::strerror(errno))};
-  folder_ = folder;
+  if (!greeting_ || pipe2(ends, O_CLOEXEC) != 0)
+    return {Code::internal, fmt::format("cannot start ssh: {}", std::strerror(errno))};
   lifeline_.reset(ends[1]);
   auto command = ssh_command({"-oControlMaster=yes"});
-  command.insert(command.begin(), {"sh", "-c", std::string(remove_folder_afterwards), folder_});
+  command.insert(command.begin(), {"sh", "-c", std::string(with_socket_folder_script)});
   command.push_back(
       fmt::format("sh -c 'echo {} $(id -u) $SSH_CONNECTION; exec cat >/dev/null'", marker));
   const RunOptions options{.timeout = connection_life_max,
-                           .input_file = fmt::format("/proc/self/fd/{}", ends[0]),
-                           .output_file = folder_ + "/greeting"};
+                           .input_file = path_of(ends[0]),
+                           .output_file = path_of(greeting_.get())};
   connection_ = std::async(std::launch::async, [command, options, read_end = ends[0]] {
     auto finished = run_program(command, options);
     close(read_end);
@@ -129,7 +138,8 @@ Status Machine::open_connection() {
 Result<std::string> Machine::wait_for_greeting() {
   const MonoTime deadline = system_clock().mono() + login_timeout;
   while (connection_.wait_for(std::chrono::milliseconds(10)) != std::future_status::ready) {
-    const std::string text = read_file(folder_ + "/greeting", 1 << 20);
+    const std::string text = read_file(path_of(greeting_.get()), 1 << 20);
+    if (const size_t end = text.find('\n'); end != text.npos) folder_ = text.substr(0, end);
     if (const size_t at = text.find(marker); at != text.npos && text.ends_with('\n'))
       return text.substr(at + marker.size());
     if (system_clock().mono() > deadline)
@@ -201,7 +211,6 @@ Machine::~Machine() {
     (void)run_program(ssh_command({"-Oexit"}));  // does not wait for a machine that is gone
     connection_.wait();
   }
-  if (std::error_code ignored; !folder_.empty()) std::filesystem::remove_all(folder_, ignored);
 }
 
 Result<std::string> Machine::host() const {
