@@ -23,6 +23,8 @@ INSERT INTO commits VALUES (:id)
 COMMIT;
 \shell echo committed :id :server :began
 """
+# A machine that loses power closes no connection. Without probes, a client that awaits an answer notices that after two hours.
+CONNECTION = "dbname=postgres keepalives_idle=1 keepalives_interval=1"
 # `server` is the time at which it has started. All times are from the clock of this machine.
 Commit = collections.namedtuple("Commit", "id node server began acknowledged")
 
@@ -61,7 +63,7 @@ class Database:
         return self.cluster.writer_of(self.volume)["node"]
 
     def _command(self, node, program, *words):
-        return [f"{program_folder()}/{program}", "--host", self.cluster.ips[node], "--username", "postgres", *map(str, words), "postgres"]
+        return [f"{program_folder()}/{program}", "--host", self.cluster.ips[node], "--username", "postgres", *map(str, words), CONNECTION]
 
     def client(self, program, *words, timeout_s=600):
         command = self._command(self.node(), program, *words)

@@ -30,11 +30,13 @@ def longest_gap(database, began):
 
 
 def power_cut(cluster, database, node):
+    client = database.clients[node]
     with cluster.cut(node):  # a machine without power does not refuse connections
         began = time.time()
         cluster.power_off(node)
         seconds = outage(database, began)
     cluster.power_on(node)
+    until(f"the client of {node} has left the old server", lambda: client.poll() is not None)
     return seconds
 
 
