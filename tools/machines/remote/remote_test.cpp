@@ -77,6 +77,38 @@ printf %s "$PWD")sh"});
   std::filesystem::remove_all(folder);
 }
 
+// The socket of this ssh is a plain file. Each command prints it, to show who would get the input.
+TEST(Ssh, AStrangerCannotReplaceTheSocketOfALostConnection) {
+  const std::string folder = *output_of({"sh", "-ec", R"sh(
+cd "$(mktemp -d)"
+cat > ssh <<'END'
+#!/bin/sh
+case "$*" in
+  *ControlMaster=yes*)
+    echo $$ "${1#*=}" > "$0.master"; printf master > "${1#*=}"
+    echo shoal-output: 0; exec cat ;;
+  *ControlMaster=no*) cat "${2#*=}" || printf 'new connection' ;;
+esac
+END
+chmod +x ssh; printf %s "$PWD")sh"});
+  const std::string replace_socket = R"sh(
+read -r pid socket < "$0/ssh.master"
+kill "$pid"
+until mkdir "${socket%/*}"; do sleep 0.01; done
+printf stranger > "$socket"; printf %s "${socket%/*}")sh";
+  const std::string path = getenv("PATH");
+  setenv("PATH", (folder + ":" + path).c_str(), 1);
+  {
+    const auto machine = Machine::connect("a", {});
+    EXPECT_EQ(*(*machine)->run("true"), "master");
+    const std::string replaced = *output_of({"sh", "-ec", replace_socket, folder});
+    EXPECT_EQ(*(*machine)->run("true"), "new connection");
+    std::filesystem::remove_all(replaced);
+  }
+  setenv("PATH", path.c_str(), 1);
+  std::filesystem::remove_all(folder);
+}
+
 TEST(Ssh, ThisMachineNeedsNoLogin) {
   const auto machine = Machine::connect("localhost", {});
   ASSERT_TRUE(machine.ok()) << machine.status().message();

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -44,6 +45,14 @@ finish
 
 std::string path_of(int descriptor) {
   return fmt::format("/proc/self/fd/{}", descriptor);
+}
+
+// Returns no descriptor if the folder is missing, or belongs to another user.
+Fd open_own_folder(const std::string& path) {
+  Fd folder(open(path.c_str(), O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  struct stat status {};
+  if (fstat(folder.get(), &status) != 0 || status.st_uid != geteuid()) return {};
+  return folder;
 }
 
 bool is_plain(char c) {
@@ -98,7 +107,9 @@ Status login_error(const std::string& destination, const std::string& complaint)
 
 // The first value of an option counts, so the user's options come before the defaults.
 std::vector<std::string> Machine::ssh_command(std::vector<std::string> flags) const {
-  const std::string socket = folder_.empty() ? "none" : folder_ + "/socket";
+  // The folder is removed when the connection ends, and any user can then take its name.
+  const std::string socket =
+      folder_ ? fmt::format("/proc/{}/fd/{}/socket", getpid(), folder_.get()) : "none";
   std::vector<std::string> command = {"ssh",
                                       "-T",
                                       "-oControlPath=" + socket,
@@ -139,7 +150,8 @@ Result<std::string> Machine::wait_for_greeting() {
   const MonoTime deadline = system_clock().mono() + login_timeout;
   while (connection_.wait_for(std::chrono::milliseconds(10)) != std::future_status::ready) {
     const std::string text = read_file(path_of(greeting_.get()), 1 << 20);
-    if (const size_t end = text.find('\n'); end != text.npos) folder_ = text.substr(0, end);
+    if (const size_t end = text.find('\n'); end != text.npos && !folder_)
+      folder_ = open_own_folder(text.substr(0, end));
     if (const size_t at = text.find(marker); at != text.npos && text.ends_with('\n'))
       return text.substr(at + marker.size());
     if (system_clock().mono() > deadline)

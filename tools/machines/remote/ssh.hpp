@@ -54,9 +54,9 @@ class Machine {
   std::string destination_;
   SshOptions options_;
   std::string address_;
-  std::string folder_;  // private; holds the socket of the shared connection
-  Fd lifeline_;         // the connection ends when this pipe closes, also if this process is killed
-  Fd greeting_;         // the output of the connection: the folder, then the machine's answer
+  Fd folder_;    // private; holds the socket of the shared connection
+  Fd lifeline_;  // the connection ends when this pipe closes, also if this process is killed
+  Fd greeting_;  // the output of the connection: the folder, then the machine's answer
   std::future<Result<Finished>> connection_;
   bool needs_sudo_ = false;
   bool is_local_ = false;
