@@ -91,8 +91,10 @@ def slow_down_all_disks(cluster, database, _):
 def damage_disk(cluster, database, node):
     """Damages one copy of a file on another volume, and reads the file."""
     claim, text = f"damaged-{time.monotonic_ns()}", f"{random.getrandbits(60):015x}"
-    cluster.claim(claim, "256Mi")
-    written = cluster.run_on(claim, f"yes {text} | head -c 160M > /data/file; sync -f /data; md5sum /data/file")
+    # Five reads must fail, and Ceph reads only the primary copy of each object of 4 MiB. A disk can be the primary for as few as
+    # 6 of the 32 placement groups; of 128 objects, it then serves fewer than five once in ten million trials.
+    cluster.claim(claim, "768Mi")
+    written = cluster.run_on(claim, f"yes {text} | head -c 512M > /data/file; sync -f /data; md5sum /data/file")
     until("its cache is gone", lambda: "phase" not in cluster.writer_of(cluster.volume_of(claim)), every_s=0.5)
     assert cluster.damage(node, f"{text}\n".encode())
     began = time.time()
