@@ -129,7 +129,7 @@ void print_repeat_line(int signal) {
 
 void print_repeat_line_at_fatal_signals() {
   for (const int signal : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGINT, SIGSEGV}) {
-    struct sigaction current {};
+    struct sigaction current{};
     sigaction(signal, nullptr, &current);
     if (current.sa_handler == SIG_DFL) std::signal(signal, print_repeat_line);  // not of sanitizers
   }

@@ -93,9 +93,7 @@ Result<json::Value> request_of(const objects::View& view, const StoragePool& poo
 std::optional<pid_t> lock_holder(const std::string& path) {
   const Fd file(open((path + ".lock").c_str(), O_RDONLY | O_CLOEXEC));
   if (!file && errno == ENOENT) return std::nullopt;
-  struct flock lock {
-    .l_type = F_WRLCK
-  };
+  struct flock lock{.l_type = F_WRLCK};
   if (!file || fcntl(file.get(), F_GETLK, &lock) != 0) return 0;
   return lock.l_type == F_UNLCK ? std::nullopt : std::optional(lock.l_pid);
 }

@@ -11,9 +11,7 @@ namespace shoal::mail::as {
 template <class As>
 struct ReplyOf {
   template <class T>
-  static constexpr bool takes = requires {
-    &T::answer;
-  };
+  static constexpr bool takes = requires { &T::answer; };
 
   template <class Value>
   static std::any put(const Reply<Value>& sender) {

@@ -21,10 +21,10 @@
 
 namespace shoal {
 
-enum class [[nodiscard]] Delivery : uint8_t{
-    accepted,
-    refused_full,    // try again later; a sender that repeats its messages anyway may drop this one
-    refused_closed,  // the actor will not be started again
+enum class [[nodiscard]] Delivery : uint8_t {
+  accepted,
+  refused_full,    // try again later; a sender that repeats its messages anyway may drop this one
+  refused_closed,  // the actor will not be started again
 };
 
 constexpr size_t mailbox_letters_max = 4096;  // the default; an actor can choose another limit

@@ -32,10 +32,9 @@ class Reply {
  public:
   Reply() = default;  // the sender expects no answer
   template <class Callback>
-  requires(!std::is_same_v<Callback, Reply> &&
-           requires(Callback callback) {
-             callback(std::declval<Result<T>>());
-           }) explicit Reply(Callback callback)
+    requires(!std::is_same_v<Callback, Reply> &&
+             requires(Callback callback) { callback(std::declval<Result<T>>()); })
+  explicit Reply(Callback callback)
       : state_(static_cast<detail::ReplyState*>(new State<Callback>(std::move(callback)))) {}
   // Creates a reply whose callback forwards the answer to another reply. If it is destroyed without
   // an answer, it reports no error, because other copies of the original may still be answered.

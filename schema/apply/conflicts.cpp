@@ -37,8 +37,8 @@ Status conflict_status(const std::vector<Conflict>& conflicts) {
   size_t count = 0, bytes_left = 256 << 10;
   std::vector<const Conflict*> by_manager;
   for (const Conflict& conflict : conflicts) by_manager.push_back(&conflict);
-  std::ranges::stable_sort(
-      by_manager, {}, [](const Conflict* one) -> auto& { return one->owner.manager; });
+  std::ranges::stable_sort(by_manager, {},
+                           [](const Conflict* one) -> auto& { return one->owner.manager; });
   for (const Conflict* listed : by_manager) {
     const Conflict& conflict = *listed;
     const std::string owner = shown(conflict.owner);

@@ -289,9 +289,8 @@ Value without(const Value& object, const FieldSet& fields, const Rule& rule) {
   json::Members kept;
   for (const Member& member : object.members()) {
     const auto inner = rule.member(member.key);
-    keep("f:" + member.key, member.value, inner ? inner->rule : Rule(), [&](Value value) {
-      kept.push_back({member.key, std::move(value)});
-    });
+    keep("f:" + member.key, member.value, inner ? inner->rule : Rule(),
+         [&](Value value) { kept.push_back({member.key, std::move(value)}); });
   }
   return kept.empty() ? Value() : Value(std::move(kept));
 }

@@ -9,7 +9,7 @@ namespace {
 
 using Stage = Access::Stage;
 
-template <std::string AccessQuestion::*field, Stage stage = Stage::resource>
+template <std::string AccessQuestion::* field, Stage stage = Stage::resource>
 Value ask_with(Args args) {
   Access next = *as<Access>(args[0]);
   next.stage = stage;

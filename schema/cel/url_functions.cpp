@@ -147,7 +147,7 @@ Value is_version(Args args) {
 const Semver& version_of(const Value& value) {
   return *as<Semver>(value);
 }
-template <uint64_t Semver::*Member>
+template <uint64_t Semver::* Member>
 Value version_part(Args args) {
   return static_cast<int64_t>(version_of(args[0]).*Member);
 }

@@ -5,9 +5,7 @@
 #include "schema/custom/json_schema.hpp"
 
 namespace shoal::custom {
-namespace {
-
-}  // namespace
+namespace {}  // namespace
 
 std::vector<Rule> compile_rules(const json::Value& schema, const Node& node) {
   std::vector<Rule> rules;

@@ -150,7 +150,7 @@ void compile_extensions(const json::Value& schema, Node& node) {
 }
 
 // Whether a part of the schema has the property.
-bool has_inside(const Node& node, bool Node::*property) {
+bool has_inside(const Node& node, bool Node::* property) {
   return (node.items && (*node.items).*property) ||
          (node.additional && (*node.additional).*property) ||
          std::ranges::any_of(node.fields, [&](const Field& f) { return f.node.*property; });

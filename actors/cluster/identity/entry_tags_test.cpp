@@ -76,10 +76,7 @@ TEST(EntryTags, a_replica_takes_no_entry_that_the_witness_has_changed) {
        [](Message& m) {
          m.entries[0].data = Bytes::copy("x" + std::string(m.entries[0].data.view().substr(1)));
        }},
-      {"an added empty entry",
-       [](Message& m) {
-         m.entries.push_back({{1}, {4}});
-       }},
+      {"an added empty entry", [](Message& m) { m.entries.push_back({{1}, {4}}); }},
       {"a membership change",
        [](Message& m) {
          const raft::ConfChange change{.changes = {{raft::ChangeKind::remove, first}}};

@@ -34,14 +34,15 @@ void HeldActor::reconcile() {
   cluster_->setup.raft.send_unbounded(replica::GetStatus{
       reply_here<raft::RaftStatus>(status_deadline, [this, held](Result<raft::RaftStatus> status) {
         if (!status.ok()) return check_later();
-        ask_positions(
-            cluster_, held,
-            [back = context().reentry(), this, held,
-             group = status->membership](std::vector<ReplicaPosition> reachable) {
-              back.post([this, held, group,
-                         reachable = std::move(reachable)] { judge(held, reachable, group); },
-                        "standing");
-            });
+        ask_positions(cluster_, held,
+                      [back = context().reentry(), this, held,
+                       group = status->membership](std::vector<ReplicaPosition> reachable) {
+                        back.post(
+                            [this, held, group, reachable = std::move(reachable)] {
+                              judge(held, reachable, group);
+                            },
+                            "standing");
+                      });
       })});
 }
 

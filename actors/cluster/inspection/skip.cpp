@@ -21,21 +21,20 @@ Result<bool> propose_skip(const ClusterContext& cluster, LogIndex index,
 
 void ask_positions(const ClusterContextPtr& cluster, LogIndex entry,
                    std::function<void(std::vector<ReplicaPosition>)> done) {
-  gather(
-      cluster, cluster->directory.group(), GetNodeStatus{.entry = entry},
-      [cluster, entry, done = std::move(done)](const std::map<NodeName, NodeStatus>& answers) {
-        const auto& disk = *cluster->setup.disk;
-        std::vector<ReplicaPosition> all{{cluster->name(), cluster->setup.self.id,
-                                          disk.store().applied(), disk.held_at(),
-                                          cluster->witness(), disk.is_skipping(entry)}};
-        for (const auto& [name, status] : answers) {
-          const auto member = cluster->directory.find(name);
-          if (member)
-            all.push_back({name, status.member, status.applied, status.held_at, member->witness,
-                           status.skips_entry});
-        }
-        done(std::move(all));
-      });
+  gather(cluster, cluster->directory.group(), GetNodeStatus{.entry = entry},
+         [cluster, entry, done = std::move(done)](const std::map<NodeName, NodeStatus>& answers) {
+           const auto& disk = *cluster->setup.disk;
+           std::vector<ReplicaPosition> all{{cluster->name(), cluster->setup.self.id,
+                                             disk.store().applied(), disk.held_at(),
+                                             cluster->witness(), disk.is_skipping(entry)}};
+           for (const auto& [name, status] : answers) {
+             const auto member = cluster->directory.find(name);
+             if (member)
+               all.push_back({name, status.member, status.applied, status.held_at, member->witness,
+                              status.skips_entry});
+           }
+           done(std::move(all));
+         });
 }
 
 void serve_skip(const ClusterContextPtr& cluster, const SkipEntry& request) {

@@ -26,5 +26,4 @@ inline void member(json::Writer& out, std::string_view key, const char* value) {
   member(out, key, std::string_view(value));
 }
 
-
 }  // namespace shoal::cluster

@@ -27,8 +27,8 @@ class Connection {
   virtual Activity activity(MonoTime now) const = 0;
   virtual MonoTime last_output() const = 0;
   virtual const std::string& user() const = 0;  // empty: anonymous
-  virtual void shut_down() = 0;  // finishes open requests first
-  virtual void close() = 0;      // at once
+  virtual void shut_down() = 0;                 // finishes open requests first
+  virtual void close() = 0;                     // at once
 };
 
 // Takes ownership of `descriptor`, a connected TCP socket. Without `tls`, the connection is not

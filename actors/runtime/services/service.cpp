@@ -40,8 +40,7 @@ void ServiceActor::check_loops() {
     *unanswered_ = loops.size();
     for (const auto& loop : loops) loop->post([unanswered = unanswered_] { --*unanswered; });
   }
-  context_.later(
-      check_every, [this] { check_loops(); }, "check_loops");
+  context_.later(check_every, [this] { check_loops(); }, "check_loops");
 }
 
 class LoopService final : public Service {

@@ -25,16 +25,10 @@ TEST(Deployments, settle) {
 TEST(Deployments, that_have_not_settled_are_reported) {
   const std::pair<const char*, void (*)(WorkloadFacts&)> faults[] = {
       {"missing", [](auto& facts) { facts = {}; }},
-      {"should have been deleted",
-       [](auto& facts) {
-         facts.deployments.push_back({"old", "d2"});
-       }},
+      {"should have been deleted", [](auto& facts) { facts.deployments.push_back({"old", "d2"}); }},
       {"generation 2 of 3", [](auto& facts) { facts.deployments[0].observed_generation = 2; }},
       {"1 available", [](auto& facts) { facts.deployments[0].available = 1; }},
-      {"a replica set remains",
-       [](auto& facts) {
-         facts.replica_sets.push_back({"r3", "d2"});
-       }},
+      {"a replica set remains", [](auto& facts) { facts.replica_sets.push_back({"r3", "d2"}); }},
       {"without an owner", [](auto& facts) { facts.pods[0].owner = "r3"; }},
       {"there are 3", [](auto& facts) { facts.pods.push_back(facts.pods[0]); }},
       {"there are 1", [](auto& facts) { facts.pods.pop_back(); }},

@@ -45,18 +45,18 @@ NodeFacts measure_node(const std::string& disk_path) {
   NodeFacts facts;
   facts.user = geteuid();
   facts.cpu = api::Quantity::of(std::max<long>(sysconf(_SC_NPROCESSORS_ONLN), 1));
-  struct sysinfo memory {};
+  struct sysinfo memory{};
   if (sysinfo(&memory) == 0)
     facts.memory = api::Quantity::bytes(static_cast<int64_t>(memory.totalram) * memory.mem_unit);
   // The folder may not exist yet, so this uses the closest existing parent.
   std::filesystem::path place(disk_path);
   while (!place.empty() && place != place.root_path() && !std::filesystem::exists(place))
     place = place.parent_path();
-  struct statvfs disk {};
+  struct statvfs disk{};
   if (statvfs(place.empty() ? "/" : place.c_str(), &disk) == 0)
     facts.ephemeral_storage =
         api::Quantity::bytes(static_cast<int64_t>(disk.f_blocks * disk.f_frsize));
-  struct utsname names {};
+  struct utsname names{};
   if (uname(&names) == 0) {
     facts.kernel_version = names.release;
     facts.architecture = architecture(names.machine);

@@ -137,8 +137,7 @@ Result<Terminal> terminal_with(std::string password) {
     return Status(Code::invalid, "the password of the registry is longer than 4,000 bytes");
   // A line break would end the password. Some registries take a JSON document as the password, and
   // JSON treats line breaks like spaces.
-  std::ranges::replace_if(
-      password, [](char c) { return c == '\n' || c == '\r'; }, ' ');
+  std::ranges::replace_if(password, [](char c) { return c == '\n' || c == '\r'; }, ' ');
   password += '\n';
   Terminal terminal;
   terminal.keyboard.reset(posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC));

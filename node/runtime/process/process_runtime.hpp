@@ -19,8 +19,8 @@ namespace shoal::runtime {
 
 struct ProcessOptions {
   BlockingPool* pool = nullptr;  // for files and for starting shims; must outlive the driver
-  std::string shim_path;  // empty: "shoal-shim" beside this process's executable
-  std::string pods_dir;   // absolute; created with mode 0700 if it is missing
+  std::string shim_path;         // empty: "shoal-shim" beside this process's executable
+  std::string pods_dir;          // absolute; created with mode 0700 if it is missing
   // Folders that are hidden from containers, in addition to pods_dir.
   std::vector<std::string> hidden_paths;
   Duration request_timeout = 30s;  // for answers of a shim; exec adds the timeout of the command

@@ -209,10 +209,10 @@ struct Number {
                                : std::is_signed_v<N>         ? Form::signed_number
                                                              : Form::unsigned_number;
   template <class T>
-  static constexpr bool takes = sizeof(T) == sizeof(N) && std::is_trivially_copyable_v<T> &&
-                                !std::is_pointer_v<T> && !detail::Nullable<T>::value
-                                && std::is_same_v<T, bool> == boolean
-                                && std::is_floating_point_v<T> == std::is_floating_point_v<N>;
+  static constexpr bool takes =
+      sizeof(T) == sizeof(N) && std::is_trivially_copyable_v<T> && !std::is_pointer_v<T> &&
+      !detail::Nullable<T>::value && std::is_same_v<T, bool> == boolean &&
+      std::is_floating_point_v<T> == std::is_floating_point_v<N>;
   template <class T>
   static constexpr Type type{.form = form, .size = sizeof(T), .bits = boolean ? 1 : sizeof(N) * 8};
 };
@@ -236,9 +236,7 @@ struct Blob {  // Data
 template <class As>
 struct List {
   template <class T>
-  static constexpr bool takes = requires(T all) {
-    all.clear();
-  };
+  static constexpr bool takes = requires(T all) { all.clear(); };
   template <class T, class Access = detail::Container<T>>
   static constexpr Type type{.form = Form::list,
                              .size = sizeof(T),
@@ -276,9 +274,7 @@ struct Empty {
 template <class AsKey, class AsValue>
 struct Entry {
   template <class T>
-  static constexpr bool takes = requires(T pair) {
-    pair.second;
-  };
+  static constexpr bool takes = requires(T pair) { pair.second; };
   template <class T>
   static constexpr Field fields[] = {
       {"key", type_of<AsKey, typename T::first_type>(), offsetof(T, first), 0},

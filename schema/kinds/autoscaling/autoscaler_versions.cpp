@@ -25,12 +25,10 @@ const int32_t* cpu_usage(const Metric& metric, Usage usage) {
   return value ? &*value : nullptr;
 }
 const int32_t* cpu_target(const v2::MetricSpec& metric) {
-  return cpu_usage(
-      metric, [](const auto& resource) -> auto& { return resource.target; });
+  return cpu_usage(metric, [](const auto& resource) -> auto& { return resource.target; });
 }
 const int32_t* cpu_current(const v2::MetricStatus& metric) {
-  return cpu_usage(
-      metric, [](const auto& resource) -> auto& { return resource.current; });
+  return cpu_usage(metric, [](const auto& resource) -> auto& { return resource.current; });
 }
 
 template <class T>

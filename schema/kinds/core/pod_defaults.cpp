@@ -91,7 +91,7 @@ bool all_containers_limit(const core::PodSpec& spec, const std::string& name) {
 
 // Normal containers run at the same time, so their amounts are added. Each init container runs
 // before them, at the same time as the sidecars that have already started.
-Amounts container_total(const core::PodSpec& spec, Amounts core::ResourceRequirements::*which) {
+Amounts container_total(const core::PodSpec& spec, Amounts core::ResourceRequirements::* which) {
   Amounts running, sidecars, peak;
   for (const core::Container& container : spec.containers)
     for (const auto& [name, amount] : container.resources.*which) running[name] += amount;

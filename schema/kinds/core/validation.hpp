@@ -21,7 +21,7 @@ void default_pod_status(core::PodStatus& status);
 // containers, so this runs after admission and separately from the other defaults.
 void default_pod_resources(core::PodSpec& spec);
 // Returns the requests or the limits that the containers have together.
-Amounts container_total(const core::PodSpec& spec, Amounts core::ResourceRequirements::*which);
+Amounts container_total(const core::PodSpec& spec, Amounts core::ResourceRequirements::* which);
 inline Amounts container_requests(const core::PodSpec& spec) {
   return container_total(spec, &core::ResourceRequirements::requests);
 }

@@ -53,8 +53,7 @@ void refuse_repeated(const std::vector<Item>& items, Key key, Show show, const s
 template <class Item, class Key>
 void refuse_repeated(const std::vector<Item>& items, Key key, const std::string& path,
                      FieldErrors& errors) {
-  refuse_repeated(
-      items, key, [](const Item& item) { return as_json(item); }, path, errors);
+  refuse_repeated(items, key, [](const Item& item) { return as_json(item); }, path, errors);
 }
 
 inline void refuse_repeated(const std::vector<std::string>& texts, const std::string& path,

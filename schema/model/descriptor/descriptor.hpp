@@ -93,8 +93,8 @@ struct Field {
   bool required = false;  // an empty value is refused: Required value
   bool immutable = false;
   ListType list_type = ListType::atomic;
-  bool atomic = false;       // apply replaces the whole map or struct
-  bool patch_merge = false;  // strategic merge patch merges the list instead of replacing it
+  bool atomic = false;         // apply replaces the whole map or struct
+  bool patch_merge = false;    // strategic merge patch merges the list instead of replacing it
   bool patch_replace = false;  // strategic merge patch replaces the struct instead of merging it
   bool patch_retain_keys = false;
   std::string_view merge_key;                   // for strategic merge patch

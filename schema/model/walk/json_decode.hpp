@@ -80,5 +80,4 @@ Status decode_json_tree(const json::Value& tree, const Struct& type, void* value
 // Decodes one element of a field, for example a default value.
 Status decode_json_element(const json::Value& tree, const Field& field, void* element);
 
-
 }  // namespace shoal::schema

@@ -50,7 +50,7 @@ std::string path_of(int descriptor) {
 // Returns no descriptor if the folder is missing, or belongs to another user.
 Fd open_own_folder(const std::string& path) {
   Fd folder(open(path.c_str(), O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-  struct stat status {};
+  struct stat status{};
   if (fstat(folder.get(), &status) != 0 || status.st_uid != geteuid()) return {};
   return folder;
 }

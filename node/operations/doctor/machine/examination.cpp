@@ -111,7 +111,7 @@ Findings examine_containerd(const options::ContainerOptions& options, bool has_n
 
 Finding check_memory(const options::Options& options) {
   constexpr int64_t mib = 1 << 20, enough_mib = 900;
-  struct sysinfo machine {};
+  struct sysinfo machine{};
   sysinfo(&machine);
   const int64_t total_mib = int64_t(machine.totalram) * machine.mem_unit / mib;
   const std::string amounts =

@@ -89,8 +89,7 @@ bool provides(const Setting& present, const Setting& wanted) {
   if (present.name != wanted.name) return false;
   if (present.name != "names") return trim(present.value) == trim(wanted.value);
   std::string names = to_lower(present.value);
-  std::ranges::replace_if(
-      names, [](char c) { return c == ',' || c < ' '; }, ' ');
+  std::ranges::replace_if(names, [](char c) { return c == ',' || c < ' '; }, ' ');
   return (" " + names + " ").find(" " + wanted.value + " ") != names.npos;
 }
 
