@@ -5,6 +5,7 @@
 
 It may also define before_kill(cluster), which runs between the first check and the death of the leader's node.
 """
+
 import json
 import os
 import subprocess
@@ -30,8 +31,19 @@ def conda_program(package, name):
     """Returns the path of a program from conda-forge. `package` is NAME=VERSION; it is fetched once."""
     prefix = ROOT / ".cache" / package.replace("=", "-")
     if not (prefix / "bin" / name).exists():
-        images.output("micromamba", "create", "--quiet", "--yes", "--no-deps", "--always-copy", "--prefix", prefix,
-                      "--channel", "conda-forge", package)
+        images.output(
+            "micromamba",
+            "create",
+            "--quiet",
+            "--yes",
+            "--no-deps",
+            "--always-copy",
+            "--prefix",
+            prefix,
+            "--channel",
+            "conda-forge",
+            package,
+        )
     return prefix / "bin" / name
 
 
@@ -66,30 +78,55 @@ class AddonCluster(ContainerCluster):
         others = [each for each in self.live if each != node]
         self.kubectl("cordon", *others)
         self.kubectl("apply", "--server-side", "-f", "-", input=manifests)
-        until(f"a pod with {selector} on {node}", lambda: self.pods(namespace, selector),
-              lambda pods: pods[0]["spec"]["nodeName"] == node, SLOW_S)
+        until(
+            f"a pod with {selector} on {node}",
+            lambda: self.pods(namespace, selector),
+            lambda pods: pods[0]["spec"]["nodeName"] == node,
+            SLOW_S,
+        )
         self.kubectl("uncordon", *others)
 
     def kustomize(self, *folders, **fields):
         """Returns the manifests of these kustomizations. `fields` are those of a kustomization that includes them."""
         with tempfile.TemporaryDirectory() as top:
-            Path(top, "kustomization.yaml").write_text(json.dumps({"resources": [os.path.relpath(each, top) for each in folders], **fields}))
+            Path(top, "kustomization.yaml").write_text(
+                json.dumps(
+                    {"resources": [os.path.relpath(each, top) for each in folders], **fields}
+                )
+            )
             return self.kubectl("kustomize", top)
 
     def pods(self, namespace, selector):
-        return self.api.get(f"/api/v1/namespaces/{namespace}/pods?{urlencode({'labelSelector': selector})}")["items"]
+        return self.api.get(
+            f"/api/v1/namespaces/{namespace}/pods?{urlencode({'labelSelector': selector})}"
+        )["items"]
 
     def running_pods(self, namespace, selector):
         """Returns the pods that run on live nodes."""
-        return [pod for pod in self.pods(namespace, selector) if pod["status"]["phase"] == "Running" and pod["spec"]["nodeName"] in self.live]
+        return [
+            pod
+            for pod in self.pods(namespace, selector)
+            if pod["status"]["phase"] == "Running" and pod["spec"]["nodeName"] in self.live
+        ]
 
     def ready_pod(self, namespace, selector):
         """Waits for a ready pod on a live node, and returns it."""
-        return until(f"a ready pod with {selector}", lambda: list(filter(is_ready, self.running_pods(namespace, selector))), timeout_s=SLOW_S)[0]
+        return until(
+            f"a ready pod with {selector}",
+            lambda: list(filter(is_ready, self.running_pods(namespace, selector))),
+            timeout_s=SLOW_S,
+        )[0]
 
     def cut(self, node, seconds):
         """Takes the port of a node off the switch for some time."""
-        port = ["ip", "-n", f"shoal-{self.name}-switch", "link", "set", "p" + node.removeprefix("n")]
+        port = [
+            "ip",
+            "-n",
+            f"shoal-{self.name}-switch",
+            "link",
+            "set",
+            "p" + node.removeprefix("n"),
+        ]
         self.run(*port, "nomaster")
         time.sleep(seconds)
         self.run(*port, "master", "br0")
@@ -103,7 +140,9 @@ class AddonCluster(ContainerCluster):
     def describe(self):
         """Returns the pods, the warnings and the end of each log, to explain a failure."""
         try:
-            text = self.kubectl("get", "pods", "-A", "-o", "wide") + self.kubectl("get", "events", "-A", "--field-selector=type=Warning")
+            text = self.kubectl("get", "pods", "-A", "-o", "wide") + self.kubectl(
+                "get", "events", "-A", "--field-selector=type=Warning"
+            )
         except (AssertionError, subprocess.TimeoutExpired) as error:
             text = f"the API does not answer: {error}\n"
         for log in sorted(self.folder.glob("nodes/*/log/pods/*/*/*.log")):

@@ -1,4 +1,5 @@
 """Programs and manifests of add-ons that are published as Go modules. go.mod has their versions."""
+
 import json
 import sys
 from pathlib import Path
@@ -23,7 +24,18 @@ class Module:
         folder = suite.cache_folder(HERE)
         with suite.locked(folder):
             if not (folder / name).exists():
-                print(f"building {name} {self.version} into {folder}; this takes several minutes, once", file=sys.stderr)
-                suite.go("build", suite.UNOPTIMIZED, "-ldflags=-s -w", "-o", folder / f"{name}.part", self.path + package, module=HERE)
+                print(
+                    f"building {name} {self.version} into {folder}; this takes several minutes, once",
+                    file=sys.stderr,
+                )
+                suite.go(
+                    "build",
+                    suite.UNOPTIMIZED,
+                    "-ldflags=-s -w",
+                    "-o",
+                    folder / f"{name}.part",
+                    self.path + package,
+                    module=HERE,
+                )
                 (folder / f"{name}.part").rename(folder / name)
         return folder / name

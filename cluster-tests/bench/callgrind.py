@@ -1,4 +1,5 @@
 """Runs a node under valgrind's callgrind, and reads its counts for each function."""
+
 import collections
 import functools
 import pathlib
@@ -9,7 +10,9 @@ from harness.shoald_node import Node
 from harness.waiting import PATIENCE_S
 
 METRICS = ("instructions", "allocations")
-ALLOCATOR = re.compile(r"(operator new|(malloc|calloc|realloc|aligned_alloc|posix_memalign|memalign)\b)")
+ALLOCATOR = re.compile(
+    r"(operator new|(malloc|calloc|realloc|aligned_alloc|posix_memalign|memalign)\b)"
+)
 # These parts of a name differ between two builds of the same function.
 ACCIDENTAL = re.compile(r"'\d+$| \[clone [^]]*\]|\[abi:\w+\]|\(anonymous namespace\)::")
 
@@ -49,7 +52,11 @@ def read_profile(lines):
             callee = expand("fn", value)
         elif key == "calls":
             after_call = True
-            if ALLOCATOR.match(callee) and not ALLOCATOR.match(symbol) and "jemalloc" not in library:
+            if (
+                ALLOCATOR.match(callee)
+                and not ALLOCATOR.match(symbol)
+                and "jemalloc" not in library
+            ):
                 counts["allocations"][function] += int(value.split()[0])
         elif line[0] in "0123456789+-*":
             if not after_call:  # the line after a call has the cost of the callee
@@ -66,13 +73,23 @@ class CountedNode(Node):
         self.folder, self.profiles = pathlib.Path(folder), 0
 
     def command(self, *more):
-        return ["valgrind", "--tool=callgrind", "--instr-atstart=no", "--fair-sched=yes",
-                f"--vgdb-prefix={self.folder}/vgdb", f"--callgrind-out-file={self.folder}/profile",
-                *super().command(*more)]
+        return [
+            "valgrind",
+            "--tool=callgrind",
+            "--instr-atstart=no",
+            "--fair-sched=yes",
+            f"--vgdb-prefix={self.folder}/vgdb",
+            f"--callgrind-out-file={self.folder}/profile",
+            *super().command(*more),
+        ]
 
     def _control(self, *words):
-        subprocess.run(["vgdb", f"--vgdb-prefix={self.folder}/vgdb", f"--pid={self.process.pid}", *words],
-                       check=True, capture_output=True, timeout=PATIENCE_S)
+        subprocess.run(
+            ["vgdb", f"--vgdb-prefix={self.folder}/vgdb", f"--pid={self.process.pid}", *words],
+            check=True,
+            capture_output=True,
+            timeout=PATIENCE_S,
+        )
 
     def instrument(self, on):
         self._control("instrumentation", "on" if on else "off")

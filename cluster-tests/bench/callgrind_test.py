@@ -1,4 +1,5 @@
 """bench/compare reads the profiles of callgrind correctly."""
+
 import unittest
 
 from callgrind import function_name, read_profile
@@ -40,14 +41,21 @@ fn=(5) 0x0000000000012340
 
 class Callgrind(unittest.TestCase):
     def test_instructions_count_once_for_the_function_that_runs_them(self):
-        self.assertEqual(read_profile(PROFILE.splitlines(keepends=True))["instructions"],
-                         {"shoal::plan": 35, "operator new": 100, "(libjemalloc.so.2)": 30})
+        self.assertEqual(
+            read_profile(PROFILE.splitlines(keepends=True))["instructions"],
+            {"shoal::plan": 35, "operator new": 100, "(libjemalloc.so.2)": 30},
+        )
 
     def test_allocations_count_once_for_the_caller_of_the_allocator(self):
-        self.assertEqual(read_profile(PROFILE.splitlines(keepends=True))["allocations"], {"shoal::plan": 4})
+        self.assertEqual(
+            read_profile(PROFILE.splitlines(keepends=True))["allocations"], {"shoal::plan": 4}
+        )
 
     def test_names_lose_their_parameters(self):
-        self.assertEqual(function_name("a::B<c<d>, e (f)>::g[abi:cxx11](h<i>) const [clone .isra.0]", ""), "a::B::g")
+        self.assertEqual(
+            function_name("a::B<c<d>, e (f)>::g[abi:cxx11](h<i>) const [clone .isra.0]", ""),
+            "a::B::g",
+        )
 
 
 if __name__ == "__main__":

@@ -1,7 +1,16 @@
 """Draws pairs of bars as SVG. Each pair has its own linear scale, which starts at zero."""
+
 import html
 
-WIDTH, MARGIN, BARS_LEFT, BAR_WIDTH_MAX, BAR_HEIGHT, ROW_HEIGHT, LINE_HEIGHT = 760, 20, 290, 310, 18, 56, 18
+WIDTH, MARGIN, BARS_LEFT, BAR_WIDTH_MAX, BAR_HEIGHT, ROW_HEIGHT, LINE_HEIGHT = (
+    760,
+    20,
+    290,
+    310,
+    18,
+    56,
+    18,
+)
 COLORS, TEXT, MUTED = ("#0b7285", "#adb5bd"), "#212529", "#5c636a"
 
 
@@ -19,14 +28,31 @@ def draw(title, rows, notes):
     """Each row has a `title`, a `detail`, a `unit`, and two `values` by the name of their system."""
     parts, top = [text(MARGIN, 32, title, 17, weight="bold")], 54
     for row in rows:
-        parts += [text(MARGIN, top + 14, row["title"], 14, weight="bold"), text(MARGIN, top + 33, row["detail"], 12, MUTED)]
+        parts += [
+            text(MARGIN, top + 14, row["title"], 14, weight="bold"),
+            text(MARGIN, top + 33, row["detail"], 12, MUTED),
+        ]
         for place, (system, value) in enumerate(row["values"].items()):
-            y, width = top + place * (BAR_HEIGHT + 2), max(1, round(BAR_WIDTH_MAX * value / max(row["values"].values())))
-            parts += [f'<rect x="{BARS_LEFT}" y="{y}" width="{width}" height="{BAR_HEIGHT}" fill="{COLORS[place]}"/>',
-                      text(BARS_LEFT + width + 6, y + 14, f"{system}: {quantity(value, row['unit'])}")]
+            y, width = (
+                top + place * (BAR_HEIGHT + 2),
+                max(1, round(BAR_WIDTH_MAX * value / max(row["values"].values()))),
+            )
+            parts += [
+                f'<rect x="{BARS_LEFT}" y="{y}" width="{width}" height="{BAR_HEIGHT}" fill="{COLORS[place]}"/>',
+                text(BARS_LEFT + width + 6, y + 14, f"{system}: {quantity(value, row['unit'])}"),
+            ]
         top += ROW_HEIGHT
-    parts += [text(MARGIN, top + 8 + LINE_HEIGHT * line, note, 12, MUTED) for line, note in enumerate(notes)]
+    parts += [
+        text(MARGIN, top + 8 + LINE_HEIGHT * line, note, 12, MUTED)
+        for line, note in enumerate(notes)
+    ]
     height = top + 8 + LINE_HEIGHT * len(notes)
-    return "\n".join([
-        f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}" '
-        'font-family="Helvetica, Arial, sans-serif">', '<rect width="100%" height="100%" fill="white"/>', *parts, "</svg>\n"])
+    return "\n".join(
+        [
+            f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}" '
+            'font-family="Helvetica, Arial, sans-serif">',
+            '<rect width="100%" height="100%" fill="white"/>',
+            *parts,
+            "</svg>\n",
+        ]
+    )

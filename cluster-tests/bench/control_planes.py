@@ -1,6 +1,7 @@
 """shoal and the control plane of Kubernetes behind one interface, on loopback addresses.
 
 A *member* is what one machine would run. Both systems sync their writes, and authorize with RBAC."""
+
 import contextlib
 import json
 import pathlib
@@ -28,7 +29,9 @@ CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
 
 
 def version_of(program):
-    return re.search(r"\d+\.\d+\.\d+", subprocess.check_output([program, "--version"], text=True))[0]
+    return re.search(r"\d+\.\d+\.\d+", subprocess.check_output([program, "--version"], text=True))[
+        0
+    ]
 
 
 def listens(url):
@@ -42,7 +45,9 @@ class ControlPlane(contextlib.ExitStack):
     def __init__(self, programs, size):
         super().__init__()
         self.programs, self.members = pathlib.Path(programs), range(size)
-        self.folder = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory(prefix="shoal-comparison-")))
+        self.folder = pathlib.Path(
+            self.enter_context(tempfile.TemporaryDirectory(prefix="shoal-comparison-"))
+        )
         self.tokens, self.key = write_credentials(self.folder)
         self.processes = {member: [] for member in self.members}
         self.tls = ssl._create_unverified_context()
@@ -52,7 +57,9 @@ class ControlPlane(contextlib.ExitStack):
         self.processes[member].append(reference.spawn(command, log, self, fast=False))
 
     def client(self, member=0, timeout_s=AUTOMATIC):
-        return self.enter_context(contextlib.closing(Api(self.url(member), self.tls, timeout_s, TOKENS["admin"])))
+        return self.enter_context(
+            contextlib.closing(Api(self.url(member), self.tls, timeout_s, TOKENS["admin"]))
+        )
 
     def start(self):
         """Starts all members, and waits until each serves the API."""
@@ -67,7 +74,9 @@ class ControlPlane(contextlib.ExitStack):
     def start_controllers(self):
         """Returns when the controllers work."""
         api = self.client()
-        until("the default service account", lambda: api.get(NAMESPACE + "/serviceaccounts/default"))
+        until(
+            "the default service account", lambda: api.get(NAMESPACE + "/serviceaccounts/default")
+        )
 
     def restart(self, member):
         for process in self.processes[member]:
@@ -78,11 +87,21 @@ class ControlPlane(contextlib.ExitStack):
         self.wait_until_ready()
 
     def leader(self):
-        return until("a member leads", lambda: [
-            member for member in self.members if "\netcd_server_is_leader 1" in self.store_metrics(member)])[0]
+        return until(
+            "a member leads",
+            lambda: [
+                member
+                for member in self.members
+                if "\netcd_server_is_leader 1" in self.store_metrics(member)
+            ],
+        )[0]
 
     def resident_mb(self):
-        return sum(Process(self.name, each.pid).resident_mb() for member in self.processes.values() for each in member)
+        return sum(
+            Process(self.name, each.pid).resident_mb()
+            for member in self.processes.values()
+            for each in member
+        )
 
 
 class Shoal(ControlPlane):
@@ -90,7 +109,10 @@ class Shoal(ControlPlane):
 
     def __init__(self, programs, size):
         super().__init__(programs, size)
-        self.nodes = [Node(self.folder, f"n{member}", program=self.programs / "shoald") for member in self.members]
+        self.nodes = [
+            Node(self.folder, f"n{member}", program=self.programs / "shoald")
+            for member in self.members
+        ]
 
     def version(self):
         return f"shoal {version_of(self.programs / 'shoald')}"
@@ -105,8 +127,11 @@ class Shoal(ControlPlane):
     def wait_until_ready(self):
         super().wait_until_ready()
         api = self.client()
-        until("all nodes vote", lambda: [peer["status"]["role"] for peer in api.get(PEERS)["items"]],
-              lambda roles: roles.count("Voter") == len(self.members) - 1 and "Leader" in roles)
+        until(
+            "all nodes vote",
+            lambda: [peer["status"]["role"] for peer in api.get(PEERS)["items"]],
+            lambda roles: roles.count("Voter") == len(self.members) - 1 and "Leader" in roles,
+        )
 
     def store_metrics(self, member):
         return self.client(member).get("/metrics")
@@ -114,12 +139,15 @@ class Shoal(ControlPlane):
 
 class Kubernetes(ControlPlane):
     """Each kube-apiserver uses the etcd of its member, as with kubeadm."""
+
     name = "Kubernetes"
 
     def __init__(self, programs, size):
         super().__init__(programs, size)
         self.ports = [free_port() for _ in self.members]
-        self.stores, self.peers = ([f"http://127.0.0.1:{free_port()}" for _ in self.members] for _ in range(2))
+        self.stores, self.peers = (
+            [f"http://127.0.0.1:{free_port()}" for _ in self.members] for _ in range(2)
+        )
 
     @staticmethod
     def build():
@@ -133,28 +161,68 @@ class Kubernetes(ControlPlane):
 
     def start_member(self, member):
         store, peer = self.stores[member], self.peers[member]
-        self.spawn(member, [
-            self.programs / "etcd", f"--name=m{member}", f"--data-dir={self.folder}/etcd-{member}",
-            f"--listen-client-urls={store}", f"--advertise-client-urls={store}",
-            f"--listen-peer-urls={peer}", f"--initial-advertise-peer-urls={peer}",
-            "--initial-cluster=" + ",".join(f"m{each}={url}" for each, url in enumerate(self.peers))])
+        self.spawn(
+            member,
+            [
+                self.programs / "etcd",
+                f"--name=m{member}",
+                f"--data-dir={self.folder}/etcd-{member}",
+                f"--listen-client-urls={store}",
+                f"--advertise-client-urls={store}",
+                f"--listen-peer-urls={peer}",
+                f"--initial-advertise-peer-urls={peer}",
+                "--initial-cluster="
+                + ",".join(f"m{each}={url}" for each, url in enumerate(self.peers)),
+            ],
+        )
         until("etcd listens", lambda: listens(store))  # otherwise kube-apiserver would back off
-        self.spawn(member, [self.programs / "kube-apiserver", *reference.server_flags(
-            store, self.ports[member], self.folder / f"certificates-{member}", self.tokens, self.key)])
+        self.spawn(
+            member,
+            [
+                self.programs / "kube-apiserver",
+                *reference.server_flags(
+                    store,
+                    self.ports[member],
+                    self.folder / f"certificates-{member}",
+                    self.tokens,
+                    self.key,
+                ),
+            ],
+        )
 
     def start_controllers(self):
         kubeconfig = self.folder / "kubeconfig"
-        kubeconfig.write_text(json.dumps({
-            "apiVersion": "v1", "kind": "Config", "current-context": "bench",
-            "clusters": [{"name": "bench", "cluster": {"server": self.url(0), "insecure-skip-tls-verify": True}}],
-            "users": [{"name": "bench", "user": {"token": TOKENS["admin"]}}],
-            "contexts": [{"name": "bench", "context": {"cluster": "bench", "user": "bench"}}]}))
+        kubeconfig.write_text(
+            json.dumps(
+                {
+                    "apiVersion": "v1",
+                    "kind": "Config",
+                    "current-context": "bench",
+                    "clusters": [
+                        {
+                            "name": "bench",
+                            "cluster": {"server": self.url(0), "insecure-skip-tls-verify": True},
+                        }
+                    ],
+                    "users": [{"name": "bench", "user": {"token": TOKENS["admin"]}}],
+                    "contexts": [
+                        {"name": "bench", "context": {"cluster": "bench", "user": "bench"}}
+                    ],
+                }
+            )
+        )
         # The default rate limits would allow only 20 pods a second.
-        flags = [f"--kubeconfig={kubeconfig}", "--secure-port=0", "--leader-elect=false", "--kube-api-qps=10000",
-                 "--kube-api-burst=10000"]
+        flags = [
+            f"--kubeconfig={kubeconfig}",
+            "--secure-port=0",
+            "--leader-elect=false",
+            "--kube-api-qps=10000",
+            "--kube-api-burst=10000",
+        ]
         self.spawn(0, [self.programs / "kube-scheduler", *flags])
-        self.spawn(0, [self.programs / "kube-controller-manager", *flags,
-                       "--node-monitor-grace-period=1h"])  # no kubelet sends heartbeats
+        self.spawn(
+            0, [self.programs / "kube-controller-manager", *flags, "--node-monitor-grace-period=1h"]
+        )  # no kubelet sends heartbeats
         super().start_controllers()
 
     def store_metrics(self, member):

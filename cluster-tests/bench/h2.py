@@ -1,5 +1,6 @@
 """Uses h2load (Debian: nghttp2-client) as a load generator. It needs little CPU and logs the latency of each
 request."""
+
 import os
 import re
 import subprocess
@@ -12,7 +13,9 @@ TOKEN = "bench-token"
 def token_flags(folder, group="system:masters"):
     """Writes a token file and returns the flags of shoald for it. h2load cannot present a client certificate."""
     path = os.path.join(folder, "tokens.csv")
-    with open(os.open(path, os.O_CREAT | os.O_WRONLY | os.O_TRUNC, 0o600), "w", encoding="ascii") as file:
+    with open(
+        os.open(path, os.O_CREAT | os.O_WRONLY | os.O_TRUNC, 0o600), "w", encoding="ascii"
+    ) as file:
         file.write(f'{TOKEN},bench,bench,"{group}"\n')
     return ["--token-auth-file", path]
 
@@ -31,9 +34,22 @@ class H2:
         """Sends the requests to `urls` in turn. Returns {"rate", "p50_ms", "p99_ms", "failed", "requests"}."""
         log = tempfile.NamedTemporaryFile(dir=self.folder)
         connections = max(1, clients // STREAMS)
-        command = [*prefix, "h2load", "-n", str(requests), "-c", str(connections), "-m",
-                   str(max(1, clients // connections)), "-t", "1", "--log-file", log.name,
-                   "-H", f"Authorization: Bearer {self.token}"]
+        command = [
+            *prefix,
+            "h2load",
+            "-n",
+            str(requests),
+            "-c",
+            str(connections),
+            "-m",
+            str(max(1, clients // connections)),
+            "-t",
+            "1",
+            "--log-file",
+            log.name,
+            "-H",
+            f"Authorization: Bearer {self.token}",
+        ]
         for header in headers:
             command += ["-H", header]
         if method:
@@ -61,5 +77,11 @@ class H2:
         took = float(seconds.group(1)) * {"us": 1e-6, "ms": 1e-3, "s": 1}[seconds.group(2)]
         rows = [line.split("\t") for line in open(log, encoding="ascii")]
         good = sorted(int(row[2]) for row in rows if row[1].startswith("2"))
-        return {"requests": requests, "total": len(good), "rate": round(len(good) / took), "failed": requests - len(good),
-                "p50_ms": round(percentile(good, 0.5) / 1e3, 3), "p99_ms": round(percentile(good, 0.99) / 1e3, 3)}
+        return {
+            "requests": requests,
+            "total": len(good),
+            "rate": round(len(good) / took),
+            "failed": requests - len(good),
+            "p50_ms": round(percentile(good, 0.5) / 1e3, 3),
+            "p99_ms": round(percentile(good, 0.99) / 1e3, 3),
+        }

@@ -1,4 +1,5 @@
 """Further measurements of bench/store: restart time, snapshot transfer, write amplification and memory per object."""
+
 import contextlib
 import json
 import os
@@ -20,8 +21,12 @@ REST_CORES = 0.1  # the servers are idle when they use less CPU than this in tot
 
 
 def wanted(args):
-    for flag, question in ((args.restart, restart), (args.snapshot_mb, snapshot), (args.disk, disk),
-                           (args.memory, memory)):
+    for flag, question in (
+        (args.restart, restart),
+        (args.snapshot_mb, snapshot),
+        (args.disk, disk),
+        (args.memory, memory),
+    ):
         if flag:
             return question
     return None
@@ -33,14 +38,27 @@ def table(result):
 
 def load_words(cluster, args, *words):
     leader = cluster.leader()
-    return [*cluster.command("enter"), "--", os.path.join(args.programs, "shoal-store-load"),
-            "shoal", "--address", f"{leader['address']}:{PEER_PORT}", "--node", leader["name"],
-            "--data-dir", cluster.data_dir(leader["name"]), *map(str, words)]
+    return [
+        *cluster.command("enter"),
+        "--",
+        os.path.join(args.programs, "shoal-store-load"),
+        "shoal",
+        "--address",
+        f"{leader['address']}:{PEER_PORT}",
+        "--node",
+        leader["name"],
+        "--data-dir",
+        cluster.data_dir(leader["name"]),
+        *map(str, words),
+    ]
 
 
 def load(cluster, args, *words):
-    return json.loads(subprocess.run(load_words(cluster, args, *words), check=True, stdout=subprocess.PIPE,
-                                     text=True).stdout)
+    return json.loads(
+        subprocess.run(
+            load_words(cluster, args, *words), check=True, stdout=subprocess.PIPE, text=True
+        ).stdout
+    )
 
 
 def fill(cluster, args, objects, value_bytes=256):
@@ -48,8 +66,18 @@ def fill(cluster, args, objects, value_bytes=256):
     made = 0
     while made < objects:
         seconds = 2 if objects - made < 50_000 else 5
-        found = load(cluster, args, "--clients", 256, "--seconds", seconds, "--keys", NEVER_TWICE, "--value-bytes",
-                     value_bytes)
+        found = load(
+            cluster,
+            args,
+            "--clients",
+            256,
+            "--seconds",
+            seconds,
+            "--keys",
+            NEVER_TWICE,
+            "--value-bytes",
+            value_bytes,
+        )
         if not found["total"]:
             raise SystemExit("store: no write was acknowledged")
         made += found["total"]
@@ -80,8 +108,11 @@ def restart(args):
             if found and answered is None:
                 answered = time.monotonic() - began
             if found and found["log"]["applied"] >= before:
-                return {"objects": objects, "answers_after_s": round(answered, 2),
-                        "has_applied_all_after_s": round(time.monotonic() - began, 2)}
+                return {
+                    "objects": objects,
+                    "answers_after_s": round(answered, 2),
+                    "has_applied_all_after_s": round(time.monotonic() - began, 2),
+                }
             time.sleep(0.02)
     raise SystemExit(f"store: {node} was not back within {WAIT_S} s")
 
@@ -99,11 +130,20 @@ def settle(cluster):
 def new_node(cluster, args):
     """Runs a fourth shoald in the network namespace of n3. It joins the cluster."""
     with tempfile.TemporaryDirectory(prefix="bench-store-", dir="/var/lib") as folder:
-        node = Node(folder, "n4", cluster.nodes["n3"]["address"], os.path.join(args.programs, "shoald"))
+        node = Node(
+            folder, "n4", cluster.nodes["n3"]["address"], os.path.join(args.programs, "shoald")
+        )
         with inside(cluster.network("n3")):
-            node.start("--advertise", node.host, "--pod-cidr", "10.244.250.0/24",
-                        "--join", f"{cluster.nodes['n1']['address']}:{PEER_PORT}",
-                        "--token-file", os.path.join(cluster.data_dir("n1"), "join-token"))
+            node.start(
+                "--advertise",
+                node.host,
+                "--pod-cidr",
+                "10.244.250.0/24",
+                "--join",
+                f"{cluster.nodes['n1']['address']}:{PEER_PORT}",
+                "--token-file",
+                os.path.join(cluster.data_dir("n1"), "join-token"),
+            )
         try:
             yield
         finally:
@@ -120,19 +160,32 @@ def snapshot(args):
         goal = raft_of(cluster, cluster.leader()["name"])["log"]["applied"]
         began = time.monotonic()
         with new_node(cluster, args):
-            busy = subprocess.Popen(load_words(cluster, args, "--clients", 16, "--seconds", 10),
-                                    stdout=subprocess.PIPE, text=True)
+            busy = subprocess.Popen(
+                load_words(cluster, args, "--clients", 16, "--seconds", 10),
+                stdout=subprocess.PIPE,
+                text=True,
+            )
             took = wait_for(cluster, "n4", goal, began)
             meanwhile = json.loads(busy.communicate()[0])
-    return {"state_mb": round(objects * value / 1e6), "seconds": took, "p99_ms_before": quiet["p99_ms"],
-            "p99_ms_meanwhile": meanwhile["p99_ms"]}
+    return {
+        "state_mb": round(objects * value / 1e6),
+        "seconds": took,
+        "p99_ms_before": quiet["p99_ms"],
+        "p99_ms_meanwhile": meanwhile["p99_ms"],
+    }
 
 
 def wait_for(cluster, node, goal, began):
     def statuses():
         return {item["metadata"]["name"]: item["status"] for item in cluster.api.get(RAFT)["items"]}
 
-    until(f"{node} has the state", statuses, lambda seen: seen[node]["log"]["applied"] >= goal, WAIT_S, 0.1)
+    until(
+        f"{node} has the state",
+        statuses,
+        lambda seen: seen[node]["log"]["applied"] >= goal,
+        WAIT_S,
+        0.1,
+    )
     return round(time.monotonic() - began, 2)
 
 
@@ -143,8 +196,12 @@ def disk(args):
         made = load(cluster, args, "--clients", 256, "--seconds", 20)["total"]
         time.sleep(5)
         written = sum(p.written_bytes() for p in cluster.servers()) - before
-    return {"writes": made, "payload_mb": round(made * 256 / 1e6, 1), "written_mb_all_three": round(written / 1e6, 1),
-            "bytes_per_byte_of_one_replica": round(written / 3 / (made * 256), 2)}
+    return {
+        "writes": made,
+        "payload_mb": round(made * 256 / 1e6, 1),
+        "written_mb_all_three": round(written / 1e6, 1),
+        "bytes_per_byte_of_one_replica": round(written / 3 / (made * 256), 2),
+    }
 
 
 def memory(args):
@@ -156,5 +213,8 @@ def memory(args):
         made = fill(cluster, args, 200_000)
         time.sleep(3)
         grown = [p.resident_mb() - was for p, was in zip(cluster.servers(), before)]
-    return {"objects": made, "mb_per_100000_objects": [round(each * 100_000 / made, 1) for each in grown],
-            "resident_mb_before": [round(each, 1) for each in before]}
+    return {
+        "objects": made,
+        "mb_per_100000_objects": [round(each * 100_000 / made, 1) for each in grown],
+        "resident_mb_before": [round(each, 1) for each in before],
+    }

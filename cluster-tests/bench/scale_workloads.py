@@ -1,12 +1,17 @@
 """The workloads of the benchmark `scale`."""
+
 ZONE = "topology.kubernetes.io/zone"
 WORKLOADS_PER_NAMESPACE = 12
 SAMPLED = "sampled"  # the namespace whose pods are watched
 SAMPLE_EVERY = 21  # no multiple of len(MIX), so that the sample contains each of its kinds
 MIX = ["Deployment"] * 3 + ["StatefulSet", "Job"] + ["Deployment"] * 5
 # The fields of the status that count created pods and ready pods.
-COUNTERS = {"Deployment": ("replicas", "readyReplicas"), "StatefulSet": ("replicas", "readyReplicas"),
-            "Job": ("active", "ready"), "DaemonSet": ("currentNumberScheduled", "numberReady")}
+COUNTERS = {
+    "Deployment": ("replicas", "readyReplicas"),
+    "StatefulSet": ("replicas", "readyReplicas"),
+    "Job": ("active", "ready"),
+    "DaemonSet": ("currentNumberScheduled", "numberReady"),
+}
 
 
 class Workload:
@@ -22,21 +27,41 @@ class Workload:
     def manifest(self, spread, affinity):
         labels = {"app": self.name}
         selector = {"matchLabels": labels}
-        pod = {"containers": [{"name": "main", "image": "bench:1",
-                               "resources": {"requests": {"cpu": "5m", "memory": "8Mi"}}}]}
+        pod = {
+            "containers": [
+                {
+                    "name": "main",
+                    "image": "bench:1",
+                    "resources": {"requests": {"cpu": "5m", "memory": "8Mi"}},
+                }
+            ]
+        }
         if spread and self.kind != "DaemonSet":
             pod["topologySpreadConstraints"] = [
-                {"maxSkew": 1, "topologyKey": ZONE, "whenUnsatisfiable": "DoNotSchedule", "labelSelector": selector}]
+                {
+                    "maxSkew": 1,
+                    "topologyKey": ZONE,
+                    "whenUnsatisfiable": "DoNotSchedule",
+                    "labelSelector": selector,
+                }
+            ]
         if affinity and self.kind != "DaemonSet":
-            near = {"topologyKey": ZONE, "namespaceSelector": {},
-                    "labelSelector": {"matchLabels": {"app": "daemonset-0"}}}
+            near = {
+                "topologyKey": ZONE,
+                "namespaceSelector": {},
+                "labelSelector": {"matchLabels": {"app": "daemonset-0"}},
+            }
             apart = {"topologyKey": "kubernetes.io/hostname", "labelSelector": selector}
-            pod["affinity"] = {"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [near]},
-                               "podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [apart]}}
+            pod["affinity"] = {
+                "podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [near]},
+                "podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [apart]},
+            }
         spec = {"template": {"metadata": {"labels": labels}, "spec": pod}}
         if self.kind == "Job":
             pod["restartPolicy"] = "Never"
-            spec["template"]["metadata"]["annotations"] = {"shoal.dev/simulated-exit-after-ms": "86400000"}
+            spec["template"]["metadata"]["annotations"] = {
+                "shoal.dev/simulated-exit-after-ms": "86400000"
+            }
             spec.update(parallelism=self.pods, completions=self.pods, backoffLimit=self.pods)
         else:
             spec["selector"] = selector
@@ -44,10 +69,18 @@ class Workload:
             spec["replicas"] = self.pods
         if self.kind == "StatefulSet":
             spec.update(podManagementPolicy="Parallel", serviceName=self.name)
-        return {"apiVersion": self.version, "kind": self.kind, "metadata": {"name": self.name}, "spec": spec}
+        return {
+            "apiVersion": self.version,
+            "kind": self.kind,
+            "metadata": {"name": self.name},
+            "spec": spec,
+        }
 
     def service(self):
-        return {"metadata": {"name": self.name}, "spec": {"selector": {"app": self.name}, "ports": [{"port": 80}]}}
+        return {
+            "metadata": {"name": self.name},
+            "spec": {"selector": {"app": self.name}, "ports": [{"port": 80}]},
+        }
 
     def is_created(self, api):
         return api.get(self.path)["status"].get(COUNTERS[self.kind][0], 0) >= self.pods
@@ -58,9 +91,14 @@ class Workload:
     def is_rolled_out(self, api):
         found = api.get(self.path)
         status = found["status"]
-        return (status["observedGeneration"] == found["metadata"]["generation"]
-                and not status.get("terminatingReplicas")
-                and all(status.get(field) == self.pods for field in ("replicas", "updatedReplicas", "readyReplicas")))
+        return (
+            status["observedGeneration"] == found["metadata"]["generation"]
+            and not status.get("terminatingReplicas")
+            and all(
+                status.get(field) == self.pods
+                for field in ("replicas", "updatedReplicas", "readyReplicas")
+            )
+        )
 
 
 def plan_workloads(nodes, pods, replicas):

@@ -1,4 +1,5 @@
 """Shows where a node has spent its time: in the stages of a write, and on each kind of thread."""
+
 import collections
 import glob
 import math
@@ -15,7 +16,7 @@ STAGES = {
     "wait for a thread of the disk": "shoal_executor_queue_duration_seconds",
     "job of the disk": "shoal_executor_work_duration_seconds",
 }
-SAMPLE = re.compile(r'^(\w+)_(bucket|sum)(?:\{(.*)\})? (\S+)$', re.MULTILINE)
+SAMPLE = re.compile(r"^(\w+)_(bucket|sum)(?:\{(.*)\})? (\S+)$", re.MULTILINE)
 LABEL = re.compile(r'(\w+)="([^"]*)"')
 
 
@@ -25,8 +26,11 @@ def histograms(metrics):
     for metric, part, text, value in SAMPLE.findall(metrics):
         if metric in names:
             labels = dict(LABEL.findall(text))
-            found[names[metric], labels.get("executor") or labels.get("size", ""),
-                  float(labels["le"]) if part == "bucket" else "sum"] += float(value)
+            found[
+                names[metric],
+                labels.get("executor") or labels.get("size", ""),
+                float(labels["le"]) if part == "bucket" else "sum",
+            ] += float(value)
     return found
 
 
@@ -35,7 +39,10 @@ def threads(pid):
     found = collections.Counter()
     for task in glob.glob(f"/proc/{pid}/task/*"):
         try:
-            with open(f"{task}/comm", encoding="utf-8") as name, open(f"{task}/schedstat", encoding="ascii") as times:
+            with (
+                open(f"{task}/comm", encoding="utf-8") as name,
+                open(f"{task}/schedstat", encoding="ascii") as times,
+            ):
                 kind, (ran, waited, turns) = name.read().strip(), map(int, times.read().split())
         except OSError:  # the thread has ended
             continue
@@ -56,17 +63,32 @@ class TimeSpent:
         samples = histograms(self.api.get("/metrics")) - self.histograms
         stages = {}
         for stage in STAGES:
-            for part in sorted({part for name, part, bound in samples if (name, bound) == (stage, math.inf)}):
+            for part in sorted(
+                {part for name, part, bound in samples if (name, bound) == (stage, math.inf)}
+            ):
                 count = samples[stage, part, math.inf]
-                p99 = min(bound for (*row, bound), below in samples.items()
-                          if row == [stage, part] and bound != "sum" and below >= 0.99 * count)
+                p99 = min(
+                    bound
+                    for (*row, bound), below in samples.items()
+                    if row == [stage, part] and bound != "sum" and below >= 0.99 * count
+                )
                 stages[f"{stage} ({part})" if part else stage] = {
-                    "count": int(count), "mean_ms": round(1000 * samples[stage, part, "sum"] / count, 1),
-                    "p99_below_ms": 1000 * p99 if p99 < math.inf else None}
+                    "count": int(count),
+                    "mean_ms": round(1000 * samples[stage, part, "sum"] / count, 1),
+                    "p99_below_ms": 1000 * p99 if p99 < math.inf else None,
+                }
         busy = [kind for (kind, what), ns in times.most_common() if what == "ran" and ns >= 50e6]
-        return {"stages": stages, "threads": {
-            kind: {"cpu_s": round(times[kind, "ran"] / 1e9, 2), "waited_for_core_s": round(times[kind, "waited"] / 1e9, 2),
-                   "turns": times[kind, "turns"]} for kind in busy}}
+        return {
+            "stages": stages,
+            "threads": {
+                kind: {
+                    "cpu_s": round(times[kind, "ran"] / 1e9, 2),
+                    "waited_for_core_s": round(times[kind, "waited"] / 1e9, 2),
+                    "turns": times[kind, "turns"],
+                }
+                for kind in busy
+            },
+        }
 
 
 def lines(result):

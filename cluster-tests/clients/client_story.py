@@ -12,6 +12,7 @@ prints on both streams, then an empty line. "$~ command" is asked again until it
 line "exit N" states an exit code other than 0. <AGE>, <ANY>, <UID>, <TIME>, <IP>, <HASH> stand for what
 differs from run to run. Runs of spaces count as one, as the width of a column may differ too.
 """
+
 import json
 import os
 import pathlib
@@ -34,7 +35,9 @@ SHOAL = os.environ.get("SHOAL", str(ROOT / "tools/shoal"))
 TOOLS = ("kubectl", "helm")  # scripts in tools/ that fetch the program
 # Keeps the name of this run's cluster between `up`, `run` and `down`, because other clusters may exist.
 CLUSTER_FILE = pathlib.Path(os.environ.get("CLUSTER_FILE", "/tmp/shoal-clients.name"))
-PROGRAMS = os.environ.get("PROGRAMS", "")  # a folder with clients that were built, such as client_go
+PROGRAMS = os.environ.get(
+    "PROGRAMS", ""
+)  # a folder with clients that were built, such as client_go
 AGAIN_FOR_S = 60
 AGAIN_PAUSE_S = 0.2
 COMMAND_TIMEOUT_S = 200
@@ -88,8 +91,10 @@ def fits(expected, printed):
         return False
     for want, got in zip(expected, printed):
         pieces = re.split(r"<([A-Z]+)>", plain(want))
-        pattern = "".join(MASKS.get(piece, re.escape(f"<{piece}>")) if i % 2 else re.escape(piece)
-                          for i, piece in enumerate(pieces))
+        pattern = "".join(
+            MASKS.get(piece, re.escape(f"<{piece}>")) if i % 2 else re.escape(piece)
+            for i, piece in enumerate(pieces)
+        )
         if not re.fullmatch(pattern, plain(got)):
             return False
     return True
@@ -98,15 +103,24 @@ def fits(expected, printed):
 def printed_lines(output):
     """Returns the lines to compare. An empty line would end a block, so it is replaced by a dot."""
     lines = output.rstrip("\n").splitlines()
-    if "error: timed out waiting" in output:  # kubectl may also log that its own deadline has ended the watch
+    if (
+        "error: timed out waiting" in output
+    ):  # kubectl may also log that its own deadline has ended the watch
         lines = [line for line in lines if "reflector.go" not in line]
     return [line or "." for line in lines if not CANCELLED_WATCH.match(line)]
 
 
 def run(command, environment, folder):
-    process = subprocess.Popen(["bash", "-c", command], cwd=folder, env=environment, text=True,
-                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                               start_new_session=True)
+    process = subprocess.Popen(
+        ["bash", "-c", command],
+        cwd=folder,
+        env=environment,
+        text=True,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        start_new_session=True,
+    )
     try:
         output, _ = process.communicate(timeout=COMMAND_TIMEOUT_S)
     except subprocess.TimeoutExpired:
@@ -151,10 +165,13 @@ def random_name(prefix):
 
 def node_for_clients(cluster):
     """Waits for a leader and for another node that is ready, and returns that node. It is a worker if one exists."""
+
     def find():
         nodes = list(cluster.status().values())
         workers = [node for node in nodes if node["role"] == "Worker"]
-        ready = [node for node in workers or nodes if not node["leader"] and cluster.serves(node["name"])]
+        ready = [
+            node for node in workers or nodes if not node["leader"] and cluster.serves(node["name"])
+        ]
         return any(node["leader"] for node in nodes) and ready
 
     return until(f"{cluster.name} has a leader and another ready node", find, every_s=0.1)[0]
@@ -206,14 +223,29 @@ class Session:
         (folder / "bin/shoal").chmod(0o755)
         space = f"story-{story.stem.replace('_', '-')}"
         self.environment = dict(
-            os.environ, KUBECONFIG=str(self.kubeconfig), HOME=str(folder), NAMESPACE=space,
-            PATH=f"{folder / 'bin'}:{PROGRAMS}:{HERE}:{os.environ['PATH']}", CHARTS=str(HERE / "charts"),
-            SHOAL_NO_BUILD="1", LC_ALL="C")
-        self.must_run(f"kubectl --kubeconfig {cluster.kubeconfig} config view --raw -o json > kubeconfig")
+            os.environ,
+            KUBECONFIG=str(self.kubeconfig),
+            HOME=str(folder),
+            NAMESPACE=space,
+            PATH=f"{folder / 'bin'}:{PROGRAMS}:{HERE}:{os.environ['PATH']}",
+            CHARTS=str(HERE / "charts"),
+            SHOAL_NO_BUILD="1",
+            LC_ALL="C",
+        )
+        self.must_run(
+            f"kubectl --kubeconfig {cluster.kubeconfig} config view --raw -o json > kubeconfig"
+        )
         self.talk_to(node_for_clients(cluster))
-        self.must_run(f"kubectl delete namespace {space} --ignore-not-found && kubectl create namespace {space}")
-        for path in ("serviceaccounts/default", "configmaps/kube-root-ca.crt"):  # controllers create them
-            until(f"{space} has {path}", lambda: cluster.api.get(f"/api/v1/namespaces/{space}/{path}"))
+        self.must_run(
+            f"kubectl delete namespace {space} --ignore-not-found && kubectl create namespace {space}"
+        )
+        for path in (
+            "serviceaccounts/default",
+            "configmaps/kube-root-ca.crt",
+        ):  # controllers create them
+            until(
+                f"{space} has {path}", lambda: cluster.api.get(f"/api/v1/namespaces/{space}/{path}")
+            )
 
     def talk_to(self, node):
         config = json.loads(self.kubeconfig.read_text())
@@ -242,8 +274,12 @@ def tell(story, cluster, kills=None):
             if os.environ.get("REWRITE"):
                 step.expected = [rewritten(line) for line in printed]
                 continue
-            print(f"{story.name}: $ {step.command}\n--- expected\n" + "\n".join(step.expected)
-                  + "\n--- printed\n" + "\n".join(printed))
+            print(
+                f"{story.name}: $ {step.command}\n--- expected\n"
+                + "\n".join(step.expected)
+                + "\n--- printed\n"
+                + "\n".join(printed)
+            )
             return 1
     if os.environ.get("REWRITE"):
         story.write_text(render(steps))
@@ -251,7 +287,9 @@ def tell(story, cluster, kills=None):
 
 
 def tell_in_own_cluster(runtime, stories):
-    subprocess.check_call([ROOT / "tools/kubectl", "--help"], stdout=subprocess.DEVNULL)  # fetches it
+    subprocess.check_call(
+        [ROOT / "tools/kubectl", "--help"], stdout=subprocess.DEVNULL
+    )  # fetches it
     with cluster_named(random_name("own"), runtime) as cluster:
         return max(tell(pathlib.Path(story), cluster) for story in stories)
 

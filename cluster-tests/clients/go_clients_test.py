@@ -3,6 +3,7 @@ must also pass while the leader is killed.
 
     go_clients_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]    PROGRAMS names the folder of the clients
 """
+
 import os
 import pathlib
 import signal
@@ -32,8 +33,12 @@ class GoClients(group.Group):
         config.write_text(text.replace(f":{founder.api_port}", f":{node.api_port}"))
         log = open(pathlib.Path(self.folder, "client.log"), "w+", encoding="utf-8")
         self.addCleanup(log.close)
-        client = subprocess.Popen([f"{PROGRAMS}/{name}", *flags], stdout=log, stderr=log,
-                                  env={**os.environ, "KUBECONFIG": str(config)})
+        client = subprocess.Popen(
+            [f"{PROGRAMS}/{name}", *flags],
+            stdout=log,
+            stderr=log,
+            env={**os.environ, "KUBECONFIG": str(config)},
+        )
         self.addCleanup(client.kill)
         return client, log
 
@@ -41,7 +46,9 @@ class GoClients(group.Group):
         code = client.wait(TIMEOUT_S)
         log.seek(0)
         printed = log.read()
-        nodes = "".join(f"\n{name}: {node.log.read_text()[-1500:]}" for name, node in self.nodes.items())
+        nodes = "".join(
+            f"\n{name}: {node.log.read_text()[-1500:]}" for name, node in self.nodes.items()
+        )
         self.assertEqual(code, 0, printed + nodes)
         print(printed)
 

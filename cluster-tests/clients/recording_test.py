@@ -1,4 +1,5 @@
 """Tests the parts of replay: masks, comparison modes, requests, the list of known differences."""
+
 import datetime
 import unittest
 
@@ -28,6 +29,7 @@ class Masks(unittest.TestCase):
     def test_only_a_terminating_namespace_has_finalizers_without_order(self):
         def order(path, **more):
             return Mask({}, path, NOW).value({"finalizers": ["b", "a"], **more})["finalizers"]
+
         self.assertEqual(["a", "b"], order("/api/v1/namespaces/a?dryRun=All", deletionTimestamp=""))
         self.assertEqual(["b", "a"], order("/api/v1/namespaces/a"))
         self.assertEqual(["b", "a"], order("/api/v1/namespaces/a/pods", deletionTimestamp=""))
@@ -53,30 +55,40 @@ class Masks(unittest.TestCase):
         self.assertEqual("2026-99-01T00:00:00Z", masked("2026-99-01T00:00:00Z"))
 
     def test_variables_longest_first_in_keys_and_values(self):
-        self.assertEqual({"${longer}": "in ${ns}"},
-                         masked({"cf-abcdef": "in cf-abc"}, ns="cf-abc", longer="cf-abcdef"))
+        self.assertEqual(
+            {"${longer}": "in ${ns}"},
+            masked({"cf-abcdef": "in cf-abc"}, ns="cf-abc", longer="cf-abcdef"),
+        )
         self.assertEqual("a 12345", masked("a 12345", short="a", number="12345"))
 
     def test_fields(self):
         self.assertEqual(
             {"resourceVersion": "<rv>", "continue": "<continue>", "nodePort": "<nodePort>"},
-            masked({"resourceVersion": "12", "continue": "abc", "nodePort": 31000}))
-        self.assertEqual({"resourceVersion": "0", "continue": "", "nodePort": 30010},
-                         masked({"resourceVersion": "0", "continue": "", "nodePort": 30010}))
-        self.assertEqual({"generateName": "web-", "name": "web-<suffix>"},
-                         masked({"generateName": "web-", "name": "web-x2x4z"}))
+            masked({"resourceVersion": "12", "continue": "abc", "nodePort": 31000}),
+        )
+        self.assertEqual(
+            {"resourceVersion": "0", "continue": "", "nodePort": 30010},
+            masked({"resourceVersion": "0", "continue": "", "nodePort": 30010}),
+        )
+        self.assertEqual(
+            {"generateName": "web-", "name": "web-<suffix>"},
+            masked({"generateName": "web-", "name": "web-x2x4z"}),
+        )
         hashes = {"storageVersionHash": "tuvwx="}
         self.assertEqual(hashes, masked(hashes, "/apis/apps/v1"))
         self.assertEqual({"storageVersionHash": "<hash>"}, masked(hashes, "/apis/x.example.com/v1"))
 
     def test_ages_in_tables(self):
-        self.assertEqual({"cells": ["web", "<age>", 3, "5 minutes"]},
-                         masked({"cells": ["web", "3m2s", 3, "5 minutes"]}))
+        self.assertEqual(
+            {"cells": ["web", "<age>", 3, "5 minutes"]},
+            masked({"cells": ["web", "3m2s", 3, "5 minutes"]}),
+        )
 
     def test_causes_of_conflicts_have_no_order(self):
         def conflict(*fields):
             causes = [{"field": field} for field in fields]
             return {"kind": "Status", "reason": "Conflict", "details": {"causes": causes}}
+
         self.assertEqual(conflict("a", "b"), masked(conflict("b", "a")))
 
 
@@ -88,26 +100,35 @@ class Modes(unittest.TestCase):
         self.assertEqual(["/a"], differences("exact", {"a": [1]}, {"a": [1, 2]}))
         self.assertEqual(["/a"], differences("exact", {"a": True}, {"a": 1}))
         self.assertEqual(["status"], differences("exact", {}, {}, status=201))
-        self.assertEqual(["headers/warning"],
-                         differences("exact", {}, {}, headers={"warning": ["w"]}))
+        self.assertEqual(
+            ["headers/warning"], differences("exact", {}, {}, headers={"warning": ["w"]})
+        )
 
     def test_reason_ignores_the_message_of_an_error(self):
         def error(reason, message, field):
             causes = [{"reason": "FieldValueInvalid", "field": field, "message": message}]
-            return {"kind": "Status", "status": "Failure", "reason": reason, "message": message,
-                    "details": {"causes": causes}}
+            return {
+                "kind": "Status",
+                "status": "Failure",
+                "reason": reason,
+                "message": message,
+                "details": {"causes": causes},
+            }
+
         expected = error("Invalid", "one", "spec")
         self.assertEqual([], differences("reason", expected, error("Invalid", "two", "spec")))
-        self.assertEqual(["/causes/0/1"],
-                         differences("reason", expected, error("Invalid", "one", "data")))
+        self.assertEqual(
+            ["/causes/0/1"], differences("reason", expected, error("Invalid", "one", "data"))
+        )
         self.assertEqual(["/reason"], differences("reason", expected, error("Gone", "one", "spec")))
 
     def test_subset_finds_items_by_name(self):
         expected = {"items": [{"name": "b", "x": 1}]}
         more = {"items": [{"name": "a"}, {"name": "b", "x": 1}], "y": 1}
         self.assertEqual([], differences("subset", expected, more))
-        self.assertEqual(["/items/b/x"],
-                         differences("subset", expected, {"items": [{"name": "b", "x": 2}]}))
+        self.assertEqual(
+            ["/items/b/x"], differences("subset", expected, {"items": [{"name": "b", "x": 2}]})
+        )
         self.assertEqual(["/items/b"], differences("subset", expected, {"items": []}))
 
     def test_shape_compares_types(self):
@@ -125,8 +146,12 @@ class Modes(unittest.TestCase):
 
 class Requests(unittest.TestCase):
     def test_variables_and_defaults(self):
-        step = {"method": "POST", "path": "/api/v1/namespaces/${ns}/pods",
-                "query": {"dryRun": ["All", "x y"]}, "body": {"name": "${ns}"}}
+        step = {
+            "method": "POST",
+            "path": "/api/v1/namespaces/${ns}/pods",
+            "query": {"dryRun": ["All", "x y"]},
+            "body": {"name": "${ns}"},
+        }
         made = request(step, {"ns": "one"})
         self.assertEqual("/api/v1/namespaces/one/pods?dryRun=All&dryRun=x+y", made.path)
         self.assertEqual(b'{"name":"one"}', made.body)
@@ -135,8 +160,11 @@ class Requests(unittest.TestCase):
 
     def test_an_edited_answer(self):
         captured = {"spec": {"a": 1, "b": [1, 2]}}
-        edits = {"var": "object", "remove": ["/spec/a", "/spec/b/0"],
-                 "set": {"/spec/b/-": 3, "/x~1y": "${ns}"}}
+        edits = {
+            "var": "object",
+            "remove": ["/spec/a", "/spec/b/0"],
+            "set": {"/spec/b/-": 3, "/x~1y": "${ns}"},
+        }
         step = {"method": "PUT", "path": "/", "body_from": edits}
         made = request(step, {"object": captured, "ns": "one"})
         self.assertEqual(b'{"spec":{"b":[2,3]},"x/y":"one"}', made.body)
@@ -156,50 +184,69 @@ class Requests(unittest.TestCase):
 
 
 class Protobuf(unittest.TestCase):
-    POD = (b"k8s\0\n\t\n\x02v1\x12\x03Pod\x12\x15\n\x05\n\x03web\x10\xac\x02\x10\x01"
-           b"\x1a\x02\xff\x00\x22\x03\na\n")
+    POD = (
+        b"k8s\0\n\t\n\x02v1\x12\x03Pod\x12\x15\n\x05\n\x03web\x10\xac\x02\x10\x01"
+        b"\x1a\x02\xff\x00\x22\x03\na\n"
+    )
 
     def test_bytes_survive_decoding_and_encoding(self):
         value = protobuf.decode(self.POD)
-        self.assertEqual({"1": {"1": "web"}, "2": [300, 1], "3": "\udcff\0", "4": "\na\n"},
-                         value["k8s"]["2"])
+        self.assertEqual(
+            {"1": {"1": "web"}, "2": [300, 1], "3": "\udcff\0", "4": "\na\n"}, value["k8s"]["2"]
+        )
         step = {"method": "PUT", "path": "/", "body_from": {"var": "pod"}}
         self.assertEqual(self.POD, request(step, {"pod": value}).body)
 
     def test_an_error_has_the_form_of_json(self):
         status = {"2": "Failure", "3": "", "5": {"4": {"1": "Why", "3": "spec"}}, "6": 422}
         data = protobuf.encode({"k8s": {"1": {"1": "v1", "2": "Status"}, "2": status}})
-        self.assertEqual({"kind": "Status", "metadata": {}, "status": "Failure", "code": 422,
-                          "details": {"causes": [{"reason": "Why", "field": "spec"}]}},
-                         protobuf.decode_answer(data))
+        self.assertEqual(
+            {
+                "kind": "Status",
+                "metadata": {},
+                "status": "Failure",
+                "code": 422,
+                "details": {"causes": [{"reason": "Why", "field": "spec"}]},
+            },
+            protobuf.decode_answer(data),
+        )
 
     def test_masks_find_metadata_by_its_numbers(self):
         def pod(uid, version, seconds):
             metadata = {"5": uid, "6": version, "8": {"1": seconds}}
             return {"k8s": {"1": {"2": "Pod"}, "2": {"1": metadata, "2": {"6": "12"}}}}
+
         self.assertEqual(pod("<uid>", "<rv>", "<time>"), masked(pod(UID, "12", int(NOW))))
 
 
 class KnownDifferences(unittest.TestCase):
-    LIST = ("# About this list.\n\n# Reason one.\na/b: create\na/b: create #2\n\n"
-            "# Reason two.\na/c: get\n")
+    LIST = (
+        "# About this list.\n\n# Reason one.\na/b: create\na/b: create #2\n\n"
+        "# Reason two.\na/c: get\n"
+    )
 
     def test_steps(self):
         self.assertEqual(["a/b: create", "a/b: create #2", "a/c: get"], listed_steps(self.LIST))
 
     def test_a_step_must_be_in_the_list_exactly_if_it_differs(self):
-        results = [Result("a/b: create", "", []), Result("a/b: get", "", ["difference"]),
-                   Result("a/c: get", "", ["difference"])]
+        results = [
+            Result("a/b: create", "", []),
+            Result("a/b: get", "", ["difference"]),
+            Result("a/c: get", "", ["difference"]),
+        ]
         known = {"a/b: create", "a/c: get", "a/z: renamed"}
         self.assertEqual([results[1]], unlisted(results, known))
         self.assertEqual({"a/b: create"}, removable(results, known, is_complete=False))
-        self.assertEqual({"a/b: create", "a/z: renamed"},
-                         removable(results, known, is_complete=True))
+        self.assertEqual(
+            {"a/b: create", "a/z: renamed"}, removable(results, known, is_complete=True)
+        )
 
     def test_removing_the_last_step_of_a_block_removes_its_comment(self):
         self.assertEqual(self.LIST, without_steps(self.LIST, set()))
-        self.assertEqual("# About this list.\n\n# Reason one.\na/b: create #2\n",
-                         without_steps(self.LIST, {"a/b: create", "a/c: get"}))
+        self.assertEqual(
+            "# About this list.\n\n# Reason one.\na/b: create #2\n",
+            without_steps(self.LIST, {"a/b: create", "a/c: get"}),
+        )
 
 
 if __name__ == "__main__":

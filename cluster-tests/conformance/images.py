@@ -2,6 +2,7 @@
 
 The test programs are compiled from the module of Kubernetes. Everything else comes from Debian.
 """
+
 import hashlib
 import os
 import pathlib
@@ -23,7 +24,10 @@ def compile_into(root, path, package):
 
 
 def source_folder():
-    return pathlib.Path(go("list", "-m", "-f", "{{.Dir}}", "k8s.io/kubernetes").strip()) / "test/images"
+    return (
+        pathlib.Path(go("list", "-m", "-f", "{{.Dir}}", "k8s.io/kubernetes").strip())
+        / "test/images"
+    )
 
 
 def use_bash(root):
@@ -42,12 +46,19 @@ def busybox(root):
 
 def fill_network_tools(root):
     """The tests pass options that the applets of busybox do not have."""
-    tool.fill(root, {
-        "packages": ["netcat-openbsd", "libbsd0"], "programs": {"usr/bin/nc": "**/nc.openbsd"},
-        "folders": ["usr/bin", "uploads"],
-        "files": {"etc/passwd": "root:x:0:0::/:/bin/sh\nuser-defined-in-image:x:1000:1000::/:/bin/sh\n",
-                  "etc/group": "root:x:0:\nuser-defined-in-image:x:1000:\n"
-                               "group-defined-in-image:x:50000:user-defined-in-image\n"}})
+    tool.fill(
+        root,
+        {
+            "packages": ["netcat-openbsd", "libbsd0"],
+            "programs": {"usr/bin/nc": "**/nc.openbsd"},
+            "folders": ["usr/bin", "uploads"],
+            "files": {
+                "etc/passwd": "root:x:0:0::/:/bin/sh\nuser-defined-in-image:x:1000:1000::/:/bin/sh\n",
+                "etc/group": "root:x:0:\nuser-defined-in-image:x:1000:\n"
+                "group-defined-in-image:x:50000:user-defined-in-image\n",
+            },
+        },
+    )
     for program in ("curl", "dig", "getent", "ip", "ss", "timeout", "wget"):
         if not shutil.which(program):
             raise OSError(f"{program} is not installed; run tools/setup --for long")
@@ -71,10 +82,13 @@ def agnhost(root):
 
 def web_page(name):
     def fill(root):
-        tool.fill(root, {"files": {"etc/os-release": 'NAME="Stand-in for Alpine Linux"\n'}})  # a test reads it
+        tool.fill(
+            root, {"files": {"etc/os-release": 'NAME="Stand-in for Alpine Linux"\n'}}
+        )  # a test reads it
         for file in source_folder().glob(f"{name}/html/*"):
             shutil.copy(file, root)
         return {"Cmd": ["sh", "-c", "trap exit TERM; httpd -f & wait"]}
+
     return fill
 
 
@@ -93,6 +107,7 @@ def from_recipe(recipe):
     def fill(root):
         tool.fill(root, recipe)
         return recipe["config"]
+
     return fill
 
 
@@ -100,8 +115,14 @@ def from_recipe(recipe):
 IMAGES = {
     "agnhost": agnhost,
     "busybox": busybox,
-    "etcd": from_recipe({"packages": ["etcd-server"], "folders": ["usr/local/bin"],
-                         "programs": {"usr/local/bin/etcd": "usr/bin/etcd"}, "config": {}}),
+    "etcd": from_recipe(
+        {
+            "packages": ["etcd-server"],
+            "folders": ["usr/local/bin"],
+            "programs": {"usr/local/bin/etcd": "usr/bin/etcd"},
+            "config": {},
+        }
+    ),
     "glibc-dns-testing": dns_client,
     "kitten": web_page("kitten"),
     "nautilus": web_page("nautilus"),
@@ -115,14 +136,20 @@ IMAGES = {
 
 def build_images(suite):
     """Returns an image layout with every version that the suite asks for. It is rebuilt when a recipe changes."""
-    recipes = hashlib.sha256(pathlib.Path(__file__).read_bytes() + TOOL.read_bytes()).hexdigest()[:12]
+    recipes = hashlib.sha256(pathlib.Path(__file__).read_bytes() + TOOL.read_bytes()).hexdigest()[
+        :12
+    ]
     layout = tool.Layout(suite / f"images-{recipes}")
     os.umask(0o022)
     with locked(suite):
         wanted = set(map(tool.short_name, tool.output(suite / "e2e.test", "--list-images").split()))
         missing = wanted - set(layout.images())
         for image, fill in IMAGES.items():
-            names = [name for name in missing if name.startswith((f"{image}:", f"e2e-test-images/{image}:"))]
+            names = [
+                name
+                for name in missing
+                if name.startswith((f"{image}:", f"e2e-test-images/{image}:"))
+            ]
             if not names:
                 continue
             print(f"building the image {image}", file=sys.stderr)

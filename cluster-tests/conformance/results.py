@@ -2,6 +2,7 @@
 
 ginkgo can also write a report, but only at the end, and not when one of its processes has died.
 """
+
 import re
 from dataclasses import dataclass
 
@@ -9,8 +10,10 @@ PASSED = "PASSED"
 DELIMITER = "-" * 30
 HEADER = re.compile(r"[•SP] (?:\[([A-Z ]+)\] )?(?:.* )?\[([\d.]+) seconds\]")
 # ginkgo marks the part of a name in which the test has failed: "[sig-node] Pods [It] should run".
-MARK = re.compile(r"(?:^TOP-LEVEL | |^)\[(?:It|Before\w+|After\w+|JustBefore\w+|JustAfter\w+|"
-                  r"DeferCleanup \(\w+\))\](?= |$)")
+MARK = re.compile(
+    r"(?:^TOP-LEVEL | |^)\[(?:It|Before\w+|After\w+|JustBefore\w+|JustAfter\w+|"
+    r"DeferCleanup \(\w+\))\](?= |$)"
+)
 TIMELINE_END = "<< Timeline"
 REASON = re.compile(r"^  \[[A-Z ]+\] (.*?)^  In \[", re.MULTILINE | re.DOTALL)
 
@@ -26,7 +29,9 @@ class Result:
 def named_in(line, names):
     """Returns the test name with which a line begins. ginkgo appends labels to the name."""
     text = " ".join(MARK.sub("", line).split())  # a part without a name leaves two spaces
-    return max((name for name in names if text.startswith(" ".join(name.split()))), key=len, default=None)
+    return max(
+        (name for name in names if text.startswith(" ".join(name.split()))), key=len, default=None
+    )
 
 
 def result_of(block, names):

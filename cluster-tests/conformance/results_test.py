@@ -1,4 +1,5 @@
 """Tests how results are read from the output of ginkgo."""
+
 import unittest
 
 from results import Result, read_results
@@ -41,19 +42,27 @@ def read(text, names):
 
 class Results(unittest.TestCase):
     def test_passed_and_failed(self):
-        self.assertEqual([Result(PODS, "PASSED", 0.25),
-                          Result(LONGER, "FAILED", 61, "pod has no address:\n  expected one")],
-                         read(OUTPUT, [PODS, LONGER]))
+        self.assertEqual(
+            [
+                Result(PODS, "PASSED", 0.25),
+                Result(LONGER, "FAILED", 61, "pod has no address:\n  expected one"),
+            ],
+            read(OUTPUT, [PODS, LONGER]),
+        )
 
     def test_a_part_of_a_name_may_be_empty(self):
-        self.assertEqual(read(OUTPUT, [PODS, LONGER]), read(OUTPUT.replace("Pods ", "Pods  "), [PODS, LONGER]))
+        self.assertEqual(
+            read(OUTPUT, [PODS, LONGER]), read(OUTPUT.replace("Pods ", "Pods  "), [PODS, LONGER])
+        )
 
     def test_other_tests_are_ignored(self):
         self.assertEqual([LONGER], [result.name for result in read(OUTPUT, [LONGER])])
 
     def test_failure_in_a_container(self):
-        for place in ("TOP-LEVEL [BeforeEach] [sig-node] Pods should run [Conformance]",
-                      "[sig-node] Pods [DeferCleanup (Each)] should run [Conformance]"):
+        for place in (
+            "TOP-LEVEL [BeforeEach] [sig-node] Pods should run [Conformance]",
+            "[sig-node] Pods [DeferCleanup (Each)] should run [Conformance]",
+        ):
             with self.subTest(place):
                 block = f"• [PANICKED] [1.000 seconds]\n{place}\n{'-' * 30}\n"
                 self.assertEqual([PODS], [result.name for result in read(block, [PODS])])

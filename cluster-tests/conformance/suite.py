@@ -1,4 +1,5 @@
 """Builds and runs the Kubernetes conformance suite."""
+
 import contextlib
 import fcntl
 import hashlib
@@ -10,7 +11,9 @@ import sys
 
 HERE = pathlib.Path(__file__).resolve().parent
 KUBECTL = HERE.parents[1] / "tools/kubectl"
-CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or "~/.cache").expanduser() / "shoal/conformance"
+CACHE = (
+    pathlib.Path(os.environ.get("XDG_CACHE_HOME") or "~/.cache").expanduser() / "shoal/conformance"
+)
 SUITE = "k8s.io/kubernetes/test/e2e"
 GINKGO = "github.com/onsi/ginkgo/v2/ginkgo"
 # Without optimization, a build takes about half as long.
@@ -32,15 +35,26 @@ def linker_flags(version):
     """A program of Kubernetes knows its version only if the linker sets it."""
     major, minor, _ = version[1:].split(".", 2)
     values = {"gitVersion": version, "gitMajor": major, "gitMinor": minor}
-    return "-s -w " + " ".join(f"-X {package}.{name}={value}" for package in VERSION_PACKAGES
-                               for name, value in values.items())
+    return "-s -w " + " ".join(
+        f"-X {package}.{name}={value}"
+        for package in VERSION_PACKAGES
+        for name, value in values.items()
+    )
 
 
 def go(*arguments, module=HERE):
     """Runs the Go tool in the folder of a module, and returns its output."""
-    environment = dict(os.environ, CGO_ENABLED="0", GOFLAGS="-mod=readonly -trimpath -buildvcs=false")
-    return subprocess.run(["go", *arguments], cwd=module, env=environment, check=True, text=True,
-                          stdout=subprocess.PIPE).stdout
+    environment = dict(
+        os.environ, CGO_ENABLED="0", GOFLAGS="-mod=readonly -trimpath -buildvcs=false"
+    )
+    return subprocess.run(
+        ["go", *arguments],
+        cwd=module,
+        env=environment,
+        check=True,
+        text=True,
+        stdout=subprocess.PIPE,
+    ).stdout
 
 
 @contextlib.contextmanager
@@ -55,8 +69,17 @@ def compile_suite(folder, jobs):
     flags = ["-p", str(jobs)] if jobs else []
     for name, arguments in {
         "ginkgo": ["build", *flags, "-o", folder / "ginkgo.part", GINKGO],
-        "e2e.test": ["test", "-c", "-vet=off", *flags, "-ldflags", linker_flags(kubernetes_version()),
-                     "-o", folder / "e2e.test.part", SUITE],
+        "e2e.test": [
+            "test",
+            "-c",
+            "-vet=off",
+            *flags,
+            "-ldflags",
+            linker_flags(kubernetes_version()),
+            "-o",
+            folder / "e2e.test.part",
+            SUITE,
+        ],
     }.items():
         go(*arguments)
         (folder / f"{name}.part").rename(folder / name)
@@ -64,7 +87,10 @@ def compile_suite(folder, jobs):
 
 def cache_folder(module=HERE):
     """Returns the folder for the programs that are compiled from the current go.mod."""
-    folder = CACHE.with_name(module.name) / hashlib.sha256((module / "go.mod").read_bytes()).hexdigest()[:12]
+    folder = (
+        CACHE.with_name(module.name)
+        / hashlib.sha256((module / "go.mod").read_bytes()).hexdigest()[:12]
+    )
     folder.mkdir(parents=True, exist_ok=True)
     return folder
 
@@ -74,8 +100,11 @@ def build_suite(jobs):
     folder = cache_folder()
     with locked(folder):
         if not all((folder / name).exists() for name in ("ginkgo", "e2e.test")):
-            print(f"building the suite of Kubernetes {kubernetes_version()} into {folder}; "
-                  "this takes about 20 minutes of CPU time, once", file=sys.stderr)
+            print(
+                f"building the suite of Kubernetes {kubernetes_version()} into {folder}; "
+                "this takes about 20 minutes of CPU time, once",
+                file=sys.stderr,
+            )
             compile_suite(folder, jobs)
     return folder
 
@@ -85,8 +114,21 @@ def command_line(programs, names, kubeconfig, processes, timeout_m):
     components that a cluster of simulated nodes lacks."""
     alternatives = "|".join(map(re.escape, names))
     processes = max(processes, 2)  # with one process, the suite prints its results in another form
-    return [programs / "ginkgo", f"--procs={processes}", f"--timeout={timeout_m}m", "-v", "--no-color",
-            "--silence-skips", f"--focus=^Kubernetes e2e suite ({alternatives})$", programs / "e2e.test", "--",
-            "--provider=skeleton", f"--kubeconfig={kubeconfig}", f"--kubectl-path={KUBECTL}",
-            "--num-nodes=3", "--allowed-not-ready-nodes=-1", "--system-daemonsets-startup-timeout=0",
-            "--disable-log-dump"]
+    return [
+        programs / "ginkgo",
+        f"--procs={processes}",
+        f"--timeout={timeout_m}m",
+        "-v",
+        "--no-color",
+        "--silence-skips",
+        f"--focus=^Kubernetes e2e suite ({alternatives})$",
+        programs / "e2e.test",
+        "--",
+        "--provider=skeleton",
+        f"--kubeconfig={kubeconfig}",
+        f"--kubectl-path={KUBECTL}",
+        "--num-nodes=3",
+        "--allowed-not-ready-nodes=-1",
+        "--system-daemonsets-startup-timeout=0",
+        "--disable-log-dump",
+    ]

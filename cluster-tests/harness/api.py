@@ -1,4 +1,5 @@
 """An API client for tests. It authenticates with the certificate of a kubeconfig or a token, and keeps one connection open."""
+
 import base64
 import contextlib
 import http.client
@@ -42,8 +43,10 @@ def credentials_of(kubeconfig):
     """Returns the CA bundle, the client certificate and the key of a kubeconfig that shoal has written, as PEM."""
     with open(kubeconfig) as file:
         text = file.read()
-    return [base64.b64decode(re.search(rf"\b{name}-data: (\S+)", text).group(1))
-            for name in ("certificate-authority", "client-certificate", "client-key")]
+    return [
+        base64.b64decode(re.search(rf"\b{name}-data: (\S+)", text).group(1))
+        for name in ("certificate-authority", "client-certificate", "client-key")
+    ]
 
 
 def tls_of(kubeconfig, as_admin=True):
@@ -83,7 +86,9 @@ class Api:
                 self.link.sock.settimeout(self._timeout_s())
                 return self.link
         self.close()
-        self.link = http.client.HTTPSConnection(self.host, context=self.tls, timeout=self._timeout_s())
+        self.link = http.client.HTTPSConnection(
+            self.host, context=self.tls, timeout=self._timeout_s()
+        )
         return self.link
 
     def call(self, method, path, body=None, kind="application/json"):
@@ -91,7 +96,9 @@ class Api:
         try:
             link = self._connection()
             text = None if body is None else json.dumps(body)
-            link.request(method, path, text, {**self.headers, "Content-Type": kind} if text else self.headers)
+            link.request(
+                method, path, text, {**self.headers, "Content-Type": kind} if text else self.headers
+            )
             answer = link.getresponse()
             data = answer.read()
         except (OSError, http.client.HTTPException) as error:

@@ -1,8 +1,9 @@
 """Writes image archives in the formats of Docker and OCI.
 
-    image = Image({"bin/sh": program}, {"text": "hello"}, command=["sh", "-c", "cat /text"])
-    write_archive(path, image.docker_files("app:1"), "gz")
+image = Image({"bin/sh": program}, {"text": "hello"}, command=["sh", "-c", "cat /text"])
+write_archive(path, image.docker_files("app:1"), "gz")
 """
+
 import gzip
 import hashlib
 import io
@@ -51,8 +52,12 @@ class Image:
 
     def __init__(self, *layers, command=("cat", "/text"), architecture=ARCHITECTURE):
         self.layers = [tar_of(each) for each in layers]
-        self.config = {"architecture": architecture, "os": "linux", "config": {"Cmd": command, "Env": ["PATH=/bin"]},
-                       "rootfs": {"type": "layers", "diff_ids": [digest_of(each) for each in self.layers]}}
+        self.config = {
+            "architecture": architecture,
+            "os": "linux",
+            "config": {"Cmd": command, "Env": ["PATH=/bin"]},
+            "rootfs": {"type": "layers", "diff_ids": [digest_of(each) for each in self.layers]},
+        }
 
     def docker_files(self, *names):
         """The format of `docker save` before version 25, which links to a layer that it has written already."""
@@ -60,16 +65,32 @@ class Image:
         files = {digest_of(config)[7:] + ".json": config}
         for number, layer in enumerate(self.layers):
             first = self.layers.index(layer)
-            files[f"{number}/layer.tar"] = layer if first == number else pathlib.PurePath(f"../{first}/layer.tar")
+            files[f"{number}/layer.tar"] = (
+                layer if first == number else pathlib.PurePath(f"../{first}/layer.tar")
+            )
         config_name, *layers = files
-        return {**files, "manifest.json": json.dumps([{"Config": config_name, "RepoTags": names or None, "Layers": layers}])}
+        return {
+            **files,
+            "manifest.json": json.dumps(
+                [{"Config": config_name, "RepoTags": names or None, "Layers": layers}]
+            ),
+        }
 
     def add_blobs(self, files):
         """Returns the descriptor of the manifest."""
-        layers = [add_blob(files, "layer.v1.tar+gzip", gzip.compress(each, 1, mtime=0)) for each in self.layers]
-        manifest = {"schemaVersion": 2, "layers": layers, "config": add_blob(files, "config.v1+json", self.config)}
-        return {**add_blob(files, "manifest.v1+json", manifest),
-                "platform": {"os": "linux", "architecture": self.config["architecture"]}}
+        layers = [
+            add_blob(files, "layer.v1.tar+gzip", gzip.compress(each, 1, mtime=0))
+            for each in self.layers
+        ]
+        manifest = {
+            "schemaVersion": 2,
+            "layers": layers,
+            "config": add_blob(files, "config.v1+json", self.config),
+        }
+        return {
+            **add_blob(files, "manifest.v1+json", manifest),
+            "platform": {"os": "linux", "architecture": self.config["architecture"]},
+        }
 
     def oci_files(self, name, *other_platforms):
         files = {"oci-layout": '{"imageLayoutVersion": "1.0.0"}'}

@@ -1,4 +1,5 @@
 """Controllers that run in their own processes, against a LocalCluster."""
+
 import json
 import os
 import pathlib
@@ -12,18 +13,28 @@ from harness.waiting import PATIENCE_S, until
 CONTROLLERS = "/apis/shoal.dev/v1alpha1/controllers"
 COLLECTIONS = {
     "CustomResourceDefinition": "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
-    "Namespace": "/api/v1/namespaces", "ServiceAccount": "/api/v1/namespaces/{namespace}/serviceaccounts",
+    "Namespace": "/api/v1/namespaces",
+    "ServiceAccount": "/api/v1/namespaces/{namespace}/serviceaccounts",
     "ClusterRole": "/apis/rbac.authorization.k8s.io/v1/clusterroles",
     "ClusterRoleBinding": "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
     "Role": "/apis/rbac.authorization.k8s.io/v1/namespaces/{namespace}/roles",
     "RoleBinding": "/apis/rbac.authorization.k8s.io/v1/namespaces/{namespace}/rolebindings",
-    "Controller": CONTROLLERS}
+    "Controller": CONTROLLERS,
+}
 
 
 def run(*command, **options):
     """Runs a command that must succeed, and returns its output."""
-    return output_of(subprocess.run(list(map(str, command)), capture_output=True, text=True, check=False,
-                                    timeout=4 * PATIENCE_S, **options))
+    return output_of(
+        subprocess.run(
+            list(map(str, command)),
+            capture_output=True,
+            text=True,
+            check=False,
+            timeout=4 * PATIENCE_S,
+            **options,
+        )
+    )
 
 
 def new_website(shoal, folder, language):
@@ -34,7 +45,14 @@ def new_website(shoal, folder, language):
         return pathlib.Path(folder, "website/website.py")
     prefix = pathlib.Path(shoal).resolve().parents[1]
     sdk = prefix if prefix.name == "usr" else prefix / "sdk"
-    run("cmake", "-B", "build", "-DCMAKE_BUILD_TYPE=Release", f"-DCMAKE_PREFIX_PATH={sdk}", cwd=folder)
+    run(
+        "cmake",
+        "-B",
+        "build",
+        "-DCMAKE_BUILD_TYPE=Release",
+        f"-DCMAKE_PREFIX_PATH={sdk}",
+        cwd=folder,
+    )
     run("cmake", "--build", "build", cwd=folder)
     return pathlib.Path(folder, "build/website/website")
 
@@ -45,13 +63,19 @@ class Background:
     def __init__(self, command, log, **options):
         self.log = pathlib.Path(log)
         with self.log.open("w") as file:
-            self.process = subprocess.Popen(list(map(str, command)), stdout=file, stderr=file, **options)
+            self.process = subprocess.Popen(
+                list(map(str, command)), stdout=file, stderr=file, **options
+            )
 
     def output(self):
         return self.log.read_text(errors="replace")
 
     def wait_for(self, text, count=1):
-        until(f"{count} times '{text}' in the output", self.output, lambda output: output.count(text) >= count)
+        until(
+            f"{count} times '{text}' in the output",
+            self.output,
+            lambda output: output.count(text) >= count,
+        )
 
     def end(self, number=signal.SIGKILL):
         """Sends a signal, and returns the exit code."""
@@ -65,13 +89,25 @@ class Registered:
     def __init__(self, cluster, program, folder, *flags, environment=None):
         self.cluster, self.program, self.folder = cluster, program, pathlib.Path(folder)
         self.environment = {**os.environ, **(environment or {})}
-        listed = run(cluster.program, "controller", "manifests", program, "--image", "none", "-o", "json", *flags,
-                     env=self.environment)
+        listed = run(
+            cluster.program,
+            "controller",
+            "manifests",
+            program,
+            "--image",
+            "none",
+            "-o",
+            "json",
+            *flags,
+            env=self.environment,
+        )
         objects = [each for each in json.loads(listed)["items"] if each["kind"] != "Deployment"]
         for each in objects:
             cluster.api.call("POST", COLLECTIONS[each["kind"]].format(**each["metadata"]), each)
         self.name = objects[-1]["metadata"]["name"]
-        account = "/api/v1/namespaces/{namespace}/serviceaccounts/{name}".format(**objects[-1]["spec"]["serviceAccount"])
+        account = "/api/v1/namespaces/{namespace}/serviceaccounts/{name}".format(
+            **objects[-1]["spec"]["serviceAccount"]
+        )
         self.token = cluster.api.call("POST", account + "/token", {"spec": {}})["status"]["token"]
         (self.folder / "token").write_text(self.token)
         (self.folder / "ca.crt").write_bytes(credentials_of(cluster.kubeconfig)[0])
@@ -79,11 +115,19 @@ class Registered:
 
     def start(self, *nodes):
         """Starts a replica that connects only to these nodes."""
-        variables = {"SHOAL_SERVERS": ",".join(self.cluster.nodes[node]["api"] for node in nodes),
-                     "SHOAL_TOKEN_FILE": str(self.folder / "token"), "SHOAL_CA_FILE": str(self.folder / "ca.crt"),
-                     "SHOAL_DISCOVER_SERVERS": "false"}
-        self.replicas.append(Background([self.program], self.folder / f"replica-{len(self.replicas)}.log",
-                                        env={**self.environment, **variables}))
+        variables = {
+            "SHOAL_SERVERS": ",".join(self.cluster.nodes[node]["api"] for node in nodes),
+            "SHOAL_TOKEN_FILE": str(self.folder / "token"),
+            "SHOAL_CA_FILE": str(self.folder / "ca.crt"),
+            "SHOAL_DISCOVER_SERVERS": "false",
+        }
+        self.replicas.append(
+            Background(
+                [self.program],
+                self.folder / f"replica-{len(self.replicas)}.log",
+                env={**self.environment, **variables},
+            )
+        )
         return self.replicas[-1]
 
     def status(self):

@@ -1,4 +1,5 @@
 """A group of real shoald processes on this host, for tests that kill, stop and damage its members."""
+
 import json
 import os
 import shutil
@@ -19,7 +20,9 @@ SHOAL = ""
 
 def shoal(*words):
     """Runs the command `shoal` and returns the CompletedProcess."""
-    return subprocess.run([SHOAL, *map(str, words)], capture_output=True, text=True, timeout=COMMAND_S)
+    return subprocess.run(
+        [SHOAL, *map(str, words)], capture_output=True, text=True, timeout=COMMAND_S
+    )
 
 
 class Writer(threading.Thread):
@@ -34,7 +37,9 @@ class Writer(threading.Thread):
     def run(self):
         while not self.ending.is_set():
             try:
-                self.link.call("POST", MAPS, {"metadata": {"name": f"{self.name}-{self.acknowledged}"}})
+                self.link.call(
+                    "POST", MAPS, {"metadata": {"name": f"{self.name}-{self.acknowledged}"}}
+                )
             except (api.Unsure, api.Refused):
                 return  # the write may have taken effect, so continuing could hide a lost write
             self.acknowledged += 1
@@ -85,13 +90,24 @@ class Group(unittest.TestCase):
 
     def await_worker(self, name):
         """A worker has no kubeconfig. Its API port answers when it has registered its Node."""
-        self.until(f"{name} passes connections on", lambda: self.link(name).get(f"/api/v1/nodes/{name}"))
+        self.until(
+            f"{name} passes connections on", lambda: self.link(name).get(f"/api/v1/nodes/{name}")
+        )
 
     def await_links(self, names):
         """Waits until each of these nodes reaches the others. Followers connect to each other later than to the leader."""
         for name in names:
-            self.until(f"{name} reaches {names}", lambda: set(names) <= {
-                peer["metadata"]["name"] for peer in self.link(name).get(PEERS)["items"] if peer["status"]["connected"]})
+            self.until(
+                f"{name} reaches {names}",
+                lambda: (
+                    set(names)
+                    <= {
+                        peer["metadata"]["name"]
+                        for peer in self.link(name).get(PEERS)["items"]
+                        if peer["status"]["connected"]
+                    }
+                ),
+            )
 
     def until(self, what, condition, patience_s=PATIENCE_S):
         """Like waiting.until(), but a failure also shows the end of each node's log."""
@@ -120,8 +136,11 @@ class Group(unittest.TestCase):
 
     def leader(self, at="n1"):
         """Returns None during an election, and if the leader answers late. await_leader() waits for a name."""
-        leading = [(status["term"], name) for name, status in self.statuses(at).items()
-                   if status.get("role") == "Leader"]
+        leading = [
+            (status["term"], name)
+            for name, status in self.statuses(at).items()
+            if status.get("role") == "Leader"
+        ]
         return max(leading)[1] if leading else None
 
     def await_leader(self, at="n1"):
@@ -134,18 +153,25 @@ class Group(unittest.TestCase):
 
     def ids(self, at="n1"):
         """Returns the member IDs by node name."""
-        return {peer["metadata"]["name"]: peer["status"]["memberId"] for peer in self.link(at).get(PEERS)["items"]}
+        return {
+            peer["metadata"]["name"]: peer["status"]["memberId"]
+            for peer in self.link(at).get(PEERS)["items"]
+        }
 
     def send(self, name, number):
         """Sends a signal to a node. After SIGSTOP, waits until all threads have stopped."""
         pid = self.nodes[name].process.pid
         os.kill(pid, number)
         if number == signal.SIGSTOP:
-            until(f"{name} stands still", lambda: os.waitid(os.P_PID, pid, os.WSTOPPED | os.WNOHANG))
+            until(
+                f"{name} stands still", lambda: os.waitid(os.P_PID, pid, os.WSTOPPED | os.WNOHANG)
+            )
 
     def create_fault(self, at, name, **spec):
         """Creates a Fault through the node `at`. By default, it lasts until it is deleted."""
-        return self.link(at).call("POST", FAULTS, {"metadata": {"name": name}, "spec": {"duration": "1h", **spec}})
+        return self.link(at).call(
+            "POST", FAULTS, {"metadata": {"name": name}, "spec": {"duration": "1h", **spec}}
+        )
 
     def inject(self, name, file, text):
         """Plants a bug in a node that runs with --allow-faults. Deleting the returned file removes it."""
@@ -161,14 +187,19 @@ class Group(unittest.TestCase):
             self.unanswered.add(name)
             raise
         except api.Refused as refused:
-            if refused.status != 409 or name not in self.unanswered:  # otherwise an earlier attempt has succeeded
+            if (
+                refused.status != 409 or name not in self.unanswered
+            ):  # otherwise an earlier attempt has succeeded
                 raise
         self.unanswered.discard(name)
         return True
 
     def names(self, link, prefix=""):
-        return {item["metadata"]["name"] for item in link.get(MAPS)["items"]
-                if item["metadata"]["name"].startswith(prefix)}
+        return {
+            item["metadata"]["name"]
+            for item in link.get(MAPS)["items"]
+            if item["metadata"]["name"].startswith(prefix)
+        }
 
     def asked_at(self, name):
         """Returns the flags that make a `shoal` command connect to this node's peer port."""

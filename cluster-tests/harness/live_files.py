@@ -1,4 +1,5 @@
 """Reads folders in which a running node creates and deletes files at any time."""
+
 import contextlib
 import os
 import pathlib

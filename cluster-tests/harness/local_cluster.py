@@ -1,8 +1,9 @@
 """A cluster of `shoal up`.
 
-    with LocalCluster(path_of_shoal, "mytest", nodes=3) as cluster:
-        cluster.shoal("kill", "--node", cluster.leader()["name"])
+with LocalCluster(path_of_shoal, "mytest", nodes=3) as cluster:
+    cluster.shoal("kill", "--node", cluster.leader()["name"])
 """
+
 import contextlib
 import ctypes
 import json
@@ -20,9 +21,11 @@ from harness.waiting import PATIENCE_S, CommandFailed, until
 API_PORT, PEER_PORT = 6443, 6444  # inside the network namespace of each node
 LIBC = ctypes.CDLL(None, use_errno=True)
 # The guard and the supervisors repair these failures, so only the logs show them. No fault may cause one.
-CRASH = re.compile(r"event=check_failed|broken invariant at |signal=SIG(SEGV|ABRT|BUS|ILL|FPE)|terminate called|"
-                   r'event=child_died .*reason="signal (4|6|7|8|11)"|'
-                   r"Assertion '.*' failed|(ERROR|WARNING|FATAL): \w+Sanitizer|:\d+: runtime error: ")
+CRASH = re.compile(
+    r"event=check_failed|broken invariant at |signal=SIG(SEGV|ABRT|BUS|ILL|FPE)|terminate called|"
+    r'event=child_died .*reason="signal (4|6|7|8|11)"|'
+    r"Assertion '.*' failed|(ERROR|WARNING|FATAL): \w+Sanitizer|:\d+: runtime error: "
+)
 CRASHES_SHOWN = 20
 
 
@@ -33,6 +36,7 @@ class Crashed(Exception):
 @contextlib.contextmanager
 def inside(network):
     """Sockets and processes that this thread creates meanwhile belong to the network namespace."""
+
     def enter(file):
         if LIBC.setns(file.fileno(), 0) != 0:
             raise RuntimeError(f"cannot enter {file.name}: {os.strerror(ctypes.get_errno())}")
@@ -52,11 +56,24 @@ class LocalCluster:
     12 characters) with the ID of this process, and only commands with its `environment` find it. Other clusters keep
     their name, so that users can run `shoal` on them; up() replaces one that an earlier run has left behind."""
 
-    def __init__(self, program, name, nodes=3, runtime="simulated", flags=(), options=(), private=True):
+    def __init__(
+        self, program, name, nodes=3, runtime="simulated", flags=(), options=(), private=True
+    ):
         self.program, self.private = os.path.abspath(program), private
         self.name = f"{name}-{os.getpid()}" if private else name
         self.environment = dict(os.environ)
-        self._words = ["--nodes", nodes, "--runtime", runtime, "--timeout", PATIENCE_S, "--json", *options, "--", *flags]
+        self._words = [
+            "--nodes",
+            nodes,
+            "--runtime",
+            runtime,
+            "--timeout",
+            PATIENCE_S,
+            "--json",
+            *options,
+            "--",
+            *flags,
+        ]
 
     def __enter__(self):
         return self.up()
@@ -101,10 +118,22 @@ class LocalCluster:
         """`shoal up` waits only for the API. Pods also need their service account, and nodes that have registered."""
         if "--api-only" in self._words:
             return
-        until("the default service account", lambda: self.api.get("/api/v1/namespaces/default/serviceaccounts/default"))
+        until(
+            "the default service account",
+            lambda: self.api.get("/api/v1/namespaces/default/serviceaccounts/default"),
+        )
         for node in self.nodes:
-            until(f"{node} is ready", lambda: self.api.get(f"/api/v1/nodes/{node}"), lambda found: is_ready(found) and not any(
-                taint["key"].endswith("/not-ready") for taint in found["spec"].get("taints", [])))
+            until(
+                f"{node} is ready",
+                lambda: self.api.get(f"/api/v1/nodes/{node}"),
+                lambda found: (
+                    is_ready(found)
+                    and not any(
+                        taint["key"].endswith("/not-ready")
+                        for taint in found["spec"].get("taints", [])
+                    )
+                ),
+            )
 
     def down(self):
         """Removes the cluster. Then raises Crashed if its logs showed a crash."""
@@ -117,7 +146,11 @@ class LocalCluster:
             if self.private:
                 shutil.rmtree(self.environment["SHOAL_LOCAL_STATE"], ignore_errors=True)
         if crashes:
-            raise Crashed("\n".join([f"the logs of the cluster {self.name} show a crash:", *crashes[:CRASHES_SHOWN]]))
+            raise Crashed(
+                "\n".join(
+                    [f"the logs of the cluster {self.name} show a crash:", *crashes[:CRASHES_SHOWN]]
+                )
+            )
 
     def log_files(self):
         return sorted(self.folder.glob("nodes/*/*.log")) if hasattr(self, "folder") else []
@@ -128,8 +161,12 @@ class LocalCluster:
 
     def crashes(self):
         """Returns the lines of the logs that show a crash."""
-        return [f"{log.parent.name}/{log.name}: {line}" for log in self.log_files()
-                for line in log.read_text(errors="replace").splitlines() if CRASH.search(line)]
+        return [
+            f"{log.parent.name}/{log.name}: {line}"
+            for log in self.log_files()
+            for line in log.read_text(errors="replace").splitlines()
+            if CRASH.search(line)
+        ]
 
     def command(self, verb, *words):
         """Returns the command line of `shoal VERB` for this cluster. Tests watch the recovery from a kill themselves."""
@@ -139,8 +176,14 @@ class LocalCluster:
 
     def attempt(self, verb, *words):
         """Runs `shoal VERB`, which may fail, and returns the CompletedProcess."""
-        return subprocess.run(self.command(verb, *words), env=self.environment, capture_output=True, text=True,
-                              timeout=4 * PATIENCE_S, check=False)
+        return subprocess.run(
+            self.command(verb, *words),
+            env=self.environment,
+            capture_output=True,
+            text=True,
+            timeout=4 * PATIENCE_S,
+            check=False,
+        )
 
     def shoal(self, verb, *words):
         """Runs `shoal VERB`, which must succeed, and returns its output."""
@@ -148,11 +191,20 @@ class LocalCluster:
 
     def status(self):
         """Returns the nodes of `shoal status` by name. No node leads during an election."""
-        return {node["name"]: node for node in json.loads(self.attempt("status", "--wait", "0s", "-o", "json").stdout)["nodes"]}
+        return {
+            node["name"]: node
+            for node in json.loads(self.attempt("status", "--wait", "0s", "-o", "json").stdout)[
+                "nodes"
+            ]
+        }
 
     def leader(self):
         """Waits until a node leads, and returns its status."""
-        return until("a node leads", lambda: [node for node in self.status().values() if node["leader"]], every_s=0.2)[0]
+        return until(
+            "a node leads",
+            lambda: [node for node in self.status().values() if node["leader"]],
+            every_s=0.2,
+        )[0]
 
     def client(self, node, timeout_s=AUTOMATIC):
         return Api(self.nodes[node]["api"], self.tls, timeout_s)
@@ -164,7 +216,10 @@ class LocalCluster:
 
     def serves(self, node):
         """Returns whether a node answers that it is ready."""
-        with contextlib.suppress(Refused, Unsure), contextlib.closing(self.client(node, 5)) as client:
+        with (
+            contextlib.suppress(Refused, Unsure),
+            contextlib.closing(self.client(node, 5)) as client,
+        ):
             return bool(client.get("/readyz"))
         return False
 
@@ -181,12 +236,16 @@ class LocalCluster:
 
 
 def is_ready(pod_or_node):
-    return any(each["type"] == "Ready" and each["status"] == "True"
-               for each in pod_or_node["status"].get("conditions", []))
+    return any(
+        each["type"] == "Ready" and each["status"] == "True"
+        for each in pod_or_node["status"].get("conditions", [])
+    )
 
 
 def output_of(done):
     """Returns the output of a CompletedProcess. Raises CommandFailed if it has failed."""
     if done.returncode != 0:
-        raise CommandFailed(f"{' '.join(map(str, done.args))}: exit code {done.returncode}\n{done.stderr}")
+        raise CommandFailed(
+            f"{' '.join(map(str, done.args))}: exit code {done.returncode}\n{done.stderr}"
+        )
     return done.stdout

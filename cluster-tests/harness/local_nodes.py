@@ -1,4 +1,5 @@
 """A base class for tests with a cluster of `shoal up`: guards, network namespaces and real pods."""
+
 import os
 import sys
 import unittest
@@ -14,7 +15,9 @@ class LocalNodes(unittest.TestCase):
     runtime = "process"
 
     def up(self, nodes, flags=(), options=()):
-        self.assertEqual(os.geteuid(), 0, "this test needs root, for network namespaces and cgroups")
+        self.assertEqual(
+            os.geteuid(), 0, "this test needs root, for network namespaces and cgroups"
+        )
         self.cluster = LocalCluster(SHOAL, "test", nodes, self.runtime, flags, options).up()
         self.addCleanup(self.cluster.down)
         self.name, self.folder = self.cluster.name, self.cluster.folder / "nodes"

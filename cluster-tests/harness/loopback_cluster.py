@@ -1,4 +1,5 @@
 """Replicas and workers with the simulated runtime, each on its own loopback address. They need no namespaces and no root."""
+
 import contextlib
 import os
 import re
@@ -14,7 +15,9 @@ NODES_PER_RANGE = 512
 
 def total(metrics, series):
     """Returns the sum of the samples whose name and labels match the regular expression `series`."""
-    return sum(float(value) for value in re.findall(rf"^{series}(?:{{.*}})? (\S+)$", metrics, re.MULTILINE))
+    return sum(
+        float(value) for value in re.findall(rf"^{series}(?:{{.*}})? (\S+)$", metrics, re.MULTILINE)
+    )
 
 
 class Host(Process):
@@ -23,7 +26,9 @@ class Host(Process):
     def __init__(self, node, simulated_nodes):
         super().__init__(node.name, node.process.pid)
         self.node = node
-        self.nodes = [node.name] + [f"{node.name}-sim-{number}" for number in range(simulated_nodes)]
+        self.nodes = [node.name] + [
+            f"{node.name}-sim-{number}" for number in range(simulated_nodes)
+        ]
 
     def sent_bytes(self):
         """Returns the number of bytes that it has sent to other members. The program that saves backups is a client."""
@@ -75,10 +80,17 @@ class LoopbackCluster(contextlib.ExitStack):
         self.started += 1
         node = Node(self.folder, name, f"127.201.{os.getpid() % 256}.{self.started}", self.program)
         self.callback(node.end, signal.SIGKILL)
-        node.start("--advertise", node.host, "--simulated-nodes", str(simulated_nodes),
-                   "--pod-cidr", f"10.244.{self.ranges}.0/24", *map(str, flags),
-                   *(self.replicas[0].node.join_flags() if self.replicas else ["--init"]),
-                   start_new_session=True)  # like the nodes of `shoal up`
+        node.start(
+            "--advertise",
+            node.host,
+            "--simulated-nodes",
+            str(simulated_nodes),
+            "--pod-cidr",
+            f"10.244.{self.ranges}.0/24",
+            *map(str, flags),
+            *(self.replicas[0].node.join_flags() if self.replicas else ["--init"]),
+            start_new_session=True,
+        )  # like the nodes of `shoal up`
         self.ranges += 1 + simulated_nodes // NODES_PER_RANGE
         return node
 

@@ -1,4 +1,5 @@
 """A local cluster with the process runtime, for tests that act from inside its nodes and pods."""
+
 import contextlib
 import os
 import signal
@@ -19,7 +20,9 @@ class PodCluster(LocalCluster):
     def __init__(self, program, name, nodes, flags=(), workers=0):
         if os.geteuid() != 0:
             raise AssertionError("network namespaces need root")
-        super().__init__(program, name, nodes, "process", flags, ["--workers", workers, *self.up_options])
+        super().__init__(
+            program, name, nodes, "process", flags, ["--workers", workers, *self.up_options]
+        )
         self.up()
         # By name: the namespaces of the nodes, of the switch between them, and of started pods.
         self.networks = {each: self.network(each) for each in [*self.nodes, "switch"]}
@@ -35,14 +38,21 @@ class PodCluster(LocalCluster):
 
     def processes(self, node):
         """The process IDs of the node's guard and of its shoald."""
+
         def find():
             pids = {}
             for pid in self.pids_of_node(node):
                 with contextlib.suppress(OSError), open(f"/proc/{pid}/stat") as file:
                     _, name, _, parent = file.read().split()[:4]
                     pids[pid] = name, int(parent)
-            return next(((parent, pid) for pid, (name, parent) in pids.items()
-                         if name == "(shoald)" and pids.get(parent, [""])[0] == "(shoal-guard)"), None)
+            return next(
+                (
+                    (parent, pid)
+                    for pid, (name, parent) in pids.items()
+                    if name == "(shoald)" and pids.get(parent, [""])[0] == "(shoal-guard)"
+                ),
+                None,
+            )
 
         return until(f"{node} runs below its guard", find)
 
@@ -53,27 +63,47 @@ class PodCluster(LocalCluster):
         os.kill(guard, signal.SIGSTOP)
         try:
             os.kill(shoald, signal.SIGKILL)
-            until("all threads have ended", lambda: os.listdir(f"/proc/{shoald}/task") == [str(shoald)])
+            until(
+                "all threads have ended",
+                lambda: os.listdir(f"/proc/{shoald}/task") == [str(shoald)],
+            )
             yield
         finally:
             os.kill(guard, signal.SIGCONT)
 
     def create(self, collection, name, spec, **metadata):
-        return self.api.call("POST", collection, {"metadata": {"name": name, **metadata}, "spec": spec})
+        return self.api.call(
+            "POST", collection, {"metadata": {"name": name, **metadata}, "spec": spec}
+        )
 
     def patch(self, path, change):
         return self.api.call("PATCH", path, change, "application/merge-patch+json")
 
     def wait_for_event(self, name, text):
-        until(f"{name} has the Event '{text}'", lambda: any(
-            event["involvedObject"]["name"] == name and text in f"{event['reason']}: {event['message']}"
-            for event in self.api.get(f"{CORE}/events")["items"]))
+        until(
+            f"{name} has the Event '{text}'",
+            lambda: any(
+                event["involvedObject"]["name"] == name
+                and text in f"{event['reason']}: {event['message']}"
+                for event in self.api.get(f"{CORE}/events")["items"]
+            ),
+        )
 
     def start_pod(self, name, node, labels, ports=(), **spec):
         """Starts a pod that does nothing. Tests open their own sockets in its namespace."""
         word = f"{self.name}-{name}"
-        container = {"name": "main", "image": "none", "command": ["sh", "-c", "sleep 3600; :", word], "ports": ports}
-        self.create(f"{CORE}/pods", name, {"nodeName": node, "containers": [container], **spec}, labels=labels)
+        container = {
+            "name": "main",
+            "image": "none",
+            "command": ["sh", "-c", "sleep 3600; :", word],
+            "ports": ports,
+        }
+        self.create(
+            f"{CORE}/pods",
+            name,
+            {"nodeName": node, "containers": [container], **spec},
+            labels=labels,
+        )
         path = f"{CORE}/pods/{name}"
         until(f"{name} runs", lambda: self.api.get(path)["status"]["phase"] == "Running")
         self.ips[name] = self.api.get(path)["status"]["podIP"]

@@ -1,4 +1,5 @@
 """Debian's PostgreSQL as a pod."""
+
 import glob
 import pwd
 import sys
@@ -7,7 +8,9 @@ PORT = 5432
 
 
 def program_folder():
-    folders = glob.glob("/usr/lib/postgresql/*/bin/initdb") or sys.exit("PostgreSQL is missing; run tools/setup --for long")
+    folders = glob.glob("/usr/lib/postgresql/*/bin/initdb") or sys.exit(
+        "PostgreSQL is missing; run tools/setup --for long"
+    )
     return max(folders).removesuffix("/initdb")
 
 
@@ -24,7 +27,17 @@ def postgres_pod(claim, options="", image=None):
         rm -f /data/db/postmaster.pid
         exec postgres -D /data/db -h 0.0.0.0 -k '' -c recovery_init_sync_method=syncfs {options}"""
     user = pwd.getpwnam("nobody" if image else "postgres").pw_uid
-    return {"hostNetwork": True, "securityContext": {"runAsUser": user}, "terminationGracePeriodSeconds": 1,
-            "containers": [{"name": "db", "image": image or "none", "command": ["sh", "-ec", script],
-                            "volumeMounts": [{"name": "data", "mountPath": "/data"}]}],
-            "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": claim}}]}
+    return {
+        "hostNetwork": True,
+        "securityContext": {"runAsUser": user},
+        "terminationGracePeriodSeconds": 1,
+        "containers": [
+            {
+                "name": "db",
+                "image": image or "none",
+                "command": ["sh", "-ec", script],
+                "volumeMounts": [{"name": "data", "mountPath": "/data"}],
+            }
+        ],
+        "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": claim}}],
+    }

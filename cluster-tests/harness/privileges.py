@@ -1,9 +1,11 @@
 """Makes tests that need root fail with a clear message. They are never skipped."""
+
 import os
 
 
 def needs_root(reason):
     """Decorates a test method or a class of tests."""
+
     def fail(*_):
         raise AssertionError(f"Run this test as root: it {reason}.")
 

@@ -1,4 +1,5 @@
 """Finds processes of this machine, and reads what they have used."""
+
 import os
 
 TICK_S = os.sysconf("SC_CLK_TCK")
@@ -44,13 +45,20 @@ class Process:
 
     def resident_mb(self, field="VmRSS"):
         """With the field RssAnon, leaves out the pages of files, which processes share and the kernel can drop."""
-        kib = next(line.split()[1] for line in self._file("status").splitlines() if line.startswith(field + ":"))
+        kib = next(
+            line.split()[1]
+            for line in self._file("status").splitlines()
+            if line.startswith(field + ":")
+        )
         return int(kib) * 1024 / 1e6
 
     def written_bytes(self):
         """Returns the number of bytes that the process has caused to be written to the disk."""
-        return next(int(line.split()[1]) for line in self._file("io").splitlines()
-                    if line.startswith("write_bytes:"))
+        return next(
+            int(line.split()[1])
+            for line in self._file("io").splitlines()
+            if line.startswith("write_bytes:")
+        )
 
     def wakeups(self):
         """Returns the number of voluntary context switches of all threads."""

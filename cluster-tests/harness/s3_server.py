@@ -1,5 +1,6 @@
 """S3 servers with one bucket. S3Server runs SeaweedFS, which checks the signature of every request. TlsBucket is a small
 server in this process, with certificates and faults that a test chooses."""
+
 import base64
 import contextlib
 import hashlib
@@ -23,31 +24,98 @@ class S3Server:
     def __init__(self, folder, host="127.0.0.1"):
         self.folder, self.host, self.process = pathlib.Path(folder, "s3"), host, None
         self.folder.mkdir()
-        self.ports = {f"{part}.port{kind}": free_port() for part in ("master", "volume", "filer", "s3") for kind in ("", ".grpc")}
+        self.ports = {
+            f"{part}.port{kind}": free_port()
+            for part in ("master", "volume", "filer", "s3")
+            for kind in ("", ".grpc")
+        }
         self.endpoint = f"http://{host}:{self.ports['s3.port']}"
-        key = {"accessKey": CREDENTIALS["AWS_ACCESS_KEY_ID"], "secretKey": CREDENTIALS["AWS_SECRET_ACCESS_KEY"]}
-        (self.folder / "s3.json").write_text(json.dumps(
-            {"identities": [{"name": "test", "credentials": [key], "actions": ["Admin", "Read", "Write", "List"]}]}))
+        key = {
+            "accessKey": CREDENTIALS["AWS_ACCESS_KEY_ID"],
+            "secretKey": CREDENTIALS["AWS_SECRET_ACCESS_KEY"],
+        }
+        (self.folder / "s3.json").write_text(
+            json.dumps(
+                {
+                    "identities": [
+                        {
+                            "name": "test",
+                            "credentials": [key],
+                            "actions": ["Admin", "Read", "Write", "List"],
+                        }
+                    ]
+                }
+            )
+        )
         subprocess.run([WEED, "version"], check=True, stdout=subprocess.DEVNULL)
 
     def start(self):
         with open(self.folder / "log", "ab") as log:
             self.process = subprocess.Popen(
-                [WEED, "server", "-s3", f"-ip={self.host}", f"-ip.bind={self.host}", "-dir=.", "-s3.config=s3.json",
-                 "-master.volumeSizeLimitMB=64", "-volume.max=100", "-volume.minFreeSpace=0", "-s3.port.iceberg=0",
-                 *(f"-{name}={port}" for name, port in self.ports.items())], cwd=self.folder, stdout=log, stderr=log)
-        until("the S3 server stores objects", lambda: self.send("PUT", "") in ("200", "409") and self.send("PUT", "/probe", "x") == "200",
-              timeout_s=180)
+                [
+                    WEED,
+                    "server",
+                    "-s3",
+                    f"-ip={self.host}",
+                    f"-ip.bind={self.host}",
+                    "-dir=.",
+                    "-s3.config=s3.json",
+                    "-master.volumeSizeLimitMB=64",
+                    "-volume.max=100",
+                    "-volume.minFreeSpace=0",
+                    "-s3.port.iceberg=0",
+                    *(f"-{name}={port}" for name, port in self.ports.items()),
+                ],
+                cwd=self.folder,
+                stdout=log,
+                stderr=log,
+            )
+        until(
+            "the S3 server stores objects",
+            lambda: (
+                self.send("PUT", "") in ("200", "409") and self.send("PUT", "/probe", "x") == "200"
+            ),
+            timeout_s=180,
+        )
         # The first object makes SeaweedFS create volumes. Soon after its start, that blocks further writes for over 10 s.
-        until("the S3 server has created its volumes", lambda: self.send("PUT", "/probe", "x") == "200", timeout_s=180)
+        until(
+            "the S3 server has created its volumes",
+            lambda: self.send("PUT", "/probe", "x") == "200",
+            timeout_s=180,
+        )
         return self
 
     def send(self, method, path, body=""):
         """Sends a signed request about the bucket, and returns the status as text."""
         return subprocess.run(
-            ["curl", "-s", "--noproxy", "*", "-m", "10", "-o", "/dev/null", "-w", "%{http_code}", "-X", method, "--data-binary", body,
-             "--aws-sigv4", "aws:amz:us-east-1:s3", "-u", ":".join(CREDENTIALS.values()), "-H", "content-type: text/plain",
-             "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", f"{self.endpoint}/{BUCKET}{path}"], capture_output=True, text=True).stdout
+            [
+                "curl",
+                "-s",
+                "--noproxy",
+                "*",
+                "-m",
+                "10",
+                "-o",
+                "/dev/null",
+                "-w",
+                "%{http_code}",
+                "-X",
+                method,
+                "--data-binary",
+                body,
+                "--aws-sigv4",
+                "aws:amz:us-east-1:s3",
+                "-u",
+                ":".join(CREDENTIALS.values()),
+                "-H",
+                "content-type: text/plain",
+                "-H",
+                "x-amz-content-sha256: UNSIGNED-PAYLOAD",
+                f"{self.endpoint}/{BUCKET}{path}",
+            ],
+            capture_output=True,
+            text=True,
+        ).stdout
 
     def stop(self):
         if self.process:
@@ -71,10 +139,13 @@ class BucketRequests(http.server.BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers["Content-Length"]))
         if base64.b64encode(hashlib.md5(body).digest()).decode() != self.headers["content-md5"]:
             return self.answer(400)
-        if "X-Amz-Signature" not in self.path and hashlib.sha256(body).hexdigest() != self.headers["x-amz-content-sha256"]:
+        if (
+            "X-Amz-Signature" not in self.path
+            and hashlib.sha256(body).hexdigest() != self.headers["x-amz-content-sha256"]
+        ):
             return self.answer(400)
         self.server.before_upload(self.key())
-        self.server.objects[self.key()] = body[:self.server.stored_bytes_max]
+        self.server.objects[self.key()] = body[: self.server.stored_bytes_max]
         return self.answer(200)
 
     def send_object(self):
@@ -82,7 +153,7 @@ class BucketRequests(http.server.BaseHTTPRequestHandler):
         if body is None or "Range" not in self.headers:
             return self.answer(404) if body is None else self.answer(200, body)
         first, last = self.headers["Range"].removeprefix("bytes=").split("-")
-        return self.answer(206, body[int(first):int(last or len(body)) + 1])
+        return self.answer(206, body[int(first) : int(last or len(body)) + 1])
 
     def do_GET(self):
         query = urllib.parse.parse_qs(urllib.parse.urlsplit(self.path).query)
@@ -90,8 +161,11 @@ class BucketRequests(http.server.BaseHTTPRequestHandler):
             return self.answer(503)
         if "prefix" not in query:
             return self.send_object()
-        items = "".join(f"<Contents><Key>{key}</Key><Size>{len(body)}</Size></Contents>"
-                        for key, body in dict(self.server.objects).items() if key.startswith(query["prefix"][0]))
+        items = "".join(
+            f"<Contents><Key>{key}</Key><Size>{len(body)}</Size></Contents>"
+            for key, body in dict(self.server.objects).items()
+            if key.startswith(query["prefix"][0])
+        )
         return self.answer(200, f"<ListBucketResult>{items}</ListBucketResult>".encode())
 
     def do_DELETE(self):
@@ -123,12 +197,16 @@ class TlsBucket(http.server.ThreadingHTTPServer):
         self.server_port = self.socket.getsockname()[1]
 
     def openssl(self, words):
-        subprocess.run(["openssl", *words.split()], cwd=self.folder, check=True, capture_output=True)
+        subprocess.run(
+            ["openssl", *words.split()], cwd=self.folder, check=True, capture_output=True
+        )
 
     def present(self, name="IP:127.0.0.1", days=2):
         """Replaces the certificate. With days=0, it has expired."""
         (self.folder / "s3.ext").write_text(f"subjectAltName={name}")
-        self.openssl(f"x509 -req -in s3.csr -CA s3-ca.pem -CAkey s3.key -extfile s3.ext -days {days} -out s3.pem")
+        self.openssl(
+            f"x509 -req -in s3.csr -CA s3-ca.pem -CAkey s3.key -extfile s3.ext -days {days} -out s3.pem"
+        )
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(self.folder / "s3.pem", self.folder / "s3.key")
         self.tls = tls

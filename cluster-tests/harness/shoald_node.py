@@ -1,4 +1,5 @@
 """Runs one shoald process on this host. Also defines constants that the process tests share."""
+
 import contextlib
 import os
 import pathlib
@@ -51,17 +52,30 @@ class Node:
         self.environment = dict(os.environ)
 
     def command(self, *more):
-        return [self.program or SHOALD, "--no-guard", "--name", self.name, "--data-dir", str(self.data),
-                "--runtime", "simulated", "--listen-api", f"{self.host}:{self.api_port}",
-                "--listen-peer", f"{self.host}:{self.peer_port}", *more]
+        return [
+            self.program or SHOALD,
+            "--no-guard",
+            "--name",
+            self.name,
+            "--data-dir",
+            str(self.data),
+            "--runtime",
+            "simulated",
+            "--listen-api",
+            f"{self.host}:{self.api_port}",
+            "--listen-peer",
+            f"{self.host}:{self.peer_port}",
+            *more,
+        ]
 
     def start(self, *more, **options):
         """Starts shoald with these further flags. `options` are passed to Popen."""
         if self.process is not None and self.process.poll() is None:
             raise AssertionError(f"{self.name} runs already, and nobody would end it")
         with open(self.log, "ab") as log:
-            self.process = subprocess.Popen(self.command(*more), stdout=log, stderr=log,
-                                            env=self.environment, **options)
+            self.process = subprocess.Popen(
+                self.command(*more), stdout=log, stderr=log, env=self.environment, **options
+            )
         return self
 
     def join_flags(self):
@@ -75,8 +89,9 @@ class Node:
 
     def refused(self, *more):
         """Runs shoald until it exits, and returns the exit code and the standard error."""
-        done = subprocess.run(self.command(*more), capture_output=True, text=True,
-                              timeout=PATIENCE_S)
+        done = subprocess.run(
+            self.command(*more), capture_output=True, text=True, timeout=PATIENCE_S
+        )
         return done.returncode, done.stderr
 
     def client(self):

@@ -1,4 +1,5 @@
 """Tests wait for conditions, not for time."""
+
 import contextlib
 import json
 import threading

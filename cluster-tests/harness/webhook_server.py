@@ -1,4 +1,5 @@
 """An HTTPS server on this host that implements webhooks for tests."""
+
 import base64
 import http.server
 import json
@@ -11,10 +12,30 @@ import threading
 def make_certificate(folder):
     """Creates a key and a self-signed certificate for 127.0.0.1, and returns their files."""
     key, certificate = pathlib.Path(folder, "key.pem"), pathlib.Path(folder, "certificate.pem")
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1",
-                    "-nodes", "-days", "2", "-subj", "/CN=webhooks", "-addext",
-                    "subjectAltName=IP:127.0.0.1,DNS:hooks.default.svc", "-keyout", str(key), "-out",
-                    str(certificate)], check=True, capture_output=True)
+    subprocess.run(
+        [
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "ec",
+            "-pkeyopt",
+            "ec_paramgen_curve:prime256v1",
+            "-nodes",
+            "-days",
+            "2",
+            "-subj",
+            "/CN=webhooks",
+            "-addext",
+            "subjectAltName=IP:127.0.0.1,DNS:hooks.default.svc",
+            "-keyout",
+            str(key),
+            "-out",
+            str(certificate),
+        ],
+        check=True,
+        capture_output=True,
+    )
     return key, certificate
 
 
@@ -43,9 +64,17 @@ class Webhooks:
                     owner.closing.wait()
                     self.close_connection = True
                     return
-                response = {"uid": review["request"]["uid"], **owner.answers[path](review["request"])}
-                body = json.dumps({"apiVersion": review["apiVersion"], "kind": review["kind"],
-                                   "response": response}).encode()
+                response = {
+                    "uid": review["request"]["uid"],
+                    **owner.answers[path](review["request"]),
+                }
+                body = json.dumps(
+                    {
+                        "apiVersion": review["apiVersion"],
+                        "kind": review["kind"],
+                        "response": response,
+                    }
+                ).encode()
                 self.send_response(200)
                 self.send_header("Content-Type", "application/json")
                 self.send_header("Content-Length", str(len(body)))
@@ -56,8 +85,9 @@ class Webhooks:
         self.server.daemon_threads = True
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(certificate, key)
-        self.server.socket = tls.wrap_socket(self.server.socket, server_side=True,
-                                             do_handshake_on_connect=False)
+        self.server.socket = tls.wrap_socket(
+            self.server.socket, server_side=True, do_handshake_on_connect=False
+        )
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
 
     @property

@@ -1,6 +1,7 @@
 """PostgreSQL on a replicated volume of installed machines loses no commit: in trials, in a restore, and under drawn faults.
 
 The trials and the checks are those of cluster-tests/storage. The journals and the report go to $OUT, or to a new folder."""
+
 import contextlib
 import os
 import signal
@@ -22,7 +23,11 @@ from database import Database
 from machines import Machines, cut_power
 from trials import FAILOVERS, OTHERS, trial
 
-TRIALS = [*FAILOVERS, *(name for name in OTHERS if "-at-" not in name), *[name for name in OTHERS if "-at-" in name][::3]]
+TRIALS = [
+    *FAILOVERS,
+    *(name for name in OTHERS if "-at-" not in name),
+    *[name for name in OTHERS if "-at-" in name][::3],
+]
 EXPLORE_MINUTES = 20
 GAME_DAY = """\
 name: installed machines
@@ -97,7 +102,9 @@ class Postgres(unittest.TestCase):
         self.fleet.create("--storage", "--set", "allow-faults=true")
         self.fleet.shoal("storage", "enable", "--size", "3Gi")
         self.fleet.shoal("push", self.fleet.postgres_archive, "--as", "postgres:1")
-        in_parallel(lambda each: each.run("sync -f /"), self.fleet.machines)  # the dpkg of these machines does not sync
+        in_parallel(
+            lambda each: each.run("sync -f /"), self.fleet.machines
+        )  # the dpkg of these machines does not sync
         self.cluster = InstalledMachines(self.fleet, self.folder)
         self.addCleanup(lambda: self.cluster.api.close())
         self.database = self.enterContext(contextlib.closing(Database(self.cluster, "postgres:1")))
@@ -116,7 +123,15 @@ class Postgres(unittest.TestCase):
         self.addCleanup(server.stop)
         server.start()
         saved = list(self.database.commits)
-        self.fleet.shoal("backup", "configure", "--s3-url", f"s3://{BUCKET}", "--s3-endpoint", server.endpoint, env=os.environ | CREDENTIALS)
+        self.fleet.shoal(
+            "backup",
+            "configure",
+            "--s3-url",
+            f"s3://{BUCKET}",
+            "--s3-endpoint",
+            server.endpoint,
+            env=os.environ | CREDENTIALS,
+        )
         self.fleet.shoal("volume", "backup", "--timeout", "8m")
         self.database.close()
         self.check_journals()
@@ -130,7 +145,10 @@ class Postgres(unittest.TestCase):
     def test_trials_and_a_restore(self):
         for number, fault in enumerate(TRIALS, 1):
             result = trial(self.cluster, self.database, fault)
-            print(f"[{number}/{len(TRIALS)}] {fault} on {result['node']}: the next commit came after {result['seconds']} s", file=sys.stderr)
+            print(
+                f"[{number}/{len(TRIALS)}] {fault} on {result['node']}: the next commit came after {result['seconds']} s",
+                file=sys.stderr,
+            )
             self.assertTrue(result["passed"], result)
         self.restore_from_a_backup_under_load()
         self.assertTrue(self.database.is_intact())
@@ -140,7 +158,11 @@ class Postgres(unittest.TestCase):
     def test_explore(self):
         self.fleet.shoal("push", self.fleet.busybox_archive("busybox:1", ["sh"]))
         self.cluster.await_health()
-        done = subprocess.run(["shoal", "chaos", "explore", "-", "--for", f"{EXPLORE_MINUTES}m", "--out", self.out],
-                              input=GAME_DAY, text=True, check=False)
+        done = subprocess.run(
+            ["shoal", "chaos", "explore", "-", "--for", f"{EXPLORE_MINUTES}m", "--out", self.out],
+            input=GAME_DAY,
+            text=True,
+            check=False,
+        )
         self.assertTrue(self.database.is_intact())
         self.assertEqual(done.returncode, 0)

@@ -3,6 +3,7 @@
 `run --nodes 3` runs each fleet_*_test.py as the workstation: in its network, with its ssh settings, and with the
 `shoal` of the package in PATH. The names a to d lead to the machines, and app.example.com to the API address.
 """
+
 import concurrent.futures
 import contextlib
 import itertools
@@ -20,7 +21,17 @@ from harness.containers import is_ready
 from harness.programs import ROOT
 from harness.s3_server import BUCKET, CREDENTIALS
 from harness.waiting import until
-from machine import GATEWAY, NAME, STATE, Machine, cpu_weights, machine_named, make_cgroup, remove_cgroup, workstation_cgroups
+from machine import (
+    GATEWAY,
+    NAME,
+    STATE,
+    Machine,
+    cpu_weights,
+    machine_named,
+    make_cgroup,
+    remove_cgroup,
+    workstation_cgroups,
+)
 from systems import output, own_architecture
 
 NODES_MAX = 8
@@ -47,14 +58,29 @@ def start_workstation(images, packages, nodes):
         for link, image in links.items():
             link.symlink_to(image)
     (STATE / "nodes").write_text(str(nodes))
-    (STATE / "ssh/ssh_known_hosts").write_text("".join((each / "known_hosts").read_text() for each in set(images)))
-    (STATE / "ssh/ssh_config").write_text("UserKnownHostsFile /dev/null\n" + "".join(
-        f"Host {each.name} {each.address}\nIdentityFile {each.image}/key\n" for each in all_machines())
-        + f"Host *\nIdentityFile {images[0]}/key\n")
-    (STATE / "hosts").write_text(f"127.0.0.1 localhost\n{GATEWAY} workstation\n{Fleet.API_ADDRESS} app.example.com\n"
-                                 + "".join(f"{each.address} {each.name}\n" for each in all_machines()))
+    (STATE / "ssh/ssh_known_hosts").write_text(
+        "".join((each / "known_hosts").read_text() for each in set(images))
+    )
+    (STATE / "ssh/ssh_config").write_text(
+        "UserKnownHostsFile /dev/null\n"
+        + "".join(
+            f"Host {each.name} {each.address}\nIdentityFile {each.image}/key\n"
+            for each in all_machines()
+        )
+        + f"Host *\nIdentityFile {images[0]}/key\n"
+    )
+    (STATE / "hosts").write_text(
+        f"127.0.0.1 localhost\n{GATEWAY} workstation\n{Fleet.API_ADDRESS} app.example.com\n"
+        + "".join(f"{each.address} {each.name}\n" for each in all_machines())
+    )
     shutil.rmtree(STATE / "usr", ignore_errors=True)
-    output("sh", "-ec", 'dpkg-deb --fsys-tarfile "$0" | tar -x ./usr/bin ./usr/lib', packages[own_architecture()], cwd=STATE)
+    output(
+        "sh",
+        "-ec",
+        'dpkg-deb --fsys-tarfile "$0" | tar -x ./usr/bin ./usr/lib',
+        packages[own_architecture()],
+        cwd=STATE,
+    )
     for architecture, package in packages.items():
         shutil.copy(package, STATE / f"usr/shoal_{architecture}.deb")
     (STATE / "usr/bin/kubectl").write_text(f'#!/bin/sh\nexec {ROOT}/tools/kubectl "$@"\n')
@@ -62,10 +88,14 @@ def start_workstation(images, packages, nodes):
     output(ROOT / "tools/kubectl", "version", "--client")  # fetches it while there is a network
     output(ROOT / "tools/dev/seaweedfs", "version")
     if not Path("/run/netns", NAME).exists():
-        output("sh", "-ec", f"""ip netns add {NAME}
+        output(
+            "sh",
+            "-ec",
+            f"""ip netns add {NAME}
             ip -n {NAME} link set lo up
             ip -n {NAME} link add lan address 02:00:0a:58:00:01 up type bridge
-            ip -n {NAME} address add {GATEWAY}/24 dev lan""")
+            ip -n {NAME} address add {GATEWAY}/24 dev lan""",
+        )
 
 
 def fetch_postgres():
@@ -80,11 +110,30 @@ def on_workstation(*words):
     """Returns a command line that runs a program as the workstation."""
     if not Path("/run/netns", NAME).exists():
         raise OSError("no machines are running; start them with --keep")
-    script = "".join(f"echo $$ > {make_cgroup(path)}/cgroup.procs; " for path in workstation_cgroups())
+    script = "".join(
+        f"echo $$ > {make_cgroup(path)}/cgroup.procs; " for path in workstation_cgroups()
+    )
     script += f'mount --bind {STATE}/hosts /etc/hosts; mount --bind {STATE}/ssh /etc/ssh; exec "$@"'
-    unset = [f"--unset={name}" for name in os.environ if name.lower().endswith("_proxy") or name == "KUBECONFIG"]
-    return ["nsenter", f"--net=/run/netns/{NAME}", "unshare", "--mount", "sh", "-ec", script, "sh", "env", *unset,
-            f"HOME={HOME}", f"PATH={STATE}/usr/bin:{os.environ['PATH']}", *map(str, words)]
+    unset = [
+        f"--unset={name}"
+        for name in os.environ
+        if name.lower().endswith("_proxy") or name == "KUBECONFIG"
+    ]
+    return [
+        "nsenter",
+        f"--net=/run/netns/{NAME}",
+        "unshare",
+        "--mount",
+        "sh",
+        "-ec",
+        script,
+        "sh",
+        "env",
+        *unset,
+        f"HOME={HOME}",
+        f"PATH={STATE}/usr/bin:{os.environ['PATH']}",
+        *map(str, words),
+    ]
 
 
 def stop_all():
@@ -96,17 +145,25 @@ def stop_all():
 
 class Fleet:
     API_ADDRESS = "10.88.0.100"
-    package = STATE / f"usr/shoal_{own_architecture()}.deb"  # where the workstation's `shoal create` finds it
+    package = (
+        STATE / f"usr/shoal_{own_architecture()}.deb"
+    )  # where the workstation's `shoal create` finds it
     postgres_archive = STATE / "postgres.tar"
     kubeconfig = HOME / ".kube/config"
 
     def __init__(self):
-        *self.machines, self.spare = all_machines()[:int((STATE / "nodes").read_text()) + 1]
+        *self.machines, self.spare = all_machines()[: int((STATE / "nodes").read_text()) + 1]
 
     def try_shoal(self, *words, timeout=900, **options):
         options.setdefault("input", "")
-        return subprocess.run(["shoal", *map(str, words)], capture_output=True, text=True, timeout=timeout,
-                              check=False, **options)
+        return subprocess.run(
+            ["shoal", *map(str, words)],
+            capture_output=True,
+            text=True,
+            timeout=timeout,
+            check=False,
+            **options,
+        )
 
     def shoal(self, *words, **options):
         """Runs shoal on the workstation and returns its output. Raises OSError if it fails."""
@@ -117,11 +174,21 @@ class Fleet:
 
     def api(self, machine=None, timeout_s=10):
         """Returns a client of the API address, or of one machine."""
-        return Api(f"https://{machine.address if machine else self.API_ADDRESS}:6443", tls_of(self.kubeconfig), timeout_s)
+        return Api(
+            f"https://{machine.address if machine else self.API_ADDRESS}:6443",
+            tls_of(self.kubeconfig),
+            timeout_s,
+        )
 
     def create(self, *more, **options):
-        return self.shoal("create", *(each.destination for each in self.machines), "--api-address", self.API_ADDRESS,
-                          *more, **options)
+        return self.shoal(
+            "create",
+            *(each.destination for each in self.machines),
+            "--api-address",
+            self.API_ADDRESS,
+            *more,
+            **options,
+        )
 
     def add_spare(self):
         self.spare.power_on()
@@ -130,13 +197,21 @@ class Fleet:
     def wait_ready(self):
         names = {each.name for each in self.machines}
         with contextlib.closing(self.api()) as api:
-            until(f"the nodes {sorted(names)} are ready",
-                  lambda: {node["metadata"]["name"] for node in api.get("/api/v1/nodes")["items"]
-                           if is_ready(node) and not node["spec"].get("taints")}, names.issubset, every_s=0.2)
+            until(
+                f"the nodes {sorted(names)} are ready",
+                lambda: {
+                    node["metadata"]["name"]
+                    for node in api.get("/api/v1/nodes")["items"]
+                    if is_ready(node) and not node["spec"].get("taints")
+                },
+                names.issubset,
+                every_s=0.2,
+            )
 
     @contextlib.contextmanager
     def measuring(self):
         """Real machines have their own CPUs. For a few seconds, the host prefers them to its other work."""
+
         def multiply(factor):
             for file, usual in cpu_weights().items():
                 file.write_text(str(usual * factor))
@@ -158,7 +233,9 @@ class Fleet:
 
     def restore_on_new_machines(self, server, *more):
         """Replaces all machines, restores the last backup from the S3Server, and creates the cluster with these further flags."""
-        key = max((HOME / ".kube").glob("*recovery-key"), key=os.path.getmtime).rename(STATE / "recovery-key")
+        key = max((HOME / ".kube").glob("*recovery-key"), key=os.path.getmtime).rename(
+            STATE / "recovery-key"
+        )
         self.wipe()
         first = self.machines[0]
         first.copy(self.package, "/tmp/shoal.deb")
@@ -171,10 +248,13 @@ class Fleet:
     def is_cluster(self):
         """Returns whether exactly these machines are the members of the kubeconfig's cluster."""
         script = "shoal kubeconfig | grep certificate-authority-data"
-        answers = in_parallel(lambda each: each.attempt(f"systemctl is-enabled -q shoal; {script}"), self.machines)
+        answers = in_parallel(
+            lambda each: each.attempt(f"systemctl is-enabled -q shoal; {script}"), self.machines
+        )
         known = self.kubeconfig.read_text()
         return not self.spare.disk.exists() and all(
-            answer.returncode == 0 and answer.stdout.split()[-1] in known for answer in answers)
+            answer.returncode == 0 and answer.stdout.split()[-1] in known for answer in answers
+        )
 
     def ensure_cluster(self):
         """Keeps a cluster that is intact, and gives it the current package. Otherwise, creates a new one."""
@@ -182,7 +262,12 @@ class Fleet:
             in_parallel(Machine.power_on, self.machines)
             in_parallel(self.install, self.machines)
             with contextlib.suppress(AssertionError):
-                until("the kept cluster", self.is_cluster, timeout_s=0 if self.spare.disk.exists() else 15, every_s=0.5)
+                until(
+                    "the kept cluster",
+                    self.is_cluster,
+                    timeout_s=0 if self.spare.disk.exists() else 15,
+                    every_s=0.5,
+                )
                 return self.wait_ready()
         self.wipe()
         self.create()
@@ -211,10 +296,25 @@ class Fleet:
         archive = Path(tempfile.mkdtemp(dir=STATE), "image.tar")
         words = ["sh", "-c", command] if isinstance(command, str) else command
         with tempfile.TemporaryDirectory() as work:
-            output("sh", "-ec", """mkdir -p root/bin root/etc; mkdir -m 1777 root/tmp; cp "$(command -v busybox)" root/bin
-                for name in $(busybox --list); do [ $name = busybox ] || ln -s busybox root/bin/$name; done""", cwd=work)
-            output(sys.executable, ROOT / "tools/images", "--folder", "layout", "add", name, "root", "--command",
-                   *words, cwd=work)
+            output(
+                "sh",
+                "-ec",
+                """mkdir -p root/bin root/etc; mkdir -m 1777 root/tmp; cp "$(command -v busybox)" root/bin
+                for name in $(busybox --list); do [ $name = busybox ] || ln -s busybox root/bin/$name; done""",
+                cwd=work,
+            )
+            output(
+                sys.executable,
+                ROOT / "tools/images",
+                "--folder",
+                "layout",
+                "add",
+                name,
+                "root",
+                "--command",
+                *words,
+                cwd=work,
+            )
             output("tar", "-cf", archive, "-C", "layout", ".", cwd=work)
         return archive
 

@@ -1,4 +1,5 @@
 """`shoal create` on a machine that lacks the dependencies of the package, so that apt has to fetch them."""
+
 import functools
 import http.server
 import threading
@@ -20,7 +21,9 @@ class MissingDependencies(unittest.TestCase):
     def start_mirror(self, folder):
         """Serves Debian's packages from the workstation. Returns the URL."""
         output("sh", "-ec", "dpkg-scanpackages . > Packages", cwd=folder)
-        server = http.server.ThreadingHTTPServer((GATEWAY, 0), functools.partial(Mirror, directory=folder))
+        server = http.server.ThreadingHTTPServer(
+            (GATEWAY, 0), functools.partial(Mirror, directory=folder)
+        )
         self.addCleanup(server.server_close)
         threading.Thread(target=server.serve_forever, daemon=True).start()
         self.addCleanup(server.shutdown)
@@ -34,10 +37,10 @@ class MissingDependencies(unittest.TestCase):
         needed = "\n".join(each.split()[0] for each in dependencies_of(fleet.package))
         machine.run(f"""export DEBIAN_FRONTEND=noninteractive
             apt-mark showmanual | grep -Fx "{needed}" | xargs -r apt-mark auto
-            apt-mark manual {' '.join(PACKAGES | INSTALLED_BY_DEBIAN)}
+            apt-mark manual {" ".join(PACKAGES | INSTALLED_BY_DEBIAN)}
             apt-get autoremove --purge -y -o APT::AutoRemove::RecommendsImportant=0 -o APT::AutoRemove::SuggestsImportant=0
             rm -rf /etc/apt/sources.list.d/* /var/lib/apt/lists/*
-            echo 'deb [trusted=yes] {self.start_mirror(machine.image / 'mirror')} ./' > /etc/apt/sources.list""")
+            echo 'deb [trusted=yes] {self.start_mirror(machine.image / "mirror")} ./' > /etc/apt/sources.list""")
         programs = "for name in containerd haproxy nft ceph-osd; do command -v $name || true; done"
         self.assertEqual(machine.run(programs), "")
         fleet.create()

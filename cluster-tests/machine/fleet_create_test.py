@@ -1,4 +1,5 @@
 """`shoal create`, `init`, `join` and `reset` on bare machines, also with bad input."""
+
 import json
 import os
 import signal
@@ -41,10 +42,16 @@ class BareMachines(unittest.TestCase):
     def install(self, *machines):
         for machine in machines:
             machine.copy(self.fleet.package, "/var/tmp/shoal.deb")
-        in_parallel(lambda each: each.run("dpkg --install /var/tmp/shoal.deb; rm /var/tmp/shoal.deb"), machines)
+        in_parallel(
+            lambda each: each.run("dpkg --install /var/tmp/shoal.deb; rm /var/tmp/shoal.deb"),
+            machines,
+        )
 
     def traces(self):
-        found = in_parallel(lambda each: {(each.name, line) for line in each.run(TRACES).splitlines()}, self.machines)
+        found = in_parallel(
+            lambda each: {(each.name, line) for line in each.run(TRACES).splitlines()},
+            self.machines,
+        )
         return set().union(*found)
 
     def assert_traces(self, before):
@@ -63,10 +70,17 @@ class BareMachines(unittest.TestCase):
 
     def assert_cluster(self, names="abc"):
         nodes = json.loads(self.fleet.shoal("status", "--wait", "1m", "-o", "json"))["nodes"]
-        self.assertEqual({node["name"]: node["health"] for node in nodes}, dict.fromkeys(names, "Healthy"))
-        self.assertEqual(self.fleet.kubectl("get", "nodes", "--no-headers").count(" Ready "), len(names))
+        self.assertEqual(
+            {node["name"]: node["health"] for node in nodes}, dict.fromkeys(names, "Healthy")
+        )
+        self.assertEqual(
+            self.fleet.kubectl("get", "nodes", "--no-headers").count(" Ready "), len(names)
+        )
         for machine in self.machines:
-            self.assertNotRegex(machine.run("cat /etc/shoal/* || true"), r"(?m)^(init|join|token-file) |shoal-join-1")
+            self.assertNotRegex(
+                machine.run("cat /etc/shoal/* || true"),
+                r"(?m)^(init|join|token-file) |shoal-join-1",
+            )
 
     def password_of(self, password):
         program = self.folder / "askpass"
@@ -77,30 +91,61 @@ class BareMachines(unittest.TestCase):
 
 class Create(BareMachines):
     def test_two_commands_lead_to_https_and_the_cluster_grows(self):
-        self.fleet.create("--acme-email", "admin@example.com", "--acme-directory", "https://workstation/directory")
+        self.fleet.create(
+            "--acme-email", "admin@example.com", "--acme-directory", "https://workstation/directory"
+        )
         self.assert_cluster()
         self.assertEqual(self.fleet.kubeconfig.stat().st_mode & 0o777, 0o600)
-        self.assertIn("admin@example.com", self.fleet.kubectl("-nkube-system", "get", "cm", "shoal-acme", "-oyaml"))
-        self.assert_fails(self.fleet.try_shoal("create", "root@a", "--api-address", "10.88.0.101"),
-                          "shoal-api already", "No machine was changed")
-        self.assert_fails(self.a.attempt("shoal init --acme-email other@example.com"), "shoal-acme already")
+        self.assertIn(
+            "admin@example.com",
+            self.fleet.kubectl("-nkube-system", "get", "cm", "shoal-acme", "-oyaml"),
+        )
+        self.assert_fails(
+            self.fleet.try_shoal("create", "root@a", "--api-address", "10.88.0.101"),
+            "shoal-api already",
+            "No machine was changed",
+        )
+        self.assert_fails(
+            self.a.attempt("shoal init --acme-email other@example.com"), "shoal-acme already"
+        )
         self.fleet.kubectl("-nkube-system", "delete", "cm", "shoal-acme")
-        self.fleet.shoal("deploy", self.fleet.busybox_archive("app:1", PAGE), "--host", "app.example.com", "--port", 8080)
-        self.assertEqual(subprocess.check_output(["curl", "-fsSk", "https://app.example.com"]), b"hello\n")
+        self.fleet.shoal(
+            "deploy",
+            self.fleet.busybox_archive("app:1", PAGE),
+            "--host",
+            "app.example.com",
+            "--port",
+            8080,
+        )
+        self.assertEqual(
+            subprocess.check_output(["curl", "-fsSk", "https://app.example.com"]), b"hello\n"
+        )
         self.assertNotIn("active", self.a.attempt("systemctl is-active haproxy").stdout.split())
 
         started = [each.run("systemctl show -p InvocationID shoal") for each in self.machines]
         self.fleet.create()
-        self.assertEqual([each.run("systemctl show -p InvocationID shoal") for each in self.machines], started)
+        self.assertEqual(
+            [each.run("systemctl show -p InvocationID shoal") for each in self.machines], started
+        )
 
         self.fleet.spare.power_on()
         words = [self.b.destination, self.fleet.spare.destination]
-        self.assert_fails(self.fleet.try_shoal("create", *words), "belongs to another cluster", "--add")
+        self.assert_fails(
+            self.fleet.try_shoal("create", *words), "belongs to another cluster", "--add"
+        )
         self.b.run("systemctl stop shoal")
-        self.assert_fails(self.fleet.try_shoal("create", *words), "belongs to another cluster", "No machine was changed")
+        self.assert_fails(
+            self.fleet.try_shoal("create", *words),
+            "belongs to another cluster",
+            "No machine was changed",
+        )
         self.b.run("systemctl start shoal")
-        self.assert_fails(self.fleet.try_shoal("create", *words, "--add", "--package", self.fleet.repackage("99")),
-                          "the cluster runs version")
+        self.assert_fails(
+            self.fleet.try_shoal(
+                "create", *words, "--add", "--package", self.fleet.repackage("99")
+            ),
+            "the cluster runs version",
+        )
         # A workstation without the file gets the package from the node.
         moved = self.fleet.package.rename(self.fleet.package.with_suffix(".away"))
         self.addCleanup(moved.rename, self.fleet.package)
@@ -115,13 +160,32 @@ class Create(BareMachines):
     def test_ctrl_c_at_any_moment(self):
         """Each run is interrupted shortly after a line of its progress, and must not fail before that."""
         command = ["shoal", "create", *self.all, "--api-address", self.fleet.API_ADDRESS]
-        moments = [(text, delay_s) for text in ("connecting", "checking", "installing", "creating", "b: joining",
-                                                "c: joining", "node c is ready", "backup")
-                   for delay_s in (0.05, 0.6)]
+        moments = [
+            (text, delay_s)
+            for text in (
+                "connecting",
+                "checking",
+                "installing",
+                "creating",
+                "b: joining",
+                "c: joining",
+                "node c is ready",
+                "backup",
+            )
+            for delay_s in (0.05, 0.6)
+        ]
         interrupted = 0
         for text, delay_s in moments:
-            with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
-                                  start_new_session=True) as run, killed_if_late(run, 4 * PATIENCE_S):
+            with (
+                subprocess.Popen(
+                    command,
+                    stdout=subprocess.DEVNULL,
+                    stderr=subprocess.PIPE,
+                    text=True,
+                    start_new_session=True,
+                ) as run,
+                killed_if_late(run, 4 * PATIENCE_S),
+            ):
                 lines = []
                 while (line := run.stderr.readline()) and text not in line:
                     lines.append(line)
@@ -139,10 +203,16 @@ class Create(BareMachines):
         self.assertGreater(interrupted, 6)
         self.fleet.create()
         self.assert_cluster()
-        until("the end of all connections", lambda: not list(Path("/tmp").glob("shoal-ssh-*")), timeout_s=60)
+        until(
+            "the end of all connections",
+            lambda: not list(Path("/tmp").glob("shoal-ssh-*")),
+            timeout_s=60,
+        )
 
     def test_a_machine_that_loses_power_in_between(self):
-        with subprocess.Popen(["shoal", "create", *self.all], stderr=subprocess.PIPE, text=True) as run:
+        with subprocess.Popen(
+            ["shoal", "create", *self.all], stderr=subprocess.PIPE, text=True
+        ) as run:
             next(line for line in run.stderr if "b: joining" in line)
             self.c.power_off()
             self.assertIn("root@c: the connection was lost", run.stderr.read())
@@ -154,12 +224,21 @@ class Create(BareMachines):
 class BadInput(BareMachines):
     def test_machines_that_cannot_be_used(self):
         with self.subTest("unreachable"):
-            self.assert_refused(["root@a", "root@10.88.0.77", "root@b:2222", "root@nowhere.invalid"],
-                                "root@10.88.0.77: cannot connect", "Connection refused", "Could not resolve")
+            self.assert_refused(
+                ["root@a", "root@10.88.0.77", "root@b:2222", "root@nowhere.invalid"],
+                "root@10.88.0.77: cannot connect",
+                "Connection refused",
+                "Could not resolve",
+            )
         with self.subTest("wrong password"):
-            self.assert_refused(["root@a", "admin@b"], "admin@b: the login was refused", **self.password_of("wrong"))
+            self.assert_refused(
+                ["root@a", "admin@b"], "admin@b: the login was refused", **self.password_of("wrong")
+            )
         with self.subTest("unknown host key"):
-            self.assert_refused(["root@a", "--ssh-option", "GlobalKnownHostsFile=/dev/null"], "host key is not known")
+            self.assert_refused(
+                ["root@a", "--ssh-option", "GlobalKnownHostsFile=/dev/null"],
+                "host key is not known",
+            )
         with self.subTest("no sudo"):
             self.b.run("rm /etc/sudoers.d/admin")
             self.assert_refused(["admin@b"], "cannot become root", **self.password_of(PASSWORD))
@@ -168,41 +247,57 @@ class BadInput(BareMachines):
         with self.subTest("all problems at once"):
             self.a.run("echo PRETTY_NAME=Fedora > /etc/os-release; rm /usr/bin/apt-get")
             self.c.run("hostname B")
-            self.assert_refused(self.all, "root@a: it runs Fedora", "root@b and root@c have the same name, b")
+            self.assert_refused(
+                self.all, "root@a: it runs Fedora", "root@b and root@c have the same name, b"
+            )
 
     def test_bad_flags(self):
-        for flags, text, code in [(["--api-address", self.b.address], "is its own", 1),
-                                  (["--api-address", "10.88.0.1"], "another machine uses", 1),
-                                  (["--api-address", "10.99.0.1"], "none of its subnets", 1),
-                                  (["--api-address", "not a name"], "not a name", 2),
-                                  (["--acme-email", "nobody"], "not an email address", 2),
-                                  (["--network", "10.1.0.0/16"], "no IPv4 address in", 1),
-                                  (["--kubeconfig", "/etc/hosts"], "not a kubeconfig", 1)]:
+        for flags, text, code in [
+            (["--api-address", self.b.address], "is its own", 1),
+            (["--api-address", "10.88.0.1"], "another machine uses", 1),
+            (["--api-address", "10.99.0.1"], "none of its subnets", 1),
+            (["--api-address", "not a name"], "not a name", 2),
+            (["--acme-email", "nobody"], "not an email address", 2),
+            (["--network", "10.1.0.0/16"], "no IPv4 address in", 1),
+            (["--kubeconfig", "/etc/hosts"], "not a kubeconfig", 1),
+        ]:
             with self.subTest(flags):
                 self.assert_refused([*self.all, *flags], text, code=code)
-        self.assert_fails(self.fleet.try_shoal("create", *self.all, "--cluster-cidr", "10.88.0.0/16"), "10.88.0.0")
-        self.assert_fails(self.fleet.try_shoal("create", *self.all, "--set", "max-pods=none"), "max-pods")
+        self.assert_fails(
+            self.fleet.try_shoal("create", *self.all, "--cluster-cidr", "10.88.0.0/16"), "10.88.0.0"
+        )
+        self.assert_fails(
+            self.fleet.try_shoal("create", *self.all, "--set", "max-pods=none"), "max-pods"
+        )
         self.fleet.create()
         self.assert_cluster()
 
     def test_a_damaged_package(self):
         good = self.fleet.package.read_bytes()
         middle = len(good) // 2
-        for content in (b"", good[:middle], good[:middle] + b"damage" + good[middle + 6:]):
+        for content in (b"", good[:middle], good[:middle] + b"damage" + good[middle + 6 :]):
             (self.folder / "bad.deb").write_bytes(content)
             self.assert_refused([*self.all, "--package", self.folder / "bad.deb"], "is damaged")
 
         def edit(pattern):
-            return lambda folder: subprocess.run(["sed", "-i", pattern, folder / "DEBIAN/control"], check=True)
+            return lambda folder: subprocess.run(
+                ["sed", "-i", pattern, folder / "DEBIAN/control"], check=True
+            )
+
         other = self.fleet.repackage("1", edit("s/^Architecture:.*/Architecture: s390x/"))
         self.assert_refused([*self.all, "--package", other], "it needs a package for")
         needy = self.fleet.repackage("2", edit("s/^Depends:/& no-such-package,/"))
-        self.assert_fails(self.fleet.try_shoal("create", "root@a", "--package", needy), "no-such-package")
+        self.assert_fails(
+            self.fleet.try_shoal("create", "root@a", "--package", needy), "no-such-package"
+        )
 
         def break_shoald(folder):
             (folder / "usr/bin/shoald").write_text("#!/bin/sh\necho broken >&2; exit 1\n")
+
         broken = self.fleet.repackage("3", break_shoald)
-        self.assert_fails(self.fleet.try_shoal("create", "root@a", "--package", broken), "shoald has stopped")
+        self.assert_fails(
+            self.fleet.try_shoal("create", "root@a", "--package", broken), "shoald has stopped"
+        )
         self.fleet.create()
         self.assert_cluster()
 
@@ -211,7 +306,9 @@ class BadInput(BareMachines):
         self.b.run(fill)
         self.assert_refused(self.all, "root@b: its disk is too full")
         self.b.run("rm /filler")
-        with subprocess.Popen(["shoal", "create", *self.all], stderr=subprocess.PIPE, text=True) as run:
+        with subprocess.Popen(
+            ["shoal", "create", *self.all], stderr=subprocess.PIPE, text=True
+        ) as run:
             next(line for line in run.stderr if "creating" in line)
             self.c.run(fill)
             self.assertIn("root@c: its disk is too full", run.stderr.read())
@@ -222,11 +319,15 @@ class BadInput(BareMachines):
     def test_a_machine_of_another_cluster(self):
         self.install(self.c)
         self.c.run("shoal init")
-        self.assert_fails(self.fleet.try_shoal("create", *self.all), "root@c: it belongs to another cluster")
+        self.assert_fails(
+            self.fleet.try_shoal("create", *self.all), "root@c: it belongs to another cluster"
+        )
         self.assertEqual(self.a.attempt("command -v shoal").stdout, "")
         line = self.c.run("shoal init")
         self.fleet.shoal("create", "root@a")
-        self.assert_fails(self.fleet.try_shoal("create", *self.all), "root@c: it belongs to another cluster")
+        self.assert_fails(
+            self.fleet.try_shoal("create", *self.all), "root@c: it belongs to another cluster"
+        )
         self.assert_fails(self.a.attempt(line), "belongs to another cluster")
         self.c.run("shoal reset")
         self.fleet.create()
@@ -237,11 +338,16 @@ class InitJoinReset(BareMachines):
     def test_a_failed_join_can_be_repeated(self):
         self.install(self.a, self.b)
         line = self.a.run("shoal init --service-cluster-ip-range 10.200.0.0/20")
-        self.assertRegex(line, r"\Ashoal join 10\.88\.0\.11:7443 --token \S+ .*service-cluster-ip-range=10\.200\.0\.0/20")
+        self.assertRegex(
+            line,
+            r"\Ashoal join 10\.88\.0\.11:7443 --token \S+ .*service-cluster-ip-range=10\.200\.0\.0/20",
+        )
         self.assert_fails(self.a.attempt("shoal init --vxlan"), "is a node already")
         config = self.b.run("cat /etc/shoal/*")
         self.assert_fails(self.b.attempt("shoal join a --token nonsense"), "token", code=2)
-        self.assert_fails(self.b.attempt(line.replace(".11:", ".13:")), "cannot connect to 10.88.0.13:7443")
+        self.assert_fails(
+            self.b.attempt(line.replace(".11:", ".13:")), "cannot connect to 10.88.0.13:7443"
+        )
         self.assert_fails(self.b.attempt(line + " --node-name a"), "belongs to another node")
         revoked = json.loads(self.a.run("shoal init -o json"))
         self.a.run("shoal token revoke " + revoked["tokenId"])
@@ -255,7 +361,9 @@ class InitJoinReset(BareMachines):
     def test_a_witness_needs_only_its_token(self):
         self.fleet.shoal("create", "root@a", "root@b")
         self.install(self.c)
-        line = f"shoal join {self.a.address} --token " + self.a.run("shoal token create --role witness")
+        line = f"shoal join {self.a.address} --token " + self.a.run(
+            "shoal token create --role witness"
+        )
         for _ in range(2):
             self.assertIn("the witness c is ready", self.c.run(line))
         until("the witness votes", lambda: "witnesses c" in self.a.run("shoal raft status"))
@@ -274,14 +382,30 @@ class InitJoinReset(BareMachines):
         self.assert_cluster("ab")
 
     def test_a_subnet_that_drops_foreign_addresses_gets_the_tunnel(self):
-        subprocess.run(["nft", """table bridge cloud { chain c { type filter hook forward priority 0;
-            ip saddr != 10.88.0.0/24 drop; ip daddr != 10.88.0.0/24 drop; }; }"""], check=True)
+        subprocess.run(
+            [
+                "nft",
+                """table bridge cloud { chain c { type filter hook forward priority 0;
+            ip saddr != 10.88.0.0/24 drop; ip daddr != 10.88.0.0/24 drop; }; }""",
+            ],
+            check=True,
+        )
         self.addCleanup(subprocess.run, ["nft", "delete table bridge cloud"], check=True)
         self.assertRegex(self.fleet.create(), r"network +ok")
         self.assertIn("\nvxlan = true", self.c.run("cat /etc/shoal/shoald.conf"))
-        self.fleet.shoal("deploy", self.fleet.busybox_archive("app:1", PAGE), "--host", "app.example.com", "--port", 8080)
+        self.fleet.shoal(
+            "deploy",
+            self.fleet.busybox_archive("app:1", PAGE),
+            "--host",
+            "app.example.com",
+            "--port",
+            8080,
+        )
         for address in self.fleet.kubectl("get", "pods", "-o", "jsonpath={..podIP}").split():
-            self.assertIn("hello", self.fleet.kubectl("exec", "deploy/app", "--", "wget", "-qO-", f"{address}:8080"))
+            self.assertIn(
+                "hello",
+                self.fleet.kubectl("exec", "deploy/app", "--", "wget", "-qO-", f"{address}:8080"),
+            )
         subprocess.run(["nft", "add rule bridge cloud c udp dport 4789 drop"], check=True)
         until("the status fails", lambda: self.fleet.try_shoal("status").returncode == 1)
         self.assert_fails(self.fleet.try_shoal("create", *self.all), "open UDP port 4789")
@@ -296,10 +420,20 @@ class InitJoinReset(BareMachines):
         before = self.traces()
         self.a.run("systemctl stop containerd")
         self.fleet.create("--vxlan")
-        self.fleet.shoal("deploy", self.fleet.busybox_archive("app:1", PAGE), "--host", "app.example.com", "--port", 8080,
-                         "--timeout", "90s")
+        self.fleet.shoal(
+            "deploy",
+            self.fleet.busybox_archive("app:1", PAGE),
+            "--host",
+            "app.example.com",
+            "--port",
+            8080,
+            "--timeout",
+            "90s",
+        )
         self.start_pod_with_volume_and_host_port()
-        self.a.run("mkdir /var/lib/kubelet/mounted; mount --bind /srv/foreign /var/lib/kubelet/mounted")
+        self.a.run(
+            "mkdir /var/lib/kubelet/mounted; mount --bind /srv/foreign /var/lib/kubelet/mounted"
+        )
         self.a.run("systemd-run --unit kubelet sleep infinity")
         self.assert_fails(self.a.attempt("shoal reset"), "also has the service kubelet")
         self.a.run("systemctl stop kubelet; shoal reset")
@@ -307,49 +441,90 @@ class InitJoinReset(BareMachines):
         self.fleet.shoal("create", "root@b", "root@a", "--add")
         self.assert_cluster()
 
-        self.b.attempt("shoal reset --yes & until [ -e /var/lib/shoal-setup/resetting ]; do sleep 0.01; done; kill -9 $!")
+        self.b.attempt(
+            "shoal reset --yes & until [ -e /var/lib/shoal-setup/resetting ]; do sleep 0.01; done; kill -9 $!"
+        )
         self.assert_fails(self.b.attempt("shoal init"), "`shoal reset` was interrupted")
         for machine in (*self.machines, self.a):
             machine.run("shoal reset --yes")
         self.assert_traces(before)
         self.assertEqual(self.a.run("cat /srv/foreign/file"), "kept")
-        self.assertEqual(self.a.run("""dpkg --purge shoal > /dev/null; grep shoal /etc/passwd /etc/group || true
-                                       find / -xdev -iname '*shoal*'"""), "")
+        self.assertEqual(
+            self.a.run("""dpkg --purge shoal > /dev/null; grep shoal /etc/passwd /etc/group || true
+                                       find / -xdev -iname '*shoal*'"""),
+            "",
+        )
 
     def test_going_back_to_a_backup_keeps_pods_volumes_and_roles(self):
         self.fleet.create("--workers", 1)
-        self.fleet.shoal("deploy", self.fleet.busybox_archive("app:1", PAGE), "--host", "app.example.com", "--port", 8080)
+        self.fleet.shoal(
+            "deploy",
+            self.fleet.busybox_archive("app:1", PAGE),
+            "--host",
+            "app.example.com",
+            "--port",
+            8080,
+        )
         self.start_pod_with_volume_and_host_port()
         self.fleet.shoal("backup", "now")
         backup = self.b.run("ls -t /var/lib/shoal/backups | head -1")
         self.fleet.kubectl("exec", "busy", "--", "sh", "-c", "echo later > /tmp/file")
         self.fleet.kubectl("create", "configmap", "later")
-        machines = "root@b", "root@c", "root@a"  # in the order of joining, c and a would swap their pod ranges
+        machines = (
+            "root@b",
+            "root@c",
+            "root@a",
+        )  # in the order of joining, c and a would swap their pod ranges
 
         def facts():
-            return (self.fleet.kubectl("get", "nodes", "-o", "jsonpath={.items[*].spec.podCIDR}"),
-                    self.fleet.kubectl("get", "pod/busy", "-o", "jsonpath={.status.podIP} {..restartCount}"))
+            return (
+                self.fleet.kubectl("get", "nodes", "-o", "jsonpath={.items[*].spec.podCIDR}"),
+                self.fleet.kubectl(
+                    "get", "pod/busy", "-o", "jsonpath={.status.podIP} {..restartCount}"
+                ),
+            )
+
         before = facts()
-        self.assert_fails(self.fleet.try_shoal("create", *machines, "--from-backup", "missing"), "No machine was changed")
-        self.assert_fails(self.fleet.try_shoal("create", *machines[:2], "--from-backup", backup), "the node a is not named")
+        self.assert_fails(
+            self.fleet.try_shoal("create", *machines, "--from-backup", "missing"),
+            "No machine was changed",
+        )
+        self.assert_fails(
+            self.fleet.try_shoal("create", *machines[:2], "--from-backup", backup),
+            "the node a is not named",
+        )
         self.fleet.shoal("create", *machines, "--from-backup", backup)
         self.fleet.wait_ready()
         self.assert_cluster()
         self.assertNotIn("later", self.fleet.kubectl("get", "configmaps"))
         until("the pod is back", facts, before.__eq__)
-        self.assertEqual(self.fleet.kubectl("exec", "busy", "--", "cat", "/tmp/file").strip(), "later")
+        self.assertEqual(
+            self.fleet.kubectl("exec", "busy", "--", "cat", "/tmp/file").strip(), "later"
+        )
         self.assertNotIn("data.key", self.c.run("ls /var/lib/shoal/identity"))
 
     def start_pod_with_volume_and_host_port(self):
-        image = self.fleet.kubectl("get", "deployment", "-o", "jsonpath={.items[0].spec.template.spec.containers[0].image}")
+        image = self.fleet.kubectl(
+            "get", "deployment", "-o", "jsonpath={.items[0].spec.template.spec.containers[0].image}"
+        )
         claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}}
-        container = {"name": "app", "image": image, "ports": [{"containerPort": 8080, "hostPort": 8080}],
-                     "volumeMounts": [{"name": "v", "mountPath": "/tmp"}]}
-        pod = {"nodeSelector": {"kubernetes.io/hostname": "a"}, "containers": [container],
-               "terminationGracePeriodSeconds": 1,
-               "volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": "busy"}}]}
+        container = {
+            "name": "app",
+            "image": image,
+            "ports": [{"containerPort": 8080, "hostPort": 8080}],
+            "volumeMounts": [{"name": "v", "mountPath": "/tmp"}],
+        }
+        pod = {
+            "nodeSelector": {"kubernetes.io/hostname": "a"},
+            "containers": [container],
+            "terminationGracePeriodSeconds": 1,
+            "volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": "busy"}}],
+        }
         for kind, spec in (("PersistentVolumeClaim", claim), ("Pod", pod)):
             (self.folder / "object.json").write_text(
-                json.dumps({"apiVersion": "v1", "kind": kind, "metadata": {"name": "busy"}, "spec": spec}))
+                json.dumps(
+                    {"apiVersion": "v1", "kind": kind, "metadata": {"name": "busy"}, "spec": spec}
+                )
+            )
             self.fleet.kubectl("create", "-f", self.folder / "object.json")
         self.fleet.kubectl("wait", "--for=condition=Ready", "pod/busy", "--timeout=120s")

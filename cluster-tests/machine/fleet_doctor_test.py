@@ -1,4 +1,5 @@
 """`shoal create`, `doctor` and `reset` on machines that are not clean."""
+
 import json
 import unittest
 
@@ -27,22 +28,47 @@ class UncleanMachines(unittest.TestCase):
         rules = first.run("iptables -S")
         fleet.create()
 
-        fleet.shoal("push", fleet.busybox_archive("web:1", "echo hello > /tmp/index.html; exec httpd -f -p 8080 -h /tmp"))
+        fleet.shoal(
+            "push",
+            fleet.busybox_archive(
+                "web:1", "echo hello > /tmp/index.html; exec httpd -f -p 8080 -h /tmp"
+            ),
+        )
         for machine in (first, second):
-            fleet.kubectl("run", machine.name, "--image=web:1", "--port=8080", "--expose",
-                          "--overrides", json.dumps({"spec": {"nodeName": machine.name}}))
+            fleet.kubectl(
+                "run",
+                machine.name,
+                "--image=web:1",
+                "--port=8080",
+                "--expose",
+                "--overrides",
+                json.dumps({"spec": {"nodeName": machine.name}}),
+            )
         # The wget of Debian's busybox crashes if it gets a timeout of its own.
         page = f"timeout 2 wget -qO- http://{second.name}.default:8080; cat /sys/class/net/eth0/mtu"
         fleet.kubectl("wait", "--for=condition=Ready", "--timeout=180s", "pod", "--all")
-        until("one pod reaches the other by name", lambda: fleet.kubectl("exec", first.name, "--", "sh", "-c", page),
-              lambda text: text.split() == ["hello", "1400"], every_s=0.5)
-        until("no node has a problem", lambda: fleet.try_shoal("doctor", "--kubeconfig", fleet.kubeconfig).stdout,
-              lambda text: text.count("has found no problem") == 3, every_s=1)
-        self.assertIn("10-flannel.conflist of another program is not used", first.run("shoal doctor"))
+        until(
+            "one pod reaches the other by name",
+            lambda: fleet.kubectl("exec", first.name, "--", "sh", "-c", page),
+            lambda text: text.split() == ["hello", "1400"],
+            every_s=0.5,
+        )
+        until(
+            "no node has a problem",
+            lambda: fleet.try_shoal("doctor", "--kubeconfig", fleet.kubeconfig).stdout,
+            lambda text: text.count("has found no problem") == 3,
+            every_s=1,
+        )
+        self.assertIn(
+            "10-flannel.conflist of another program is not used", first.run("shoal doctor")
+        )
 
         first.run("shoal reset")
         self.assertEqual(first.run("iptables -S"), rules)
-        self.assertEqual(first.run("ls -A /etc/cni/net.d; nft list tables | grep shoal || true").split(), ["10-flannel.conflist"])
+        self.assertEqual(
+            first.run("ls -A /etc/cni/net.d; nft list tables | grep shoal || true").split(),
+            ["10-flannel.conflist"],
+        )
 
 
 if __name__ == "__main__":

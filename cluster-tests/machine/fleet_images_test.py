@@ -1,4 +1,5 @@
 """`shoal deploy` and `shoal push` on machines with Debian's containerd and without a registry."""
+
 import json
 import os
 import tempfile
@@ -31,14 +32,49 @@ class Images(ClusterTest):
         return write_archive(f"{self.folder}/app.tar.gz", image.docker_files("app:latest"), "gz")
 
     def page(self):
-        authority = self.fleet.kubectl("-n", "kube-system", "get", "secret", "shoal-ingress-ca", "-o", r"jsonpath={.data.tls\.crt}")
+        authority = self.fleet.kubectl(
+            "-n",
+            "kube-system",
+            "get",
+            "secret",
+            "shoal-ingress-ca",
+            "-o",
+            r"jsonpath={.data.tls\.crt}",
+        )
         Path(self.folder, "ca.crt").write_bytes(b64decode(authority))
-        return output("curl", "-fsS", "--cacert", f"{self.folder}/ca.crt", "--resolve", f"{HOST}:443:{self.fleet.API_ADDRESS}", URL)
+        return output(
+            "curl",
+            "-fsS",
+            "--cacert",
+            f"{self.folder}/ca.crt",
+            "--resolve",
+            f"{HOST}:443:{self.fleet.API_ADDRESS}",
+            URL,
+        )
 
     def output_on(self, machine):
         overrides = json.dumps({"spec": {"nodeName": machine.name}})
-        self.kubectl("run", machine.name, "--image", "app", "--restart", "Never", "--overrides", overrides, "--", "cat", "/www/index.html")
-        self.kubectl("wait", f"pod/{machine.name}", "--for", "jsonpath={.status.phase}=Succeeded", "--timeout", "120s")
+        self.kubectl(
+            "run",
+            machine.name,
+            "--image",
+            "app",
+            "--restart",
+            "Never",
+            "--overrides",
+            overrides,
+            "--",
+            "cat",
+            "/www/index.html",
+        )
+        self.kubectl(
+            "wait",
+            f"pod/{machine.name}",
+            "--for",
+            "jsonpath={.status.phase}=Succeeded",
+            "--timeout",
+            "120s",
+        )
         return self.kubectl("logs", machine.name)
 
     def test_deploy_update_fail_and_undo(self):
@@ -68,13 +104,24 @@ class Images(ClusterTest):
     def test_versions_that_nothing_uses_leave_the_disks(self):
         for text in ("old", "new"):
             self.fleet.shoal("push", self.archive(text), "-n", self.namespace)
-        until("one version", lambda: self.kubectl("get", "pushedimages", "-o", "name").split(), lambda names: len(names) == 1,
-              timeout_s=180, every_s=1)
+        until(
+            "one version",
+            lambda: self.kubectl("get", "pushedimages", "-o", "name").split(),
+            lambda names: len(names) == 1,
+            timeout_s=180,
+            every_s=1,
+        )
         self.assertEqual("new", self.output_on(self.fleet.machines[1]).strip())
         self.kubectl("delete", "pushedimages", "--all")
-        folder = "/var/lib/shoal/images/" + self.kubectl("get", "namespace", self.namespace, "-o", "jsonpath={.metadata.uid}")
+        folder = "/var/lib/shoal/images/" + self.kubectl(
+            "get", "namespace", self.namespace, "-o", "jsonpath={.metadata.uid}"
+        )
         for machine in self.fleet.machines:
-            until(f"no blobs on {machine.name}", lambda: machine.attempt(f"test -e {folder}").returncode, every_s=1)
+            until(
+                f"no blobs on {machine.name}",
+                lambda: machine.attempt(f"test -e {folder}").returncode,
+                every_s=1,
+            )
 
 
 if __name__ == "__main__":

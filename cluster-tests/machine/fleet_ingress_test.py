@@ -1,4 +1,5 @@
 """HAProxy below systemd, and the Ingress after a loss of power."""
+
 import contextlib
 import http.client
 import time
@@ -13,8 +14,15 @@ HOST, IMAGE = "proxied.example.com", "proxied:1"
 class Ingress(ClusterTest):
     def setUp(self):
         fleet = self.fleet
-        fleet.shoal("push", fleet.busybox_archive(IMAGE, "trap exit TERM; httpd -p 8080 -h /bin; sleep 9999 & wait"))
-        self.addCleanup(fleet.kubectl, "delete", "deployment,service,ingress", "proxied", "--wait=false")
+        fleet.shoal(
+            "push",
+            fleet.busybox_archive(
+                IMAGE, "trap exit TERM; httpd -p 8080 -h /bin; sleep 9999 & wait"
+            ),
+        )
+        self.addCleanup(
+            fleet.kubectl, "delete", "deployment,service,ingress", "proxied", "--wait=false"
+        )
         fleet.kubectl("create", "deployment", "proxied", f"--image={IMAGE}", "--replicas=3")
         fleet.kubectl("expose", "deployment", "proxied", "--port=8080")
         fleet.kubectl("create", "ingress", "proxied", f"--rule={HOST}/*=proxied:8080")
@@ -50,7 +58,9 @@ class Ingress(ClusterTest):
         until("the old HAProxy has ended", lambda: not set(processes()) & set(before))
 
     def test_a_lost_backend_costs_less_than_a_second(self):
-        nodes = self.fleet.kubectl("get", "pods", "-l", "app=proxied", "-o", "jsonpath={..nodeName}").split()
+        nodes = self.fleet.kubectl(
+            "get", "pods", "-l", "app=proxied", "-o", "jsonpath={..nodeName}"
+        ).split()
         slowest = 0
         with self.fleet.measuring():
             lost = next(each for each in self.fleet.machines[1:] if each.name in nodes).power_off()

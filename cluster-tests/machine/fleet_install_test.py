@@ -1,4 +1,5 @@
 """A cluster without shoal on the workstation: install.sh, and `shoal create` and `shoal upgrade apply` on a node."""
+
 import functools
 import http.server
 import json
@@ -37,7 +38,10 @@ class FromANode(unittest.TestCase):
         self.release.mkdir()
         output("openssl", "genpkey", "-algorithm", "ed25519", "-out", self.key)
         server = self.enterContext(
-            http.server.ThreadingHTTPServer((GATEWAY, 0), functools.partial(Releases, directory=self.release)))
+            http.server.ThreadingHTTPServer(
+                (GATEWAY, 0), functools.partial(Releases, directory=self.release)
+            )
+        )
         threading.Thread(target=server.serve_forever, daemon=True).start()
         self.addCleanup(server.shutdown)
         self.url = f"http://{GATEWAY}:{server.server_port}"
@@ -49,12 +53,16 @@ class FromANode(unittest.TestCase):
     def as_admin(self, script):
         """Runs the script on the machine a, with a terminal and a forwarded agent."""
         keys = " ".join(f"{each.image}/key" for each in self.fleet.machines)
-        return output("ssh-agent", "sh", "-ec", f'ssh-add -q {keys}; ssh -Att admin@a "$0" >&2', script)
+        return output(
+            "ssh-agent", "sh", "-ec", f'ssh-add -q {keys}; ssh -Att admin@a "$0" >&2', script
+        )
 
     def test_install_create_join_upgrade_and_go_back(self):
         a, b, c = machines = self.fleet.machines[:3]
         for each in machines:
-            each.run("cp -rT .ssh ~admin/.ssh; chown -R admin ~admin/.ssh; rm -f /etc/apt/sources.list")
+            each.run(
+                "cp -rT .ssh ~admin/.ssh; chown -R admin ~admin/.ssh; rm -f /etc/apt/sources.list"
+            )
         # a is minimized, and cannot log in to itself, because it does not know its own host key.
         a.run(f"""printf 'path-exclude=/usr/share/%s/*\\n' doc man > /etc/dpkg/dpkg.cfg.d/excludes
             echo 'BatchMode yes' > ~admin/.ssh/config; ssh-keyscan {b.address} {c.address} > ~admin/.ssh/known_hosts""")
@@ -71,7 +79,10 @@ class FromANode(unittest.TestCase):
         self.assertEqual(b.run(FILES), c.run(FILES))  # b has the package that a has rebuilt
         self.fleet.kubeconfig.parent.mkdir(exist_ok=True)
         self.fleet.kubeconfig.write_text(output("ssh", "admin@a", "sudo shoal kubeconfig"))
-        self.assertIn(f"shoal.dev/ssh: admin@{a.address}", self.fleet.kubectl("get", "node", "a", "-o", "yaml"))
+        self.assertIn(
+            f"shoal.dev/ssh: admin@{a.address}",
+            self.fleet.kubectl("get", "node", "a", "-o", "yaml"),
+        )
 
         first = a.run(VERSION)
         b.run(INSTALL_SYMBOLS)

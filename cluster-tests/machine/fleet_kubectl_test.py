@@ -1,4 +1,5 @@
 """`kubectl get` in a loop while a machine loses power."""
+
 import subprocess
 import unittest
 
@@ -14,7 +15,13 @@ class PowerLoss(WithApplication):
         failures, pauses = [], []
 
         def get():
-            done = subprocess.run(["kubectl", "get", "nodes", "-v=4"], capture_output=True, text=True, timeout=60, check=False)
+            done = subprocess.run(
+                ["kubectl", "get", "nodes", "-v=4"],
+                capture_output=True,
+                text=True,
+                timeout=60,
+                check=False,
+            )
             pauses.extend(line for line in done.stderr.splitlines() if "Retry-After" in line)
             if done.returncode != 0:
                 failures.append(done.stderr)
@@ -25,7 +32,11 @@ class PowerLoss(WithApplication):
             until("kubectl gets answers again", lambda: load.successes[-1] > lost + 3)
         self.fleet.ensure_cluster()
         self.assertEqual([], failures)
-        return max(later - earlier for earlier, later in zip(load.successes, load.successes[1:]) if later > lost), len(pauses)
+        return max(
+            later - earlier
+            for earlier, later in zip(load.successes, load.successes[1:])
+            if later > lost
+        ), len(pauses)
 
     def other(self):
         busy = {self.owner().name, self.leader().name}

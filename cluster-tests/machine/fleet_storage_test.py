@@ -1,4 +1,5 @@
 """Replicated volumes on a cluster of machines: the data survives its machine, and through the bucket all machines."""
+
 import json
 import os
 import sys
@@ -29,27 +30,46 @@ class Storage(unittest.TestCase):
         self.fleet.create("--storage")
 
     def deploy(self, *more):
-        archive = self.fleet.busybox_archive("app:1", "trap exit TERM; mkdir -p /data; httpd -f -p 8080 -h /data & wait")
+        archive = self.fleet.busybox_archive(
+            "app:1", "trap exit TERM; mkdir -p /data; httpd -f -p 8080 -h /data & wait"
+        )
         self.fleet.shoal("deploy", archive, "--host", "app.example.com", "--port", 8080, *more)
 
     def deploy_and_write(self):
         self.deploy("--volume", "/data:5Gi")
-        self.fleet.kubectl("exec", "deployment/app", "--", "sh", "-c", "echo kept > /data/note; sync -f /data/note")
+        self.fleet.kubectl(
+            "exec", "deployment/app", "--", "sh", "-c", "echo kept > /data/note; sync -f /data/note"
+        )
         self.read()
 
     def read(self):
-        until("the application serves its file", lambda: output("curl", "-skm1", "https://app.example.com/note"),
-              "kept".__eq__, PATIENCE_S, every_s=0.25)
+        until(
+            "the application serves its file",
+            lambda: output("curl", "-skm1", "https://app.example.com/note"),
+            "kept".__eq__,
+            PATIENCE_S,
+            every_s=0.25,
+        )
 
     def status(self):
         return json.loads(self.fleet.try_shoal("storage", "status", "-o", "json").stdout or "{}")
 
     def wait_state(self, state):
-        return until(f"the storage is {state}", self.status, lambda status: status.get("state") == state, PATIENCE_S, every_s=1)
+        return until(
+            f"the storage is {state}",
+            self.status,
+            lambda status: status.get("state") == state,
+            PATIENCE_S,
+            every_s=1,
+        )
 
     def writer(self):
         [volume] = self.status()["volumes"]
-        return next(each for each in [*self.fleet.machines, self.fleet.spare] if each.name == volume["writer"])
+        return next(
+            each
+            for each in [*self.fleet.machines, self.fleet.spare]
+            if each.name == volume["writer"]
+        )
 
     def refused(self, code, reason, *words):
         done = self.fleet.try_shoal(*words)
@@ -72,19 +92,30 @@ class Storage(unittest.TestCase):
         self.assertIn("Replicated storage: Degraded", self.fleet.try_shoal("status").stdout)
         self.fleet.shoal("node", "remove", writer.name, "--force")
         writer.power_on()
-        self.fleet.shoal("create", self.writer().destination, writer.destination, "--add", "--storage")
+        self.fleet.shoal(
+            "create", self.writer().destination, writer.destination, "--add", "--storage"
+        )
         self.wait_state("Healthy")
 
         server = S3Server(self.folder, GATEWAY)
         self.addCleanup(server.stop)
         server.start()
-        self.fleet.shoal("backup", "configure", "--s3-url", f"s3://{BUCKET}", "--s3-endpoint", server.endpoint,
-                         env=os.environ | CREDENTIALS)
+        self.fleet.shoal(
+            "backup",
+            "configure",
+            "--s3-url",
+            f"s3://{BUCKET}",
+            "--s3-endpoint",
+            server.endpoint,
+            env=os.environ | CREDENTIALS,
+        )
         self.fleet.shoal("volume", "backup", "--timeout", "5m")
         self.fleet.restore_on_new_machines(server, "--storage")
         self.refused(1, "add --new", "storage", "enable")
         self.fleet.shoal("storage", "enable", "--new")
-        self.assertIn("shoal volume restore default/app-data", self.fleet.shoal("why", "pvc/app-data"))
+        self.assertIn(
+            "shoal volume restore default/app-data", self.fleet.shoal("why", "pvc/app-data")
+        )
         self.fleet.shoal("volume", "restore", "--all", "--timeout", "5m")
         self.read()
         self.assertTrue(self.wait_state("Healthy")["healthy"])
@@ -94,7 +125,9 @@ class Storage(unittest.TestCase):
         a, b, c = fleet.machines[:3]
         in_parallel(lambda each: each.run(FIREWALL), fleet.machines)
         self.refused(1, "smaller --size", "storage", "enable", "--size", "1Ti")
-        self.refused(1, "not a block device", "storage", "enable", "--size", "10Gi", "--disk", "a=/dev/null")
+        self.refused(
+            1, "not a block device", "storage", "enable", "--size", "10Gi", "--disk", "a=/dev/null"
+        )
         self.assertEqual(fleet.kubectl("get", "storagepools", "-o", "name"), "")
         fleet.shoal("storage", "enable", "--size", "10Gi")
         self.refused(1, "would abandon its data", "storage", "enable", "--new")
@@ -114,10 +147,18 @@ class Storage(unittest.TestCase):
         self.assertIn("has a copy of the replicated volumes", c.attempt("shoal reset").stderr)
         fleet.spare.power_on()
         fleet.create(fleet.spare.destination, "--storage", "--package", fleet.repackage("99"))
-        until("a fourth disk", self.status, lambda status: [each["disk"] for each in status.get("nodes", [])] == ["up"] * 4,
-              PATIENCE_S, every_s=1)
+        until(
+            "a fourth disk",
+            self.status,
+            lambda status: [each["disk"] for each in status.get("nodes", [])] == ["up"] * 4,
+            PATIENCE_S,
+            every_s=1,
+        )
         fleet.shoal("node", "remove", c.name, "--reset")
-        self.assertEqual({each["node"] for each in self.wait_state("Healthy")["nodes"] if each["disk"]}, {a.name, b.name, fleet.spare.name})
+        self.assertEqual(
+            {each["node"] for each in self.wait_state("Healthy")["nodes"] if each["disk"]},
+            {a.name, b.name, fleet.spare.name},
+        )
         self.assertEqual(c.run(REMAINS + "; find /var/lib -maxdepth 1 -name shoal-volumes"), "")
         self.read()
 

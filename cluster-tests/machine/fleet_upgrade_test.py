@@ -1,4 +1,5 @@
 """The API address after a loss of power, upgrades under load, and `shoal node`."""
+
 import contextlib
 import http.client
 import json
@@ -24,7 +25,12 @@ class Load(threading.Thread):
 
     def __init__(self, request):
         super().__init__(daemon=True)
-        self.request, self.failures, self.successes, self.stopping = request, [], [], threading.Event()
+        self.request, self.failures, self.successes, self.stopping = (
+            request,
+            [],
+            [],
+            threading.Event(),
+        )
 
     def run(self):
         while not self.stopping.wait(0.02):
@@ -54,36 +60,57 @@ class WithApplication(ClusterTest):
 
     def owner(self):
         def owners():
-            return [each for each in self.fleet.machines if "shoal_api_address_owned 1" in self.get("/metrics", each)]
+            return [
+                each
+                for each in self.fleet.machines
+                if "shoal_api_address_owned 1" in self.get("/metrics", each)
+            ]
 
         return until("one owner of the API address", owners, lambda found: len(found) == 1)[0]
 
     def leader(self):
         """Waits until all nodes serve and follow the same leader. A Node stays Ready during a short restart."""
+
         def leaders():
             for each in self.fleet.machines:
                 self.get("/readyz", each)
-            return [item["status"].get("leader") for item in self.get("/apis/shoal.dev/v1alpha1/raftstatuses")["items"]]
+            return [
+                item["status"].get("leader")
+                for item in self.get("/apis/shoal.dev/v1alpha1/raftstatuses")["items"]
+            ]
 
-        names = until("one leader", leaders, lambda found: found[0] and found == found[:1] * len(self.fleet.machines))
+        names = until(
+            "one leader",
+            leaders,
+            lambda found: found[0] and found == found[:1] * len(self.fleet.machines),
+        )
         return next(each for each in self.fleet.machines if each.name == names[0])
 
     def deploy(self, replicas):
         self.fleet.shoal("push", self.fleet.busybox_archive(IMAGE, APPLICATION))
         self.addCleanup(self.fleet.kubectl, "delete", "deployment,service,ingress", "upgraded")
-        self.fleet.kubectl("create", "deployment", "upgraded", f"--image={IMAGE}", f"--replicas={replicas}")
+        self.fleet.kubectl(
+            "create", "deployment", "upgraded", f"--image={IMAGE}", f"--replicas={replicas}"
+        )
         self.fleet.kubectl("expose", "deployment", "upgraded", "--port=8080")
         self.fleet.kubectl("create", "ingress", "upgraded", f"--rule={HOST}/*=upgraded:8080")
         self.fleet.kubectl("rollout", "status", "deployment/upgraded", "--timeout=2m")
 
     def visit(self):
-        with contextlib.closing(http.client.HTTPConnection(self.fleet.API_ADDRESS, timeout=5)) as link:
+        with contextlib.closing(
+            http.client.HTTPConnection(self.fleet.API_ADDRESS, timeout=5)
+        ) as link:
             link.request("HEAD", "/busybox", headers={"Host": HOST})
             self.assertEqual(200, link.getresponse().status)
 
     def pods(self):
-        pods = json.loads(self.fleet.kubectl("get", "pods", "-l", "app=upgraded", "-o", "json"))["items"]
-        return {pod["metadata"]["name"]: pod["status"]["containerStatuses"][0]["containerID"] for pod in pods}
+        pods = json.loads(self.fleet.kubectl("get", "pods", "-l", "app=upgraded", "-o", "json"))[
+            "items"
+        ]
+        return {
+            pod["metadata"]["name"]: pod["status"]["containerStatuses"][0]["containerID"]
+            for pod in pods
+        }
 
     @contextlib.contextmanager
     def undisturbed(self):
@@ -93,10 +120,18 @@ class WithApplication(ClusterTest):
         reader, writer = (self.enterContext(contextlib.closing(self.fleet.api())) for _ in range(2))
 
         def write():
-            writer.call("PATCH", "/api/v1/namespaces/default", {"metadata": {"annotations": {"at": str(time.time())}}},
-                        "application/merge-patch+json")
+            writer.call(
+                "PATCH",
+                "/api/v1/namespaces/default",
+                {"metadata": {"annotations": {"at": str(time.time())}}},
+                "application/merge-patch+json",
+            )
 
-        with Load(lambda: reader.get("/api/v1/nodes")) as reads, Load(write) as writes, Load(self.visit) as visits:
+        with (
+            Load(lambda: reader.get("/api/v1/nodes")) as reads,
+            Load(write) as writes,
+            Load(self.visit) as visits,
+        ):
             visits.failures.clear()  # from before the route existed
             yield
         self.assertEqual([], reads.failures + writes.failures + visits.failures)
@@ -126,12 +161,19 @@ class ApiAddress(WithApplication):
                 leader.run("systemctl restart shoal")
             return None
 
-        self.assertLess(self.gap_after_power_loss(until("the leader has the address", restart_owner, timeout_s=300)), 1)
+        self.assertLess(
+            self.gap_after_power_loss(
+                until("the leader has the address", restart_owner, timeout_s=300)
+            ),
+            1,
+        )
 
 
 class Upgrade(WithApplication):
     def versions(self):
-        return {each.run("dpkg-query -W -f '${Version}' shoal").strip() for each in self.fleet.machines}
+        return {
+            each.run("dpkg-query -W -f '${Version}' shoal").strip() for each in self.fleet.machines
+        }
 
     def is_level_held(self):
         return json.loads(self.fleet.shoal("upgrade", "status", "-o", "json"))["held"]
@@ -139,11 +181,15 @@ class Upgrade(WithApplication):
     def test_an_interrupted_upgrade_is_finished_without_a_failed_request(self):
         def start_slowly(folder):
             unit = folder / "usr/lib/systemd/system/shoal.service"
-            unit.write_text(unit.read_text().replace("ExecStart=", "ExecStartPre=/bin/sleep 4\nExecStart=", 1))
+            unit.write_text(
+                unit.read_text().replace("ExecStart=", "ExecStartPre=/bin/sleep 4\nExecStart=", 1)
+            )
 
         package = self.fleet.repackage("90.1", start_slowly)
         with self.undisturbed():
-            with subprocess.Popen(["shoal", "upgrade", "apply", package], stderr=subprocess.PIPE, text=True) as first:
+            with subprocess.Popen(
+                ["shoal", "upgrade", "apply", package], stderr=subprocess.PIPE, text=True
+            ) as first:
                 self.assertTrue(any("installing" in line for line in first.stderr))
                 time.sleep(1)
                 first.send_signal(signal.SIGINT)
@@ -157,7 +203,11 @@ class Upgrade(WithApplication):
 
         def spoil(folder):
             unit = folder / "usr/lib/systemd/system/shoal.service"
-            unit.write_text(unit.read_text().replace("ExecStart=", f"ExecStartPre=/bin/test %H != {last}\nExecStart=", 1))
+            unit.write_text(
+                unit.read_text().replace(
+                    "ExecStart=", f"ExecStartPre=/bin/test %H != {last}\nExecStart=", 1
+                )
+            )
 
         before = self.versions()
         with self.undisturbed():
@@ -176,15 +226,21 @@ class Upgrade(WithApplication):
 
 class Nodes(WithApplication):
     def test_maintenance_and_the_removal_of_the_leader(self):
-        self.fleet.machines[0].run("systemctl restart shoal")  # the first node now runs without --init
+        self.fleet.machines[0].run(
+            "systemctl restart shoal"
+        )  # the first node now runs without --init
         leader = self.leader()
         others = [each for each in self.fleet.machines if each is not leader]
         self.deploy(replicas=3)
         with Load(self.visit) as visits:
             visits.failures.clear()
             self.fleet.shoal("node", "maintenance", leader.name)
-            self.assertNotIn(leader.name, self.fleet.kubectl("get", "pods", "-l", "app=upgraded", "-o",
-                                                             "jsonpath={.items[*].spec.nodeName}").split())
+            self.assertNotIn(
+                leader.name,
+                self.fleet.kubectl(
+                    "get", "pods", "-l", "app=upgraded", "-o", "jsonpath={.items[*].spec.nodeName}"
+                ).split(),
+            )
             if len(others) == 2:
                 refused = others[-1].attempt("shoal reset")
                 self.assertEqual(1, refused.returncode, refused.stderr)
@@ -192,7 +248,9 @@ class Nodes(WithApplication):
             self.fleet.shoal("node", "maintenance", leader.name, "--end")
         self.assertEqual([], visits.failures)
         self.fleet.shoal("node", "remove", leader.name, "--reset")
-        self.assertNotIn(f"node/{leader.name}", self.fleet.kubectl("get", "nodes", "-o", "name").split())
+        self.assertNotIn(
+            f"node/{leader.name}", self.fleet.kubectl("get", "nodes", "-o", "name").split()
+        )
         self.assertNotEqual(0, leader.attempt("test -e /var/lib/shoal").returncode)
         self.fleet.shoal("create", *(each.destination for each in (*others, leader)))
 
@@ -203,13 +261,22 @@ class Worker(WithApplication):
         worker.power_on()
         fleet.create(worker.destination, "--workers", 1)
         fleet.create(worker.destination)  # a member keeps its role
-        self.assertEqual("", worker.run("find /var/lib/shoal -name ca.key -o -name data.key -o -name admin.kubeconfig"))
+        self.assertEqual(
+            "",
+            worker.run(
+                "find /var/lib/shoal -name ca.key -o -name data.key -o -name admin.kubeconfig"
+            ),
+        )
         replicas = [each.name for each in fleet.machines]
         fleet.kubectl("cordon", *replicas)
         self.addCleanup(fleet.kubectl, "uncordon", *replicas)
         with self.undisturbed():
-            self.assertEqual(worker.name, fleet.kubectl("get", "pods", "-l", "app=upgraded", "-o",
-                                                        "jsonpath={.items[*].spec.nodeName}"))
+            self.assertEqual(
+                worker.name,
+                fleet.kubectl(
+                    "get", "pods", "-l", "app=upgraded", "-o", "jsonpath={.items[*].spec.nodeName}"
+                ),
+            )
             fleet.shoal("upgrade", "apply", fleet.repackage("90.4"))
         self.assertEqual("90.4", worker.run("dpkg-query -W -f '${Version}' shoal").strip())
         self.assertEqual("here", fleet.kubectl("exec", "deployment/upgraded", "--", "echo", "here"))

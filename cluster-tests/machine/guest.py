@@ -3,6 +3,7 @@
 The guest cannot open connections to anything outside. The host reaches its SSH server and its
 Kubernetes API through ports on the loopback address.
 """
+
 import json
 import os
 import signal
@@ -14,8 +15,18 @@ from harness.waiting import until
 from systems import CACHE, COMMAND_TIMEOUT_S, dependencies_of, output, system_image
 
 ADDRESS = "10.0.2.15"
-GUEST_PACKAGES = ["linux-image-cloud-amd64", "systemd-sysv", "systemd-resolved", "udev", "openssh-server",
-                  "iproute2", "procps", "busybox-static", "zstd", "nfs-kernel-server"]
+GUEST_PACKAGES = [
+    "linux-image-cloud-amd64",
+    "systemd-sysv",
+    "systemd-resolved",
+    "udev",
+    "openssh-server",
+    "iproute2",
+    "procps",
+    "busybox-static",
+    "zstd",
+    "nfs-kernel-server",
+]
 
 # Runs in the root folder of the new system. Like Debian's installer, it provides swap.
 CONFIGURE = f"""
@@ -35,12 +46,16 @@ def guest_image(release, package):
 
 
 def free_ports():
-    with socket.create_server(("127.0.0.1", 0)) as one, socket.create_server(("127.0.0.1", 0)) as other:
+    with (
+        socket.create_server(("127.0.0.1", 0)) as one,
+        socket.create_server(("127.0.0.1", 0)) as other,
+    ):
         return one.getsockname()[1], other.getsockname()[1]
 
 
 class Guest:
     """The one guest of this checkout. Changes to its disk survive a reboot, but not stop()."""
+
     record = CACHE / "guest.json"
     console = CACHE / "console.log"
 
@@ -55,14 +70,38 @@ class Guest:
     def start(self, image):
         ssh, api = free_ports()
         self.record.write_text(json.dumps({"image": str(image), "ssh": ssh, "api": api}))
-        output("nice", "-n", "5", "qemu-system-x86_64", "-accel", "tcg", "-m", "2048", "-nodefaults", "-daemonize",
-               "-display", "none", "-serial", f"file:{self.console}", "-device", "virtio-rng-pci",
-               "-kernel", image / "vmlinuz", "-initrd", image / "initrd.img",
-               "-append", "root=/dev/vda console=ttyS0 mitigations=off cryptomgr.notests no_timer_check",
-               "-snapshot", "-drive", f"file={image}/disk,format=raw,if=virtio",
-               "-drive", f"file={image}/swap,format=raw,if=virtio",
-               "-nic", f"user,model=virtio-net-pci,restrict=on,ipv6=off,"
-                       f"hostfwd=tcp:127.0.0.1:{ssh}-:22,hostfwd=tcp:127.0.0.1:{api}-:6443")
+        output(
+            "nice",
+            "-n",
+            "5",
+            "qemu-system-x86_64",
+            "-accel",
+            "tcg",
+            "-m",
+            "2048",
+            "-nodefaults",
+            "-daemonize",
+            "-display",
+            "none",
+            "-serial",
+            f"file:{self.console}",
+            "-device",
+            "virtio-rng-pci",
+            "-kernel",
+            image / "vmlinuz",
+            "-initrd",
+            image / "initrd.img",
+            "-append",
+            "root=/dev/vda console=ttyS0 mitigations=off cryptomgr.notests no_timer_check",
+            "-snapshot",
+            "-drive",
+            f"file={image}/disk,format=raw,if=virtio",
+            "-drive",
+            f"file={image}/swap,format=raw,if=virtio",
+            "-nic",
+            f"user,model=virtio-net-pci,restrict=on,ipv6=off,"
+            f"hostfwd=tcp:127.0.0.1:{ssh}-:22,hostfwd=tcp:127.0.0.1:{api}-:6443",
+        )
         self.wait_for_boot()
 
     def stop(self):
@@ -73,10 +112,27 @@ class Guest:
     def ssh(self, *words):
         """Returns a command line that must run in CACHE, because the path of a socket cannot be long."""
         image = self.setting("image")
-        options = [f"UserKnownHostsFile={image}/known_hosts", "BatchMode=yes", "IdentitiesOnly=yes",
-                   "ConnectTimeout=20", "ControlMaster=auto", "ControlPath=ssh", "ControlPersist=600"]
-        return ["ssh", "-F", "none", "-i", f"{image}/key", "-p", str(self.setting("ssh")),
-                *(f"-o{option}" for option in options), "root@127.0.0.1", *words]
+        options = [
+            f"UserKnownHostsFile={image}/known_hosts",
+            "BatchMode=yes",
+            "IdentitiesOnly=yes",
+            "ConnectTimeout=20",
+            "ControlMaster=auto",
+            "ControlPath=ssh",
+            "ControlPersist=600",
+        ]
+        return [
+            "ssh",
+            "-F",
+            "none",
+            "-i",
+            f"{image}/key",
+            "-p",
+            str(self.setting("ssh")),
+            *(f"-o{option}" for option in options),
+            "root@127.0.0.1",
+            *words,
+        ]
 
     def run(self, script, **options):
         """Runs a shell script as root and returns its output. Raises OSError if a command fails."""
@@ -94,7 +150,12 @@ class Guest:
             return None
 
     def wait_for_boot(self, previous=None):
-        until(f"the boot (see {self.console})", self.boot_id, lambda id: id not in (None, previous), COMMAND_TIMEOUT_S)
+        until(
+            f"the boot (see {self.console})",
+            self.boot_id,
+            lambda id: id not in (None, previous),
+            COMMAND_TIMEOUT_S,
+        )
         self.run("systemctl is-system-running --wait || true")
 
     def reboot(self, command="systemctl reboot"):

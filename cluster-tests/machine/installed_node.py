@@ -1,4 +1,5 @@
 """Sets up a node in the guest from the package's configuration file."""
+
 import tempfile
 
 from guest import ADDRESS
@@ -44,26 +45,48 @@ class InstalledNode(ContainerCluster):
             self.delete_pods()
             self.api.close()
         lines = "\n".join([f"advertise = {ADDRESS}", "init = true", *settings])
-        guest.run(f"systemctl stop shoal; rm -rf {DATA}; echo '{lines}' | cat shoald.conf - > /etc/shoal/shoald.conf")
+        guest.run(
+            f"systemctl stop shoal; rm -rf {DATA}; echo '{lines}' | cat shoald.conf - > /etc/shoal/shoald.conf"
+        )
         self.configure_containerd(containerd_settings)
         guest.run("systemctl enable --now shoal")
         self.connect()
-        until("the default service account", lambda: self.api.get(DEFAULT + "/serviceaccounts/default"))
+        until(
+            "the default service account",
+            lambda: self.api.get(DEFAULT + "/serviceaccounts/default"),
+        )
         self.wait_node()
 
     def configure_containerd(self, settings):
-        self.guest.run(f"echo '{settings}' | cat config.toml - > /etc/containerd/config.toml; systemctl restart containerd")
+        self.guest.run(
+            f"echo '{settings}' | cat config.toml - > /etc/containerd/config.toml; systemctl restart containerd"
+        )
 
     def connect(self):
         self.kubeconfig.touch(0o600)
-        self.kubeconfig.write_text(until("the kubeconfig", lambda: self.guest.run(f"cat {DATA}/admin.kubeconfig || sleep 1")))
+        self.kubeconfig.write_text(
+            until(
+                "the kubeconfig", lambda: self.guest.run(f"cat {DATA}/admin.kubeconfig || sleep 1")
+            )
+        )
         self.api = Api(self.server, tls_of(self.kubeconfig), timeout_s=30)
         until("the API", lambda: self.api.get("/readyz"))
 
     def wait_node(self):
-        until("a ready node", lambda: self.api.get("/api/v1/nodes/n1"),
-              lambda node: is_ready(node) and not node["spec"].get("taints"))
+        until(
+            "a ready node",
+            lambda: self.api.get("/api/v1/nodes/n1"),
+            lambda node: is_ready(node) and not node["spec"].get("taints"),
+        )
 
     def kubectl(self, *words):
-        return output(ROOT / "tools/kubectl", "--kubeconfig", self.kubeconfig, "--server", self.server,
-                      "--cache-dir", CACHE / "kubectl", *words)
+        return output(
+            ROOT / "tools/kubectl",
+            "--kubeconfig",
+            self.kubeconfig,
+            "--server",
+            self.server,
+            "--cache-dir",
+            CACHE / "kubectl",
+            *words,
+        )

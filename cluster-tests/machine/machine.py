@@ -1,4 +1,5 @@
 """A server for tests, with its own disk, network card, cgroups, systemd and sshd: a container, or an emulated arm64 machine."""
+
 import os
 import shlex
 import signal
@@ -8,7 +9,14 @@ from pathlib import Path
 
 from harness.processes import pids_of, process_runs
 from harness.waiting import until
-from systems import COMMAND_TIMEOUT_S, architecture_of, dependencies_of, output, own_architecture, system_image
+from systems import (
+    COMMAND_TIMEOUT_S,
+    architecture_of,
+    dependencies_of,
+    output,
+    own_architecture,
+    system_image,
+)
 
 # The name of the workstation's network namespace, and of the cgroups.
 NAME = os.environ.get("SHOAL_MACHINES", "shoal-machines")
@@ -25,28 +33,46 @@ chroot . useradd --create-home admin
 echo 'admin:{PASSWORD}' | chroot . chpasswd
 echo 'admin ALL=(ALL) NOPASSWD: ALL' > etc/sudoers.d/admin
 """
-CONFIGURE_CONTAINER = CONFIGURE + """
+CONFIGURE_CONTAINER = (
+    CONFIGURE
+    + """
 chroot . systemctl -q mask systemd-sysctl systemd-modules-load systemd-binfmt systemd-pstore \\
   console-getty systemd-remount-fs apparmor
 """
+)
 # The name and the address come from the kernel's command line.
-CONFIGURE_EMULATED = CONFIGURE + """
+CONFIGURE_EMULATED = (
+    CONFIGURE
+    + """
 rm etc/hostname
 chroot . systemctl -q enable systemd-networkd systemd-network-generator
 """
+)
 EMULATED_PACKAGES = PACKAGES | {"linux-image-cloud-arm64", "udev", "libnss-myhostname", "zstd"}
 
 
 def image_for(release, package):
     architecture = architecture_of(package)
     if architecture == own_architecture():
-        return system_image(release, architecture, PACKAGES, CONFIGURE_CONTAINER, dependencies_of(package))
-    return system_image(release, architecture, EMULATED_PACKAGES, CONFIGURE_EMULATED, dependencies_of(package, storage=False))
+        return system_image(
+            release, architecture, PACKAGES, CONFIGURE_CONTAINER, dependencies_of(package)
+        )
+    return system_image(
+        release,
+        architecture,
+        EMULATED_PACKAGES,
+        CONFIGURE_EMULATED,
+        dependencies_of(package, storage=False),
+    )
 
 
 def hierarchies():
     mounts = [line.split() for line in Path("/proc/mounts").read_text().splitlines()]
-    return [Path(path) for _, path, kind, *_ in mounts if kind in ("cgroup", "cgroup2") and path.startswith("/sys/")]
+    return [
+        Path(path)
+        for _, path, kind, *_ in mounts
+        if kind in ("cgroup", "cgroup2") and path.startswith("/sys/")
+    ]
 
 
 def make_cgroup(path):
@@ -59,8 +85,12 @@ def make_cgroup(path):
 
 def cpu_weights():
     """Returns the file with the CPU weight of each machine and of the workstation, and its usual value."""
-    return {file: usual for hierarchy in hierarchies() for name, usual in (("cpu.shares", 1024), ("cpu.weight", 100))
-            for file in hierarchy.glob(f"{NAME}-*/{name}")}
+    return {
+        file: usual
+        for hierarchy in hierarchies()
+        for name, usual in (("cpu.shares", 1024), ("cpu.weight", 100))
+        for file in hierarchy.glob(f"{NAME}-*/{name}")
+    }
 
 
 def workstation_cgroups():
@@ -79,6 +109,7 @@ def remove_cgroup(path):
 
 class Machine:
     """Its state is on the host, so any process can use a machine that another one has started."""
+
     BOOT_TIMEOUT_S = 120
 
     def __init__(self, name, address):
@@ -107,8 +138,19 @@ class Machine:
             raise OSError(f"the machine {self.name} is off")
         legacy = Path(f"/proc/{pid}/root/run/cgroup-v1")  # see the script `boot`
         mounts = [f"--mount={legacy}"] if legacy.exists() else []
-        return ["nsenter", "--target", str(pid), "--all", *mounts, "env", "-i", f"PATH={PATH}", "HOME=/root",
-                "TERM=" + os.environ.get("TERM", "dumb"), *words]
+        return [
+            "nsenter",
+            "--target",
+            str(pid),
+            "--all",
+            *mounts,
+            "env",
+            "-i",
+            f"PATH={PATH}",
+            "HOME=/root",
+            "TERM=" + os.environ.get("TERM", "dumb"),
+            *words,
+        ]
 
     def run(self, script, **options):
         """Runs a shell script as root in /root, and returns its output. Raises OSError if a command fails."""
@@ -117,8 +159,14 @@ class Machine:
     def attempt(self, script, **options):
         """The same, but returns a CompletedProcess."""
         options.setdefault("input", "")
-        return subprocess.run(self.command("sh", "-ec", "cd\n" + script), capture_output=True, text=True,
-                              timeout=600, check=False, **options)
+        return subprocess.run(
+            self.command("sh", "-ec", "cd\n" + script),
+            capture_output=True,
+            text=True,
+            timeout=600,
+            check=False,
+            **options,
+        )
 
     def copy(self, source, target):
         with open(source, "rb") as file:
@@ -136,18 +184,47 @@ class Machine:
             os.rename(f"{self.disk}.new", self.disk)
         enter = "".join(f"echo $$ > {make_cgroup(path)}/cgroup.procs\n" for path in self.cgroups())
         with open(self.log, "w") as file:
-            subprocess.run(["setsid", "--fork", "sh", "-ec", enter + 'exec "$@"', "sh", *self.boot_command()],
-                           stdin=subprocess.DEVNULL, stdout=file, stderr=file, cwd="/", check=True)
-        until(f"the boot of {self.name} (see {self.log})", self.has_booted, timeout_s=self.BOOT_TIMEOUT_S, every_s=0.2)
+            subprocess.run(
+                ["setsid", "--fork", "sh", "-ec", enter + 'exec "$@"', "sh", *self.boot_command()],
+                stdin=subprocess.DEVNULL,
+                stdout=file,
+                stderr=file,
+                cwd="/",
+                check=True,
+            )
+        until(
+            f"the boot of {self.name} (see {self.log})",
+            self.has_booted,
+            timeout_s=self.BOOT_TIMEOUT_S,
+            every_s=0.2,
+        )
 
     def boot_command(self):
-        return ["unshare", "--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup", "--fork", Path(__file__).with_name("boot"),
-                self.disk, self.name, f"{self.address}/24", GATEWAY, NAME]
+        return [
+            "unshare",
+            "--mount",
+            "--uts",
+            "--ipc",
+            "--net",
+            "--pid",
+            "--cgroup",
+            "--fork",
+            Path(__file__).with_name("boot"),
+            self.disk,
+            self.name,
+            f"{self.address}/24",
+            GATEWAY,
+            NAME,
+        ]
 
     def has_booted(self):
         pid = self.pid()
-        return pid and Path(f"/proc/{pid}/root/run/boot_id").exists() and self.attempt(
-            "systemctl is-active multi-user.target ssh | grep -cx active").stdout == "2\n"
+        return (
+            pid
+            and Path(f"/proc/{pid}/root/run/boot_id").exists()
+            and self.attempt("systemctl is-active multi-user.target ssh | grep -cx active").stdout
+            == "2\n"
+        )
 
     def power_off(self):
         """Pulls the plug: no packet leaves the machine any more. Returns that moment, by time.monotonic().
@@ -158,7 +235,13 @@ class Machine:
         # The bridge forgets the machine first. Otherwise, a SYN that arrives while the link goes down reaches no other
         # machine, so no node can rescue it, and a test would measure TCP's retransmission after one second.
         unplug = f"link set {port} type bridge_slave learning off fdb_flush\nlink set {port} down\n"
-        subprocess.run([*ip, "-force", "-batch", "-"], input=unplug, text=True, capture_output=True, check=False)
+        subprocess.run(
+            [*ip, "-force", "-batch", "-"],
+            input=unplug,
+            text=True,
+            capture_output=True,
+            check=False,
+        )
         moment = time.monotonic()
         if pid:
             os.kill(pid, signal.SIGKILL)
@@ -180,6 +263,7 @@ class Machine:
 
 class EmulatedMachine(Machine):
     """An arm64 machine in QEMU, with Debian's kernel and cgroup v2, but without Ceph. Its commands need the network."""
+
     BOOT_TIMEOUT_S = COMMAND_TIMEOUT_S
 
     def package(self):
@@ -192,20 +276,56 @@ class EmulatedMachine(Machine):
         return next(iter(pids_of(self.drive())), None)
 
     def command(self, *words):
-        return ["ssh", "-oBatchMode=yes", "-oConnectTimeout=30", self.destination, shlex.join(words)]
+        return [
+            "ssh",
+            "-oBatchMode=yes",
+            "-oConnectTimeout=30",
+            self.destination,
+            shlex.join(words),
+        ]
 
     def boot_command(self):
         card = f"to-{self.name}"
         mac = "02:00:" + bytes(map(int, self.address.split("."))).hex(":")
-        settings = (f"root=/dev/vda rw mitigations=off cryptomgr.notests net.ifnames=0 systemd.hostname={self.name} "
-                    f"ip={self.address}::{GATEWAY}:255.255.255.0::eth0:off")
+        settings = (
+            f"root=/dev/vda rw mitigations=off cryptomgr.notests net.ifnames=0 systemd.hostname={self.name} "
+            f"ip={self.address}::{GATEWAY}:255.255.255.0::eth0:off"
+        )
         # Newer CPU models authenticate pointers, which is slow to emulate.
-        return ["sh", "-ec", f'ip tuntap add {card} mode tap; ip link set {card} master lan up; exec "$@"', "sh",
-                "qemu-system-aarch64", "-machine", "virt", "-cpu", "cortex-a53", "-smp", "2", "-m", "2048", "-nodefaults",
-                "-display", "none", "-serial", "stdio", "-device", "virtio-rng-pci", "-drive", self.drive(),
-                "-kernel", self.image / "vmlinuz", "-initrd", self.image / "initrd.img", "-append", settings,
-                "-netdev", f"tap,id=lan,ifname={card},script=no,downscript=no",
-                "-device", f"virtio-net-pci,netdev=lan,mac={mac},romfile="]
+        return [
+            "sh",
+            "-ec",
+            f'ip tuntap add {card} mode tap; ip link set {card} master lan up; exec "$@"',
+            "sh",
+            "qemu-system-aarch64",
+            "-machine",
+            "virt",
+            "-cpu",
+            "cortex-a53",
+            "-smp",
+            "2",
+            "-m",
+            "2048",
+            "-nodefaults",
+            "-display",
+            "none",
+            "-serial",
+            "stdio",
+            "-device",
+            "virtio-rng-pci",
+            "-drive",
+            self.drive(),
+            "-kernel",
+            self.image / "vmlinuz",
+            "-initrd",
+            self.image / "initrd.img",
+            "-append",
+            settings,
+            "-netdev",
+            f"tap,id=lan,ifname={card},script=no,downscript=no",
+            "-device",
+            f"virtio-net-pci,netdev=lan,mac={mac},romfile=",
+        ]
 
     def has_booted(self):
         return self.attempt("systemctl is-active multi-user.target").returncode == 0

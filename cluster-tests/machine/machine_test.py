@@ -1,4 +1,5 @@
 """Tests that need a whole machine: cgroup v2, swap, systemd and reboots. The script `run` starts them."""
+
 import json
 import re
 import unittest
@@ -35,8 +36,12 @@ class NodeTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         memory = int(guest.run("grep MemTotal /proc/meminfo").split()[1]) << 10
-        settings = [f"system-reserved = memory={memory - 400 * MI}", "eviction-hard = memory.available<200Mi",
-                    "eviction-pressure-seconds = 1", *cls.settings]
+        settings = [
+            f"system-reserved = memory={memory - 400 * MI}",
+            "eviction-hard = memory.available<200Mi",
+            "eviction-pressure-seconds = 1",
+            *cls.settings,
+        ]
         cls.node = InstalledNode(guest, settings, cls.containerd_settings)
         cls.addClassCleanup(cls.node.api.close)
 
@@ -47,7 +52,9 @@ class NodeTest(unittest.TestCase):
         until("nothing left of the pods", lambda: guest.run(REMAINS), lambda text: not text, 60)
 
     def start(self, manifest):
-        return self.node.wait_ready(self.node.create(manifest)["metadata"]["name"])["metadata"]["uid"]
+        return self.node.wait_ready(self.node.create(manifest)["metadata"]["name"])["metadata"][
+            "uid"
+        ]
 
 
 class AnyRuntime:
@@ -66,35 +73,61 @@ class AnyRuntime:
 
     def expose(self, name):
         self.addCleanup(self.node.api.call, "DELETE", f"{DEFAULT}/services/{name}")
-        return self.node.create({"apiVersion": "v1", "kind": "Service", "metadata": {"name": name},
-                                 "spec": {"selector": {"app": name}, "ports": [{"port": 80}]}})["spec"]["clusterIP"]
+        return self.node.create(
+            {
+                "apiVersion": "v1",
+                "kind": "Service",
+                "metadata": {"name": name},
+                "spec": {"selector": {"app": name}, "ports": [{"port": 80}]},
+            }
+        )["spec"]["clusterIP"]
 
     def test_limits_survive_a_reload_of_systemd(self):
         script = f"cat /proc/self/oom_score_adj; {IDLE}"
         whole = "kubepods/pod" + self.start(pod("whole", script, limits("705m", "64Mi")))
-        part = "kubepods/burstable/pod" + self.start(pod("part", app={"resources": {"requests": {"cpu": "250m"}}}))
+        part = "kubepods/burstable/pod" + self.start(
+            pod("part", app={"resources": {"requests": {"cpu": "250m"}}})
+        )
         self.start(pod("rest", script))
         for name, score in ("whole", -997), ("rest", 1000):
             self.assertEqual(score, int(until("the OOM score", lambda: self.node.logs(name))))
-        wanted = {("kubepods", "memory.max"): str(400 * MI), ("kubepods", "cpu.weight"): "39",
-                  ("kubepods/burstable", "cpu.weight"): "10", ("kubepods/besteffort", "cpu.weight"): "1",
-                  (whole, "memory.max"): str(64 * MI), (whole, "cpu.max"): f"{self.quota_of_705m} 100000",
-                  (part, "memory.max"): "max", (part, "cpu.weight"): "10"}
+        wanted = {
+            ("kubepods", "memory.max"): str(400 * MI),
+            ("kubepods", "cpu.weight"): "39",
+            ("kubepods/burstable", "cpu.weight"): "10",
+            ("kubepods/besteffort", "cpu.weight"): "1",
+            (whole, "memory.max"): str(64 * MI),
+            (whole, "cpu.max"): f"{self.quota_of_705m} 100000",
+            (part, "memory.max"): "max",
+            (part, "cpu.weight"): "10",
+        }
         self.wait_files(wanted)
-        guest.run("systemctl stop shoal; systemctl daemon-reload; systemctl daemon-reexec; systemd-run --wait true")
+        guest.run(
+            "systemctl stop shoal; systemctl daemon-reload; systemctl daemon-reexec; systemd-run --wait true"
+        )
         self.assertEqual(wanted, self.read(wanted))
 
     def test_exceeding_the_memory_limit_kills_the_whole_container(self):
         script = "sleep 3; dd if=/dev/zero of=/dev/null bs=100M count=1; sleep 5"
-        self.node.create(pod("hog", script, {"resources": {"limits": {"memory": "48Mi"}}}, restartPolicy="Never"))
-        ended = self.node.wait_container("hog", lambda c: c["state"]["terminated"])["state"]["terminated"]
+        self.node.create(
+            pod("hog", script, {"resources": {"limits": {"memory": "48Mi"}}}, restartPolicy="Never")
+        )
+        ended = self.node.wait_container("hog", lambda c: c["state"]["terminated"])["state"][
+            "terminated"
+        ]
         self.assertEqual(("OOMKilled", 137), (ended["reason"], ended["exitCode"]))
 
     def test_top(self):
         self.start(pod("busy", "exec dd if=/dev/zero of=/dev/null bs=30M", limits("500m", "64Mi")))
-        until("the usage", lambda: self.node.api.get("/apis/metrics.k8s.io/v1beta1/namespaces/default/pods/busy"))
-        until("kubectl top", lambda: self.node.kubectl("top", "pod", "busy", "--no-headers").split(),
-              lambda row: 50 <= int(row[1][:-1]) <= 600 and 30 <= int(row[2][:-2]) <= 40)
+        until(
+            "the usage",
+            lambda: self.node.api.get("/apis/metrics.k8s.io/v1beta1/namespaces/default/pods/busy"),
+        )
+        until(
+            "kubectl top",
+            lambda: self.node.kubectl("top", "pod", "busy", "--no-headers").split(),
+            lambda row: 50 <= int(row[1][:-1]) <= 600 and 30 <= int(row[2][:-2]) <= 40,
+        )
         self.assertRegex(self.node.kubectl("top", "node"), r"n1 +[1-9]\d*m +\d+% +[1-9]\d+Mi")
 
     def test_eviction_for_memory(self):
@@ -111,8 +144,14 @@ class AnyRuntime:
         check = fetch + "; pgrep -of '^busybox httpd'"
         before = guest.run(check)
         self.assertIn("hello", before)
-        for command in ("restart shoal", "restart containerd", "kill --kill-whom=main -s KILL shoal",
-                        "restart systemd-networkd", "stop shoal containerd", "start shoal containerd"):
+        for command in (
+            "restart shoal",
+            "restart containerd",
+            "kill --kill-whom=main -s KILL shoal",
+            "restart systemd-networkd",
+            "stop shoal containerd",
+            "start shoal containerd",
+        ):
             self.assertEqual(before, guest.run(f"systemctl {command}; sleep 3; {check}"), command)
             if command.startswith("stop"):
                 self.assertEqual("", guest.run("pgrep -a 'shoald|shoal-guard' || true"))
@@ -122,7 +161,10 @@ class AnyRuntime:
         self.node.wait_container("web", lambda c: c["ready"] and c["restartCount"] == 0)
 
     def test_pods_get_the_name_servers_behind_systemd_resolved(self):
-        self.assertIn("nameserver 10.0.2.3", self.node.output(pod("node", "cat /etc/resolv.conf", dnsPolicy="Default")))
+        self.assertIn(
+            "nameserver 10.0.2.3",
+            self.node.output(pod("node", "cat /etc/resolv.conf", dnsPolicy="Default")),
+        )
 
     def test_a_lease_ends_while_the_service_is_stopped(self):
         manifest = pod("unique", "exec sleep 7777")
@@ -135,14 +177,34 @@ class AnyRuntime:
         self.node.wait_container("unique", lambda c: c["ready"] and c["restartCount"] > 0)
 
     def test_pods_and_volumes_return_after_a_reboot(self):
-        self.node.create({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "data"},
-                          "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}}})
-        script = ("test -s /var/run/secrets/kubernetes.io/serviceaccount/token && echo start >> /v/f; sync /v/f; "
-                  f"trap 'trap \"\" TERM; echo stop >> /v/f; exit' TERM; cat /v/f; {SERVE}")
-        hook = {"lifecycle": {"preStop": {"exec": {"command": ["sh", "-c", "sleep 3; echo hook >> /v/f"]}}}}
-        web = pod("web", script, {**MOUNT, **hook, **limits("900m", "64Mi")}, terminationGracePeriodSeconds=30,
-                  tolerations=[{"operator": "Exists"}],
-                  volumes=[{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}])
+        self.node.create(
+            {
+                "apiVersion": "v1",
+                "kind": "PersistentVolumeClaim",
+                "metadata": {"name": "data"},
+                "spec": {
+                    "accessModes": ["ReadWriteOnce"],
+                    "resources": {"requests": {"storage": "1Mi"}},
+                },
+            }
+        )
+        script = (
+            "test -s /var/run/secrets/kubernetes.io/serviceaccount/token && echo start >> /v/f; sync /v/f; "
+            f"trap 'trap \"\" TERM; echo stop >> /v/f; exit' TERM; cat /v/f; {SERVE}"
+        )
+        hook = {
+            "lifecycle": {
+                "preStop": {"exec": {"command": ["sh", "-c", "sleep 3; echo hook >> /v/f"]}}
+            }
+        }
+        web = pod(
+            "web",
+            script,
+            {**MOUNT, **hook, **limits("900m", "64Mi")},
+            terminationGracePeriodSeconds=30,
+            tolerations=[{"operator": "Exists"}],
+            volumes=[{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}],
+        )
         self.start(web)
         fetch = FETCH.format(self.expose("web"))
         until("the first start", lambda: self.node.logs("web"))
@@ -155,10 +217,21 @@ class AnyRuntime:
                 self.node.delete_pods()
                 uid = self.start(web)
             self.node.wait_container("web", lambda c: c["ready"] and c["restartCount"] == restarts)
-            until("the data", lambda: self.node.logs("web"), lambda log: log == "start\nhook\nstop\nstart\n" + "start\n" * restarts)
+            until(
+                "the data",
+                lambda: self.node.logs("web"),
+                lambda log: log == "start\nhook\nstop\nstart\n" + "start\n" * restarts,
+            )
             self.assertEqual("hello\n", self.node.output(pod(f"client-{restarts}", fetch)))
-            self.wait_files({(f"kubepods/pod{uid}", "memory.max"): str(64 * MI), ("kubepods", "memory.max"): str(400 * MI)})
-        self.assertEqual([], re.findall(rb"Waiting for process.*", guest.console.read_bytes()[earlier:]))
+            self.wait_files(
+                {
+                    (f"kubepods/pod{uid}", "memory.max"): str(64 * MI),
+                    ("kubepods", "memory.max"): str(400 * MI),
+                }
+            )
+        self.assertEqual(
+            [], re.findall(rb"Waiting for process.*", guest.console.read_bytes()[earlier:])
+        )
 
 
 class Containerd(AnyRuntime):
@@ -170,12 +243,38 @@ class Containerd(AnyRuntime):
     def test_resize(self):
         cgroup = "kubepods/pod" + self.start(pod("app", app=limits("700m", "64Mi")))
         for cpu, memory in (900, 96), (600, 48):
-            self.node.patch("app/resize", {"spec": {"containers": [{"name": "app", "resources": dict.fromkeys(
-                ("limits", "requests"), {"cpu": f"{cpu}m", "memory": f"{memory}Mi"})}]}})
-            self.node.wait_container("app", lambda c: c["resources"]["limits"]["cpu"] == f"{cpu}m" and c["restartCount"] == 0)
-            self.wait_files({(cgroup, "cpu.max"): f"{cpu}00 100000", (cgroup, "memory.max"): str(memory * MI)})
+            self.node.patch(
+                "app/resize",
+                {
+                    "spec": {
+                        "containers": [
+                            {
+                                "name": "app",
+                                "resources": dict.fromkeys(
+                                    ("limits", "requests"),
+                                    {"cpu": f"{cpu}m", "memory": f"{memory}Mi"},
+                                ),
+                            }
+                        ]
+                    }
+                },
+            )
+            self.node.wait_container(
+                "app",
+                lambda c: c["resources"]["limits"]["cpu"] == f"{cpu}m" and c["restartCount"] == 0,
+            )
+            self.wait_files(
+                {(cgroup, "cpu.max"): f"{cpu}00 100000", (cgroup, "memory.max"): str(memory * MI)}
+            )
         guest.run("systemctl daemon-reload")
-        inside = self.node.kubectl("exec", "app", "--", "sh", "-c", "cd /sys/fs/cgroup; cat cpu.max memory.max memory.swap.max")
+        inside = self.node.kubectl(
+            "exec",
+            "app",
+            "--",
+            "sh",
+            "-c",
+            "cd /sys/fs/cgroup; cat cpu.max memory.max memory.swap.max",
+        )
         self.assertEqual(f"60000 100000\n{48 * MI}\n0", inside)
 
     def test_pods_wait_while_containerd_has_the_other_driver(self):
@@ -198,7 +297,9 @@ class SystemdDriver(Containerd, NodeTest):
 
     def folder(self, cgroup):
         names = ["shoal", *cgroup.replace("-", "_").split("/")]
-        return "/sys/fs/cgroup" + "".join(f"/{'-'.join(names[:end + 1])}.slice" for end in range(len(names)))
+        return "/sys/fs/cgroup" + "".join(
+            f"/{'-'.join(names[: end + 1])}.slice" for end in range(len(names))
+        )
 
 
 class ProcessRuntime(AnyRuntime, NodeTest):
@@ -212,16 +313,39 @@ class Netem(NodeTest):
         names = ("own", "remote", "other")
         for name in names:
             self.start(pod(name))
-        ips = {name: self.node.api.get(f"{DEFAULT}/pods/{name}")["status"]["podIP"] for name in names}
-        network = guest.run(f"for n in /run/netns/*; do nsenter --net=$n ip address | grep -qF {ips['own']}/ && echo $n; done; true").strip()
+        ips = {
+            name: self.node.api.get(f"{DEFAULT}/pods/{name}")["status"]["podIP"] for name in names
+        }
+        network = guest.run(
+            f"for n in /run/netns/*; do nsenter --net=$n ip address | grep -qF {ips['own']}/ && echo $n; done; true"
+        ).strip()
 
         def is_slow(name):
             """Whether the refusal of a connection takes 2 s."""
-            return float(guest.run(f"nsenter --net={network} bash -c 'TIMEFORMAT=%R; time (: </dev/tcp/{ips[name]}/1)' 2>&1 | tail -1 || true")) >= 2
+            return (
+                float(
+                    guest.run(
+                        f"nsenter --net={network} bash -c 'TIMEFORMAT=%R; time (: </dev/tcp/{ips[name]}/1)' 2>&1 | tail -1 || true"
+                    )
+                )
+                >= 2
+            )
 
         faults = "/apis/shoal.dev/v1alpha1/faults"
-        self.node.api.call("POST", faults, {"metadata": {"name": "slow"}, "spec": {
-            "type": "DelayPodNetwork", "pod": {"name": "own"}, "remote": {"pod": "remote"}, "delay": "2s", "duration": "60s"}})
+        self.node.api.call(
+            "POST",
+            faults,
+            {
+                "metadata": {"name": "slow"},
+                "spec": {
+                    "type": "DelayPodNetwork",
+                    "pod": {"name": "own"},
+                    "remote": {"pod": "remote"},
+                    "delay": "2s",
+                    "duration": "60s",
+                },
+            },
+        )
         self.assertEqual((is_slow("remote"), is_slow("other")), (True, False))
         until("the evidence", lambda: self.node.api.get(faults + "/slow")["status"]["effective"])
         guest.run("kill -STOP $(pidof shoal-guard shoald)")
@@ -241,21 +365,55 @@ class Nfs(NodeTest):
             systemctl start nfs-server""")
 
     def user(self, name, script, source=None, **mount):
-        return pod(name, script, {"volumeMounts": [{"name": "v", "mountPath": "/v", **mount}]},
-                   volumes=[{"name": "v", **(source or {"nfs": self.EXPORT})}])
+        return pod(
+            name,
+            script,
+            {"volumeMounts": [{"name": "v", "mountPath": "/v", **mount}]},
+            volumes=[{"name": "v", **(source or {"nfs": self.EXPORT})}],
+        )
 
     def test_inline_and_persistent_volumes(self):
-        common, size = {"accessModes": ["ReadWriteMany"], "storageClassName": ""}, {"storage": "1Gi"}
-        self.node.api.call("POST", "/api/v1/persistentvolumes", {"metadata": {"name": "nas"}, "spec": {
-            **common, "capacity": size, "nfs": self.EXPORT, "mountOptions": ["nfsvers=3", "noatime"]}})
-        self.node.create({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "nas"},
-                          "spec": {**common, "resources": {"requests": size}}})
-        uid = self.start(self.user("writer", f"echo hello > /v/file; {IDLE}", {"persistentVolumeClaim": {"claimName": "nas"}},
-                                   subPath="part"))
+        common, size = (
+            {"accessModes": ["ReadWriteMany"], "storageClassName": ""},
+            {"storage": "1Gi"},
+        )
+        self.node.api.call(
+            "POST",
+            "/api/v1/persistentvolumes",
+            {
+                "metadata": {"name": "nas"},
+                "spec": {
+                    **common,
+                    "capacity": size,
+                    "nfs": self.EXPORT,
+                    "mountOptions": ["nfsvers=3", "noatime"],
+                },
+            },
+        )
+        self.node.create(
+            {
+                "apiVersion": "v1",
+                "kind": "PersistentVolumeClaim",
+                "metadata": {"name": "nas"},
+                "spec": {**common, "resources": {"requests": size}},
+            }
+        )
+        uid = self.start(
+            self.user(
+                "writer",
+                f"echo hello > /v/file; {IDLE}",
+                {"persistentVolumeClaim": {"claimName": "nas"}},
+                subPath="part",
+            )
+        )
         until("the file", lambda: guest.run("cat /srv/nfs/part/file"))
         guest.run("systemctl restart shoal")
         self.node.wait_node()
-        reader = self.user("reader", "cat /v/part/file; touch /v/new 2>&1 || true", {"nfs": {**self.EXPORT, "readOnly": True}})
+        reader = self.user(
+            "reader",
+            "cat /v/part/file; touch /v/new 2>&1 || true",
+            {"nfs": {**self.EXPORT, "readOnly": True}},
+        )
         self.assertRegex(self.node.output(reader), "hello\n.*Read-only")
         [mount] = guest.run(f"grep {uid}/volumes/kubernetes.io~nfs/nas /proc/mounts").splitlines()
         self.assertIn("nodev,noatime,vers=3", mount)
@@ -263,7 +421,9 @@ class Nfs(NodeTest):
         self.assertEqual("hello", guest.run("cat /srv/nfs/part/file"))
 
     def test_events_say_why_a_mount_fails(self):
-        self.node.create(self.user("missing", IDLE, {"nfs": {**self.EXPORT, "path": "/srv/nfs/later"}}))
+        self.node.create(
+            self.user("missing", IDLE, {"nfs": {**self.EXPORT, "path": "/srv/nfs/later"}})
+        )
         self.node.wait_event("missing", "FailedMount", "No such file or directory")
         guest.run("mv /sbin/mount.nfs /root")
         try:
@@ -290,14 +450,25 @@ class Nfs(NodeTest):
 
 class KernelNbd(unittest.TestCase):
     """Runs the steps of shoal-ceph by hand, with one monitor and one disk, because the machine is slow."""
+
     VOLUMES, POOL = "/var/tmp/volumes", "11111111-2222-4333-8444-555555555555"
     KEY = "AQAAAAAAAAAAABAAAAAAAAAAAAAAAAAAAAAAAA=="
     FOLDER = f"{VOLUMES}/.replicated/v"
 
     def step(self, step, **more):
-        request = {"id": self.POOL, "key": self.KEY, "monitor_key": self.KEY, "monitors": [{"name": "n1.1", "address": ADDRESS}],
-                   "address": ADDRESS, "volume": "v", "repair": False, **more}
-        return json.loads(guest.run(f"echo '{json.dumps(request)}' | shoal-ceph {step} {self.VOLUMES}"))
+        request = {
+            "id": self.POOL,
+            "key": self.KEY,
+            "monitor_key": self.KEY,
+            "monitors": [{"name": "n1.1", "address": ADDRESS}],
+            "address": ADDRESS,
+            "volume": "v",
+            "repair": False,
+            **more,
+        }
+        return json.loads(
+            guest.run(f"echo '{json.dumps(request)}' | shoal-ceph {step} {self.VOLUMES}")
+        )
 
     def repeat(self, step, **more):
         return until(step, lambda: self.step(step, **more), lambda _: True, 300)
@@ -306,15 +477,31 @@ class KernelNbd(unittest.TestCase):
         guest.run(f"systemctl stop shoal; mkdir {self.VOLUMES}")
         self.addCleanup(guest.run, f"shoal-ceph stop {self.VOLUMES}; rm -r {self.VOLUMES}")
         self.repeat("run_monitor", name="n1.1", formed=False)
-        disk = {"node": "n1", "formed": True, "wanted": True, "known": [], "device": "", "bytes": 2 << 30, "free_min": 0}
+        disk = {
+            "node": "n1",
+            "formed": True,
+            "wanted": True,
+            "known": [],
+            "device": "",
+            "bytes": 2 << 30,
+            "free_min": 0,
+        }
         self.repeat("run_disk", reported="", **disk)
         folder = f"{self.VOLUMES}/.ceph/{self.POOL}/osd"
-        self.repeat("run_disk", reported=json.loads(guest.run(f"cat {folder}/record.json"))["uuid"], **disk)
+        self.repeat(
+            "run_disk", reported=json.loads(guest.run(f"cat {folder}/record.json"))["uuid"], **disk
+        )
         # In Ceph 16, a placement group with one disk stays "laggy" forever once its read lease has expired, so the lease
         # must outlast the test. A real pool serves requests only with two disks or more.
-        for command in ("config set osd osd_pool_default_read_lease_ratio 1000", "osd crush reweight osd.0 1",
-                        "osd pool create shoal 1", "osd pool set shoal min_size 1"):
-            guest.run(f"ceph --conf {folder}/ceph.conf --keyring /dev/null --key {self.KEY} {command}")
+        for command in (
+            "config set osd osd_pool_default_read_lease_ratio 1000",
+            "osd crush reweight osd.0 1",
+            "osd pool create shoal 1",
+            "osd pool set shoal min_size 1",
+        ):
+            guest.run(
+                f"ceph --conf {folder}/ceph.conf --keyring /dev/null --key {self.KEY} {command}"
+            )
 
     def attach(self, epoch, key):
         self.step("connect", uid="u", epoch=epoch, key=key)
@@ -324,14 +511,16 @@ class KernelNbd(unittest.TestCase):
         return client
 
     def test_a_volume_is_mounted_enlarged_and_fenced(self):
-        write = f"dd if=/dev/zero of={self.FOLDER}/mount/data/{{}} bs=1M count={{}} conv=fsync".format
+        write = (
+            f"dd if=/dev/zero of={self.FOLDER}/mount/data/{{}} bs=1M count={{}} conv=fsync".format
+        )
         client = self.attach(0, self.repeat("create", source="", epoch=0)["key"])
         reserve = f"fallocate -l 100M {self.FOLDER}/mount/data/large"
         self.assertRaisesRegex(OSError, "No space left", guest.run, reserve)
         self.step("mount", client=client, bytes=256 * MI, is_new=False, for_restore=False)
         guest.run(reserve)
         # A write outlasts the kernel's timeout for requests.
-        guest.run(f"""dmesg --clear; disk=$(pidof ceph-osd); kill -STOP $disk; {write('kept', 1)} &
+        guest.run(f"""dmesg --clear; disk=$(pidof ceph-osd); kill -STOP $disk; {write("kept", 1)} &
             until dmesg | grep -E 'nbd.*(stuck|timed out)'; do sleep 1; done; kill -CONT $disk; wait $!""")
         key = self.repeat("fence", epoch=0, client=client, stopped=False)["key"]
         self.assertRaisesRegex(OSError, "Input/output error|Read-only", guest.run, write("late", 1))

@@ -1,4 +1,5 @@
 """Disk images with Debian and the dependencies of shoal's package, but without shoal."""
+
 import contextlib
 import fcntl
 import hashlib
@@ -63,10 +64,14 @@ class Failed(CommandFailed, OSError):
 
 
 def output(*command, timeout=COMMAND_TIMEOUT_S, stdin=subprocess.DEVNULL, **options):
-    result = subprocess.run(command, capture_output=True, text=True, timeout=timeout, stdin=stdin, **options)
+    result = subprocess.run(
+        command, capture_output=True, text=True, timeout=timeout, stdin=stdin, **options
+    )
     if result.returncode != 0:
-        raise Failed(f"{command[0]} ... {command[-1]}: exit code {result.returncode}\n"
-                     f"{result.stdout[-2000:]}{result.stderr[-2000:]}")
+        raise Failed(
+            f"{command[0]} ... {command[-1]}: exit code {result.returncode}\n"
+            f"{result.stdout[-2000:]}{result.stderr[-2000:]}"
+        )
     return result.stdout.strip()
 
 
@@ -93,16 +98,29 @@ def dependencies_of(package, storage=True):
     """Returns relations such as `libc6 (>= 2.34)`. With `storage`, also those of the package shoal-storage."""
     needs = output("dpkg-deb", "--show", "--showformat", "${Depends}, ${Recommends}", package)
     if storage:
-        needs += ", " + re.search("Depends: (.*)", (ROOT / "tools/packaging/debian/storage.control").read_text())[1]
+        needs += (
+            ", "
+            + re.search(
+                "Depends: (.*)", (ROOT / "tools/packaging/debian/storage.control").read_text()
+            )[1]
+        )
     return {each.strip() for each in needs.split(",")} - {""}
 
 
 def apt_sources(codename):
     """Returns the sources of this host, changed to another release."""
-    lines = output("apt-get", "indextargets", "--format", "$(REPO_URI) $(RELEASE) main",
-                   "Origin: Debian", "Component: main").splitlines()
+    lines = output(
+        "apt-get",
+        "indextargets",
+        "--format",
+        "$(REPO_URI) $(RELEASE) main",
+        "Origin: Debian",
+        "Component: main",
+    ).splitlines()
     if not lines:
-        raise OSError("apt knows no source of Debian packages; this test needs Debian, after apt-get update")
+        raise OSError(
+            "apt knows no source of Debian packages; this test needs Debian, after apt-get update"
+        )
     own = platform.freedesktop_os_release()["VERSION_CODENAME"]
     # The index of testing expires after a week, and a mirror may be older. apt still checks its signature.
     start = "deb [check-valid-until=no] " if codename == CODENAMES["testing"] else "deb "
@@ -116,11 +134,25 @@ def install_debian(image, codename, architecture, packages, configure):
         mirror = root.with_name("mirror")
         mirror.mkdir(parents=True)
         # In a namespace of its own, an interrupted installation leaves no mounts behind.
-        output("unshare", "--mount", "mmdebstrap", "--variant=apt", "--arch", architecture,
-               "--include", ",".join(["mount", "passwd", *packages]),
-               "--dpkgopt=path-exclude=/usr/share/locale/*", "--dpkgopt=force-unsafe-io", "--skip=essential/unlink,check/qemu",
-               f'--setup-hook=cd "$1"{BEFORE_INSTALLATION}', f'--customize-hook=cp "$1"/var/cache/apt/archives/*.deb "{mirror}"',
-               codename, root, *apt_sources(codename), timeout=INSTALLATION_TIMEOUT_S)
+        output(
+            "unshare",
+            "--mount",
+            "mmdebstrap",
+            "--variant=apt",
+            "--arch",
+            architecture,
+            "--include",
+            ",".join(["mount", "passwd", *packages]),
+            "--dpkgopt=path-exclude=/usr/share/locale/*",
+            "--dpkgopt=force-unsafe-io",
+            "--skip=essential/unlink,check/qemu",
+            f'--setup-hook=cd "$1"{BEFORE_INSTALLATION}',
+            f'--customize-hook=cp "$1"/var/cache/apt/archives/*.deb "{mirror}"',
+            codename,
+            root,
+            *apt_sources(codename),
+            timeout=INSTALLATION_TIMEOUT_S,
+        )
         output("sh", "-ec", configure + AFTER_INSTALLATION, cwd=root)
         shutil.rmtree(root)
         root.mkdir()
@@ -140,7 +172,15 @@ def system_image(release, architecture, packages, configure, dependencies):
         satisfied = set((image / "satisfied").read_text().splitlines())
         if not dependencies <= satisfied:
             print(f"machine: installing the dependencies into {image}", file=sys.stderr)
-            output("unshare", "--mount", "sh", "-ec", SATISFY, ", ".join(sorted(dependencies)), cwd=image / "root",
-                   timeout=INSTALLATION_TIMEOUT_S)
+            output(
+                "unshare",
+                "--mount",
+                "sh",
+                "-ec",
+                SATISFY,
+                ", ".join(sorted(dependencies)),
+                cwd=image / "root",
+                timeout=INSTALLATION_TIMEOUT_S,
+            )
             (image / "satisfied").write_text("\n".join(satisfied | dependencies))
     return image

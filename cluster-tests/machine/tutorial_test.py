@@ -1,6 +1,7 @@
 """Runs the commands of docs/tutorials/platform.md, on a workstation without shoal.
 
 The text before each block of the page says where it runs. The test does what the page asks for in words, such as cutting the power."""
+
 import os
 import re
 import shlex
@@ -37,19 +38,33 @@ class Tutorial(unittest.TestCase):
         shutil.copy(STATE / "usr/bin/kubectl", self.folder)
         (self.folder / "exports").touch()
         (self.folder / "known_hosts").touch()
-        self.environment = os.environ | {"PATH": f"{self.folder}:/usr/bin:/bin", "SSH_AUTH_SOCK": f"{self.folder}/agent"}
-        agent = self.enterContext(subprocess.Popen(["ssh-agent", "-D", "-a", self.folder / "agent"], stdout=subprocess.DEVNULL))
+        self.environment = os.environ | {
+            "PATH": f"{self.folder}:/usr/bin:/bin",
+            "SSH_AUTH_SOCK": f"{self.folder}/agent",
+        }
+        agent = self.enterContext(
+            subprocess.Popen(
+                ["ssh-agent", "-D", "-a", self.folder / "agent"], stdout=subprocess.DEVNULL
+            )
+        )
         self.addCleanup(agent.kill)
         until("the ssh agent", (self.folder / "agent").exists)
-        output("ssh-add", *(each.image / "key" for each in self.fleet.machines), env=self.environment)
+        output(
+            "ssh-add", *(each.image / "key" for each in self.fleet.machines), env=self.environment
+        )
 
     def read_page(self):
         page = (ROOT / "docs/tutorials/platform.md").read_text()
         names = [each.name for each in self.fleet.machines]
-        ours = {"10.0.0.100": Fleet.API_ADDRESS, "https://s3.example.com": self.bucket.endpoint,
-                "shoal_amd64.deb": self.fleet.package.name, "ssh-keygen": "ssh-keygen -f known_hosts",
-                "admin@a admin@b admin@c": " ".join(f"admin@{name}" for name in names), "in a b c": "in " + " ".join(names),
-                **{f"{name}=...": f"{name}={value}" for name, value in CREDENTIALS.items()}}
+        ours = {
+            "10.0.0.100": Fleet.API_ADDRESS,
+            "https://s3.example.com": self.bucket.endpoint,
+            "shoal_amd64.deb": self.fleet.package.name,
+            "ssh-keygen": "ssh-keygen -f known_hosts",
+            "admin@a admin@b admin@c": " ".join(f"admin@{name}" for name in names),
+            "in a b c": "in " + " ".join(names),
+            **{f"{name}=...": f"{name}={value}" for name, value in CREDENTIALS.items()},
+        }
         for example, value in ours.items():
             page = page.replace(example, value)
         blocks = BLOCK.findall(page)
@@ -63,27 +78,47 @@ class Tutorial(unittest.TestCase):
 
         self.fleet.wipe()
         in_parallel(prepare, self.fleet.machines)
-        self.fleet.machines[1].run(f"echo '{UBUNTU}' > /etc/os-release")  # nothing may depend on the name
+        self.fleet.machines[1].run(
+            f"echo '{UBUNTU}' > /etc/os-release"
+        )  # nothing may depend on the name
 
     def on_workstation(self, script):
-        return output("bash", "-eo", "pipefail", "-c", f". ./exports\n{script}\nexport -p > exports", cwd=self.folder,
-                      env=self.environment, timeout=1200)
+        return output(
+            "bash",
+            "-eo",
+            "pipefail",
+            "-c",
+            f". ./exports\n{script}\nexport -p > exports",
+            cwd=self.folder,
+            env=self.environment,
+            timeout=1200,
+        )
 
     def next_block(self, part):
         """Returns the next block as a script for the workstation. It must contain `part`."""
         place, script = self.blocks.pop(0)
         self.assertIn(part, script)
         print(f"\n  {time.strftime('%T')} {part} ", end="", file=sys.stderr, flush=True)
-        return shlex.join(["ssh", "-A", "admin@a", "set -e\n" + script]) if place == "`a`" else script
+        return (
+            shlex.join(["ssh", "-A", "admin@a", "set -e\n" + script]) if place == "`a`" else script
+        )
 
     def follow(self, part):
         return self.on_workstation(self.next_block(part))
 
     def repeat(self, script, pattern):
-        until(f"{pattern} from {script}", lambda: self.on_workstation(script), re.compile(pattern).search, PATIENCE_S, every_s=1)
+        until(
+            f"{pattern} from {script}",
+            lambda: self.on_workstation(script),
+            re.compile(pattern).search,
+            PATIENCE_S,
+            every_s=1,
+        )
 
     def machine_in(self, table):
-        return next(each for each in self.fleet.machines if re.search(rf"Running .* {each.name} ", table))
+        return next(
+            each for each in self.fleet.machines if re.search(rf"Running .* {each.name} ", table)
+        )
 
     def create_and_deploy(self):
         self.install_systems()
@@ -124,11 +159,16 @@ class Tutorial(unittest.TestCase):
         shutil.move(self.fleet.repackage("99"), self.folder / self.fleet.package.name)
         self.follow("scp")
         self.follow("upgrade apply")
-        self.assertEqual(self.on_workstation("curl -m 60 --cacert ingress-ca.crt https://app.example.com/note"), "hello")
+        self.assertEqual(
+            self.on_workstation("curl -m 60 --cacert ingress-ca.crt https://app.example.com/note"),
+            "hello",
+        )
         self.follow("shoal reset")
         for machine in self.fleet.machines:
             self.assertEqual(machine.run("dpkg-query -Wf '${Version}' shoal"), "99")
-            self.assertEqual(machine.run("pgrep -l 'shoald|ceph-mon|ceph-osd|httpd|haproxy' || true"), "")
+            self.assertEqual(
+                machine.run("pgrep -l 'shoald|ceph-mon|ceph-osd|httpd|haproxy' || true"), ""
+            )
 
     def test_the_page(self):
         self.create_and_deploy()

@@ -1,4 +1,5 @@
 """Tests `shoal test-operator` with single plans. The script `run` checks the whole search. Argument: SHOAL-BINARY"""
+
 import json
 import os
 import subprocess
@@ -42,13 +43,32 @@ class TestOperator(unittest.TestCase):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def shoal(self, scenario, command, *options):
-        return subprocess.run([SHOAL, "test-operator", "--scenario", scenario, "--logs", self.folder, "--jobs", "3",
-                               "--quiet-period", "500ms", *options, "--", *command],
-                              capture_output=True, text=True, check=False)
+        return subprocess.run(
+            [
+                SHOAL,
+                "test-operator",
+                "--scenario",
+                scenario,
+                "--logs",
+                self.folder,
+                "--jobs",
+                "3",
+                "--quiet-period",
+                "500ms",
+                *options,
+                "--",
+                *command,
+            ],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
 
     def test_reports_a_bug_only_if_it_is_there(self):
         with ThreadPoolExecutor() as pool:
-            wrong = pool.submit(self.shoal, RESIZE, [*OPERATOR, "--bug", "stale-shrink"], "--plan", STALE)
+            wrong = pool.submit(
+                self.shoal, RESIZE, [*OPERATOR, "--bug", "stale-shrink"], "--plan", STALE
+            )
             right = self.shoal(RESIZE, OPERATOR, "--plan", STALE, "--plan", CRASH, "-o", "json")
         wrong = wrong.result()
         self.assertEqual(wrong.returncode, 1, wrong)
@@ -57,21 +77,33 @@ class TestOperator(unittest.TestCase):
         self.assertEqual(len(list(self.folder.glob("*/*/operator.log"))), 1)
         self.assertEqual(right.returncode, 0, right)
         report = json.loads(right.stdout)
-        self.assertEqual((report["tried"], report["findings"], report["withoutEffect"]), (2, [], []))
+        self.assertEqual(
+            (report["tried"], report["findings"], report["withoutEffect"]), (2, [], [])
+        )
 
     def test_pods_answer_exec(self):
         (self.folder / "exec.yaml").write_text(EXEC_SCENARIO)
-        done = self.shoal(self.folder / "exec.yaml", ["sh", "-c", EXEC_OPERATOR, HERE.parents[1] / "tools/kubectl"], "--list")
+        done = self.shoal(
+            self.folder / "exec.yaml",
+            ["sh", "-c", EXEC_OPERATOR, HERE.parents[1] / "tools/kubectl"],
+            "--list",
+        )
         self.assertEqual(done.returncode, 0, done)
         self.assertIn("lose-answer,step=1,verb=create,kind=configmaps,nth=2\n", done.stdout)
 
     def test_bad_input(self):
         for code, message, command, options in [
-                (2, "cannot run ./missing", ["./missing"], []),
-                (2, "needs exactly the keys step, kind", OPERATOR, ["--plan", "delay,step=1"]),
-                (2, "names a step that does not write", OPERATOR, ["--plan", "down,step=2"]),
-                (2, "'flood' is not a fault", OPERATOR, ["--faults", "flood"]),
-                (3, "the operator exited with code 7. Its last output:\nno licence", ["sh", "-c", "echo no licence; exit 7"], [])]:
+            (2, "cannot run ./missing", ["./missing"], []),
+            (2, "needs exactly the keys step, kind", OPERATOR, ["--plan", "delay,step=1"]),
+            (2, "names a step that does not write", OPERATOR, ["--plan", "down,step=2"]),
+            (2, "'flood' is not a fault", OPERATOR, ["--faults", "flood"]),
+            (
+                3,
+                "the operator exited with code 7. Its last output:\nno licence",
+                ["sh", "-c", "echo no licence; exit 7"],
+                [],
+            ),
+        ]:
             with self.subTest(message):
                 done = self.shoal(RESIZE, command, *options)
                 self.assertEqual((done.returncode, done.stdout), (code, ""), done)

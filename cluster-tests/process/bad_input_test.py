@@ -3,6 +3,7 @@ error, and no stored data may be lost.
 
     bad_input_test.py SHOALD-BINARY [NAMES OF TESTS]
 """
+
 import os
 import pathlib
 import shutil
@@ -51,19 +52,21 @@ class BadInput(unittest.TestCase):
         token = pathlib.Path(self.folder, "token")
         token.write_text("nonsense")
         token.chmod(0o600)
-        cases = [(["--no-such-flag"], "no-such-flag"),
-                 (["--runtime", "docker"], "--runtime", "'docker'"),
-                 (["--name", "Not_A_Name"], "--name", "DNS label"),
-                 (["--listen-api", "nowhere"], "--listen-api", "address:port"),
-                 (["--init", "--join", "127.0.0.1:1"], "--join"),
-                 (["--join", "127.0.0.1:1"], "--token-file"),
-                 (["--join", "127.0.0.1:1", "--token-file", str(token)], "not a join token"),
-                 (["--join", "127.0.0.1:1", "--token-file", "/nonexistent"], "/nonexistent"),
-                 (["--disk-soft", "much"], "--disk-soft", "'much'"),
-                 (["--disk-soft", "1%", "--disk-critical", "2%"], "--disk-critical"),
-                 (["--config", str(config)], "no-such-flag"),
-                 (["--config", "/nonexistent"], "/nonexistent"),
-                 ([], "--init", "--join")]
+        cases = [
+            (["--no-such-flag"], "no-such-flag"),
+            (["--runtime", "docker"], "--runtime", "'docker'"),
+            (["--name", "Not_A_Name"], "--name", "DNS label"),
+            (["--listen-api", "nowhere"], "--listen-api", "address:port"),
+            (["--init", "--join", "127.0.0.1:1"], "--join"),
+            (["--join", "127.0.0.1:1"], "--token-file"),
+            (["--join", "127.0.0.1:1", "--token-file", str(token)], "not a join token"),
+            (["--join", "127.0.0.1:1", "--token-file", "/nonexistent"], "/nonexistent"),
+            (["--disk-soft", "much"], "--disk-soft", "'much'"),
+            (["--disk-soft", "1%", "--disk-critical", "2%"], "--disk-critical"),
+            (["--config", str(config)], "no-such-flag"),
+            (["--config", "/nonexistent"], "/nonexistent"),
+            ([], "--init", "--join"),
+        ]
         for flags, *words in cases:
             with self.subTest(flags=flags):
                 if "--name" in flags:
@@ -73,7 +76,9 @@ class BadInput(unittest.TestCase):
                 elif "--runtime" in flags or "--listen-api" in flags:
                     command = node.command()
                     command[command.index(flags[0]) + 1] = flags[1]
-                    done = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE_S)
+                    done = subprocess.run(
+                        command, capture_output=True, text=True, timeout=PATIENCE_S
+                    )
                     self.assertEqual(USAGE, done.returncode, done.stderr)
                     for word in words:
                         self.assertIn(word, done.stderr)
@@ -97,7 +102,13 @@ class BadInput(unittest.TestCase):
         applying, certificate = node.data / "apply-fault", node.data / "certificate"
         os.mkfifo(applying)
         os.mkfifo(certificate)
-        node.start("--allow-faults", "--tls-cert-file", str(certificate), "--tls-private-key-file", os.devnull)
+        node.start(
+            "--allow-faults",
+            "--tls-cert-file",
+            str(certificate),
+            "--tls-private-key-file",
+            os.devnull,
+        )
         with open(applying, "w"):
             applying.unlink()
             certificate.write_text("")
@@ -127,15 +138,24 @@ class BadInput(unittest.TestCase):
         wrong = pathlib.Path(self.folder, "wrong-token")
         wrong.write_text(".".join(parts))
         wrong.chmod(0o600)
-        self.check_refused(two, ["--join", f"127.0.0.1:{one.peer_port}", "--token-file", str(wrong)],
-                           "join token is wrong or has expired")
+        self.check_refused(
+            two,
+            ["--join", f"127.0.0.1:{one.peer_port}", "--token-file", str(wrong)],
+            "join token is wrong or has expired",
+        )
         peers = client.get(PEERS)["items"]
         self.assertEqual(["n1"], [peer["metadata"]["name"] for peer in peers])
 
     def test_the_peer_port_refuses_garbage_and_unknown_clients(self):
         node = self.node("n1")
         client = node.start("--init").ready()
-        for garbage in (b"", b"\0" * 4096, os.urandom(65536), b"GET / HTTP/1.1\r\n\r\n", b"\x16\x03\x01\xff\xff"):
+        for garbage in (
+            b"",
+            b"\0" * 4096,
+            os.urandom(65536),
+            b"GET / HTTP/1.1\r\n\r\n",
+            b"\x16\x03\x01\xff\xff",
+        ):
             with socket.create_connection(("127.0.0.1", node.peer_port), timeout=5) as link:
                 try:
                     link.sendall(garbage)
@@ -155,10 +175,18 @@ class BadInput(unittest.TestCase):
     def test_oversized_requests_are_refused_and_later_requests_work(self):
         node = self.node("n1")
         client = node.start("--init").ready()
-        for size in (4 << 20, 16 << 20, 64 << 20):  # the limits of a transaction, an entry and a frame
+        for size in (
+            4 << 20,
+            16 << 20,
+            64 << 20,
+        ):  # the limits of a transaction, an entry and a frame
             with self.subTest(size=size), self.assertRaises((api.Refused, api.Unsure)) as refused:
-                client.call("POST", MAPS, {"metadata": {"name": "large"}, "data": {"text": "x" * size}})
-            if isinstance(refused.exception, api.Refused):  # otherwise the node closed the connection during the upload
+                client.call(
+                    "POST", MAPS, {"metadata": {"name": "large"}, "data": {"text": "x" * size}}
+                )
+            if isinstance(
+                refused.exception, api.Refused
+            ):  # otherwise the node closed the connection during the upload
                 self.assertEqual(413, refused.exception.status)
         client.call("POST", MAPS, {"metadata": {"name": "small"}})
         names = [one["metadata"]["name"] for one in client.get(MAPS)["items"]]
@@ -182,14 +210,27 @@ class BadInput(unittest.TestCase):
     def test_files_are_private_and_logs_hold_no_secret(self):
         node = self.node("n1")
         client = node.start("--init").ready()
-        client.call("POST", "/api/v1/namespaces/default/secrets",
-                    {"metadata": {"name": "s"}, "stringData": {"key": "correct-horse-battery"}})
+        client.call(
+            "POST",
+            "/api/v1/namespaces/default/secrets",
+            {"metadata": {"name": "s"}, "stringData": {"key": "correct-horse-battery"}},
+        )
         node.until((node.data / "join-token").exists)
-        secrets = [(node.data / "join-token").read_text().strip().split(".")[3],
-                   "correct-horse-battery", "PRIVATE KEY"]
+        secrets = [
+            (node.data / "join-token").read_text().strip().split(".")[3],
+            "correct-horse-battery",
+            "PRIVATE KEY",
+        ]
         time.sleep(0.2)
         modes = read_each(node.data, lambda path: path.lstat().st_mode)
-        self.assertEqual([], [f"{path} {mode:o}" for path, mode in modes.items() if not stat.S_ISLNK(mode) and mode & 0o077])
+        self.assertEqual(
+            [],
+            [
+                f"{path} {mode:o}"
+                for path, mode in modes.items()
+                if not stat.S_ISLNK(mode) and mode & 0o077
+            ],
+        )
         self.assertEqual(0, node.data.stat().st_mode & 0o077)
         output = node.log.read_text()
         self.assertEqual([], [secret for secret in secrets if secret in output])
@@ -197,8 +238,10 @@ class BadInput(unittest.TestCase):
     def small_disk(self, node):
         """Mounts a small tmpfs on the node's data directory."""
         node.data.mkdir()
-        subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={FULL_DISK_BYTES}", "shoal-test",
-                        str(node.data)], check=True)
+        subprocess.run(
+            ["mount", "-t", "tmpfs", "-o", f"size={FULL_DISK_BYTES}", "shoal-test", str(node.data)],
+            check=True,
+        )
         self.addCleanup(subprocess.run, ["umount", str(node.data)], check=True)
         self.addCleanup(node.end, signal.SIGKILL)
 
@@ -220,7 +263,9 @@ class BadInput(unittest.TestCase):
         if node.process.poll() is not None:
             self.assertIn("event=disk_failed", output)
         node.end(signal.SIGKILL)
-        subprocess.run(["mount", "-o", f"remount,size={4 * FULL_DISK_BYTES}", str(node.data)], check=True)
+        subprocess.run(
+            ["mount", "-o", f"remount,size={4 * FULL_DISK_BYTES}", str(node.data)], check=True
+        )
         client = node.start("--init").ready()
         names = {one["metadata"]["name"] for one in client.get(MAPS)["items"]}
         self.assertLessEqual({f"big-{i}" for i in range(kept)}, names)
@@ -229,12 +274,18 @@ class BadInput(unittest.TestCase):
     def test_a_start_on_a_full_disk_can_be_retried(self):
         node = self.node("n1")
         node.data.mkdir()
-        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=64k", "shoal-test", str(node.data)], check=True)
+        subprocess.run(
+            ["mount", "-t", "tmpfs", "-o", "size=64k", "shoal-test", str(node.data)], check=True
+        )
         self.addCleanup(subprocess.run, ["umount", str(node.data)], check=True)
         code, output = node.refused("--init")
         self.assertIn("o space left on device", output)
-        self.assertEqual(1, code)  # the guard retries after this code, so the node starts when space is freed
-        subprocess.run(["mount", "-o", f"remount,size={FULL_DISK_BYTES}", str(node.data)], check=True)
+        self.assertEqual(
+            1, code
+        )  # the guard retries after this code, so the node starts when space is freed
+        subprocess.run(
+            ["mount", "-o", f"remount,size={FULL_DISK_BYTES}", str(node.data)], check=True
+        )
         self.addCleanup(node.end, signal.SIGKILL)
         node.start("--init").ready()
 
@@ -252,22 +303,35 @@ class BadInput(unittest.TestCase):
         for word in ("429", "MiB free", "configmaps (8"):
             self.assertIn(word, output)
         client.call("DELETE", MAPS + "/m-0")
-        self.assertEqual(79, sum(one["metadata"]["name"].startswith("m-")
-                                 for one in client.get(MAPS)["items"]))
+        self.assertEqual(
+            79, sum(one["metadata"]["name"].startswith("m-") for one in client.get(MAPS)["items"])
+        )
         ballast.unlink()
         client.call("POST", MAPS, {"metadata": {"name": "more"}})
 
     @needs_root("mounts a small disk")
-    def test_low_disk_space_pauses_controllers_and_critical_disk_space_makes_the_node_not_ready(self):
+    def test_low_disk_space_pauses_controllers_and_critical_disk_space_makes_the_node_not_ready(
+        self,
+    ):
         node = self.node("n1")
         self.small_disk(node)
         client = node.start("--init", "--disk-soft", "12%", "--disk-critical", "4%").ready()
         labels = {"app": "held"}
-        client.call("POST", DEPLOYMENTS, {
-            "metadata": {"name": "held"},
-            "spec": {"replicas": 0, "selector": {"matchLabels": labels},
-                     "template": {"metadata": {"labels": labels},
-                                  "spec": {"containers": [{"name": "c", "image": "i"}]}}}})
+        client.call(
+            "POST",
+            DEPLOYMENTS,
+            {
+                "metadata": {"name": "held"},
+                "spec": {
+                    "replicas": 0,
+                    "selector": {"matchLabels": labels},
+                    "template": {
+                        "metadata": {"labels": labels},
+                        "spec": {"containers": [{"name": "c", "image": "i"}]},
+                    },
+                },
+            },
+        )
         node.until(lambda: client.get(SETS)["items"])
         ballast = self.leave(node, FULL_DISK_BYTES // 12)
         scale = client.get(DEPLOYMENTS + "/held/scale")
@@ -294,10 +358,15 @@ class BadInput(unittest.TestCase):
         self.small_disk(leader)
         leader.start("--init").ready()
         leader.until((leader.data / "join-token").exists)
-        other.start("--join", f"127.0.0.1:{leader.peer_port}", "--token-file",
-                    str(leader.data / "join-token"))
-        client = api.Api(f"https://127.0.0.1:{other.api_port}",
-                         api.tls_of(leader.data / "admin.kubeconfig"))
+        other.start(
+            "--join",
+            f"127.0.0.1:{leader.peer_port}",
+            "--token-file",
+            str(leader.data / "join-token"),
+        )
+        client = api.Api(
+            f"https://127.0.0.1:{other.api_port}", api.tls_of(leader.data / "admin.kubeconfig")
+        )
         self.addCleanup(client.close)
         other.until(lambda: client.get("/readyz"))
         client.call("POST", MAPS, {"metadata": {"name": "before"}})
@@ -307,7 +376,9 @@ class BadInput(unittest.TestCase):
             try:
                 client.call("POST", MAPS, {"metadata": {"generateName": "more-"}})
             except api.Refused as error:
-                return "429" in str(error) and "Node n1, the leader, is low on disk space" in str(error)
+                return "429" in str(error) and "Node n1, the leader, is low on disk space" in str(
+                    error
+                )
             return False
 
         other.until(refused)
@@ -319,7 +390,9 @@ class BadInput(unittest.TestCase):
         text = os.urandom(300_000).hex()
         for i in range(2 * FULL_DISK_BYTES // len(text)):
             try:
-                client.call("POST", MAPS, {"metadata": {"name": f"big-{i}"}, "data": {"text": text}})
+                client.call(
+                    "POST", MAPS, {"metadata": {"name": f"big-{i}"}, "data": {"text": text}}
+                )
             except (api.Unsure, api.Refused):
                 return i
         self.fail("the disk never filled")

@@ -4,6 +4,7 @@ A busy machine can violate the properties that have a time limit, so this test e
 
     chaos_run_test.py SHOAL-BINARY
 """
+
 import json
 import os
 import pathlib
@@ -32,8 +33,14 @@ class ChaosRun(unittest.TestCase):
     def setUpClass(cls):
         cls.cluster = LocalCluster(SHOAL, "chaosrun", 4, options=["--workers", 1]).up()
         cls.addClassCleanup(cls.cluster.down)
-        until("all replicas vote", lambda: {node["role"] for node in cls.cluster.status().values()}
-              == {"Leader", "Voter", "Worker"}, every_s=0.2)
+        until(
+            "all replicas vote",
+            lambda: (
+                {node["role"] for node in cls.cluster.status().values()}
+                == {"Leader", "Voter", "Worker"}
+            ),
+            every_s=0.2,
+        )
 
     def setUp(self):
         folder = tempfile.TemporaryDirectory(prefix="shoal-test-")
@@ -44,8 +51,13 @@ class ChaosRun(unittest.TestCase):
         """Starts a run. The tests pass --force, so that it also begins while a busy node is late."""
         day = self.folder / "day.yaml"
         day.write_text(f"limits: {{recovery: {PATIENCE_S}s}}\nsteps:\n- {step}\n")
-        run = subprocess.Popen(self.cluster.command("chaos", "run", day, "--out", self.folder, "-o", "json", *options),
-                               env=self.cluster.environment, text=True, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        run = subprocess.Popen(
+            self.cluster.command("chaos", "run", day, "--out", self.folder, "-o", "json", *options),
+            env=self.cluster.environment,
+            text=True,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+        )
         self.addCleanup(run.__exit__, None, None, None)
         self.addCleanup(run.kill)
         return run
@@ -65,41 +77,76 @@ class ChaosRun(unittest.TestCase):
         report = json.loads(output)
         self.assertEqual(run.returncode, EXIT_CODES[report["result"]], errors)
         self.assertIn("<html", (self.folder / "report.html").read_text())
-        until("all faults have ended",
-              lambda: all(fault["status"]["phase"] == "Ended" for fault in self.cluster.api.get(FAULTS)["items"]))
-        until("the workload is gone",
-              lambda: not [each for each in self.cluster.api.get("/api/v1/namespaces")["items"]
-                           if "chaos" in each["metadata"]["name"]])
+        until(
+            "all faults have ended",
+            lambda: all(
+                fault["status"]["phase"] == "Ended"
+                for fault in self.cluster.api.get(FAULTS)["items"]
+            ),
+        )
+        until(
+            "the workload is gone",
+            lambda: (
+                not [
+                    each
+                    for each in self.cluster.api.get("/api/v1/namespaces")["items"]
+                    if "chaos" in each["metadata"]["name"]
+                ]
+            ),
+        )
         return report
 
     def test_1_a_run_is_judged_and_can_be_checked_again(self):
-        run = self.start("{fault: KillActor, actor: proposer, moment: {handling: Propose}, after: 1s, duration: 3m}\n"
-                         "- {fault: CrashProcess, node: worker, actor: upstream, duration: 3m}", "--force")
+        run = self.start(
+            "{fault: KillActor, actor: proposer, moment: {handling: Propose}, after: 1s, duration: 3m}\n"
+            "- {fault: CrashProcess, node: worker, actor: upstream, duration: 3m}",
+            "--force",
+        )
         report = self.finish(run)
         self.assertIn("crashed shoald in n4/upstream", json.dumps(report))
         outcomes = {verdict["id"]: verdict["outcome"] for verdict in report["verdicts"]}
-        self.assertEqual([outcomes[name] for name in ("writes-kept", "linearizable", "actors-return", "no-crashes")], ["held"] * 4)
-        again = subprocess.run([SHOAL, "chaos", "check", self.folder / "run.json", "-o", "json"], capture_output=True,
-                               check=False)
-        self.assertEqual({verdict["id"]: verdict["outcome"] for verdict in json.loads(again.stdout)["verdicts"]}, outcomes)
+        self.assertEqual(
+            [
+                outcomes[name]
+                for name in ("writes-kept", "linearizable", "actors-return", "no-crashes")
+            ],
+            ["held"] * 4,
+        )
+        again = subprocess.run(
+            [SHOAL, "chaos", "check", self.folder / "run.json", "-o", "json"],
+            capture_output=True,
+            check=False,
+        )
+        self.assertEqual(
+            {verdict["id"]: verdict["outcome"] for verdict in json.loads(again.stdout)["verdicts"]},
+            outcomes,
+        )
 
     def test_1_an_exploration_is_shrunk_to_the_fault_that_matters(self):
         # The probe fails while a clock jumps. The limits keep the other faults harmless.
         probe = f"! {ROOT}/tools/kubectl --kubeconfig {self.cluster.kubeconfig} get faults | grep -q 'JumpClock.*Active' timeout=60s"
         day = self.folder / "day.yaml"
-        day.write_text(f"limits: {{nodes: 0, recovery: {PATIENCE_S}s}}\nsteps: [{{fault: JumpClock, offset: 1s, duration: 4s}}]")
-        found = self.cluster.attempt("chaos", "explore", day, "--probe", probe, "--force", "--out", self.folder)
+        day.write_text(
+            f"limits: {{nodes: 0, recovery: {PATIENCE_S}s}}\nsteps: [{{fault: JumpClock, offset: 1s, duration: 4s}}]"
+        )
+        found = self.cluster.attempt(
+            "chaos", "explore", day, "--probe", probe, "--force", "--out", self.folder
+        )
         self.assertEqual(found.returncode, 1, found.stderr)
         self.assertIn("kinds of actors", found.stdout)
-        shrunk = json.loads(self.cluster.shoal("chaos", "shrink", self.folder, "--force", "-o", "json"))
+        shrunk = json.loads(
+            self.cluster.shoal("chaos", "shrink", self.folder, "--force", "-o", "json")
+        )
         self.assertEqual((shrunk["property"], shrunk["faults"]), ("probe-1", 1))
         self.assertIn("JumpClock", shrunk["gameDay"].partition("steps:")[2])
         self.cluster.shoal("chaos", "run", self.folder / "shrunk.yaml", "--dry-run", "--force")
 
     def test_2_wrong_use_changes_nothing(self):
-        for step, message in (("{fault: PauseNode, node: n9, duration: 1s}", "line 3: pause n9 for 1s: the selector"),
-                              ("{fault: FailDisk, count: all, duration: 1s}", "could destroy the quorum"),
-                              ("{fault: PauseNode}", "line 3: every fault needs a duration")):
+        for step, message in (
+            ("{fault: PauseNode, node: n9, duration: 1s}", "line 3: pause n9 for 1s: the selector"),
+            ("{fault: FailDisk, count: all, duration: 1s}", "could destroy the quorum"),
+            ("{fault: PauseNode}", "line 3: every fault needs a duration"),
+        ):
             run = self.start(step)
             errors = run.communicate(timeout=4 * PATIENCE_S)[1]
             self.assertIn(message, errors)
@@ -108,10 +155,19 @@ class ChaosRun(unittest.TestCase):
 
     def test_3_a_signal_ends_the_faults_and_leaves_a_report(self):
         broken = self.folder / "broken"
-        run = self.start(ENDLESS, "--force", "--probe", f"test ! -e {broken} timeout=1m", "--junit", self.folder / "junit.xml")
+        run = self.start(
+            ENDLESS,
+            "--force",
+            "--probe",
+            f"test ! -e {broken} timeout=1m",
+            "--junit",
+            self.folder / "junit.xml",
+        )
         self.await_line(run, "move the clock")
         broken.touch()
-        second = self.cluster.attempt("chaos", "run", "--preset", "actors", "--out", self.folder / "second")
+        second = self.cluster.attempt(
+            "chaos", "run", "--preset", "actors", "--out", self.folder / "second"
+        )
         self.assertEqual(second.returncode, 2, second.stderr)
         self.assertIn("another run is active", second.stderr)
         self.await_line(run, str(broken))
@@ -121,7 +177,9 @@ class ChaosRun(unittest.TestCase):
         self.assertTrue(ElementTree.parse(self.folder / "junit.xml").findall(".//failure"))
 
     def test_4_stop_ends_a_run_between_two_faults(self):
-        run = self.start("{fault: KillActor, actor: scheduler, duration: 3m}\n- wait: 1h", "--force")
+        run = self.start(
+            "{fault: KillActor, actor: scheduler, duration: 3m}\n- wait: 1h", "--force"
+        )
         self.await_line(run, "killed")
         until("stop reaches a node", lambda: self.cluster.attempt("chaos", "stop").stdout)
         self.assertIn("stopped its faults", json.dumps(self.finish(run)))
@@ -130,7 +188,9 @@ class ChaosRun(unittest.TestCase):
         for cut in range(2):
             run = self.start("{fault: PowerOff, node: n3, duration: 1s}", "--force")
             path, lines = self.cluster.folder / f"nodes/n3/file-{cut}", 0
-            with open(path, "wb", buffering=0) as file:  # it also keeps the old file system alive beyond the next mount
+            with open(
+                path, "wb", buffering=0
+            ) as file:  # it also keeps the old file system alive beyond the next mount
                 file.write(b"synced\n")
                 os.fsync(file.fileno())
                 with self.assertRaises(OSError):

@@ -5,6 +5,7 @@
 It prints the CPU time and the memory that the node needs for each request. docs/reference/limits.md lists the limits.
 SHOAL_TEST_ONLY=TEXT sends only the requests that have TEXT in their name, and those that create objects.
 """
+
 import http.client
 import json
 import os
@@ -42,7 +43,9 @@ class MeasuredNode(unittest.TestCase):
         self.proc = pathlib.Path(f"/proc/{self.node.process.pid}")
 
     def peak_mib(self):
-        return int(re.search(r"VmHWM:\s+(\d+)", (self.proc / "status").read_text()).group(1)) // 1024
+        return (
+            int(re.search(r"VmHWM:\s+(\d+)", (self.proc / "status").read_text()).group(1)) // 1024
+        )
 
     def measure(self, name, work):
         (self.proc / "clear_refs").write_text("5")  # resets the peak
@@ -58,10 +61,16 @@ class Requests(MeasuredNode):
     FLAGS = ("--api-only",)
 
     def ask(self, request):
-        link = http.client.HTTPSConnection(self.client.host, context=self.client.tls, timeout=PATIENCE_S)
+        link = http.client.HTTPSConnection(
+            self.client.host, context=self.client.tls, timeout=PATIENCE_S
+        )
         self.addCleanup(link.close)
-        link.request(request.method, request.path, request.body,
-                     {"Content-Type": request.kind, "Impersonate-User": "tenant"})
+        link.request(
+            request.method,
+            request.path,
+            request.body,
+            {"Content-Type": request.kind, "Impersonate-User": "tenant"},
+        )
         answer = link.getresponse()
         text = answer.read()
         words = json.loads(text)["message"][:110] if answer.status >= 300 else ""
@@ -70,14 +79,31 @@ class Requests(MeasuredNode):
 
     def attack(self, requests):
         rbac = "/apis/rbac.authorization.k8s.io/v1/"
-        verbs = ["create", "get", "list", "patch"]  # without `escalate`, so a new Role is compared with this one
-        self.client.call("POST", rbac + "clusterroles",
-                         named("tenant", rules=[{"apiGroups": ["*"], "resources": ["*"], "verbs": verbs}]))
-        self.client.call("POST", rbac + "clusterrolebindings", named(
-            "tenant", roleRef={"kind": "ClusterRole", "name": "tenant"}, subjects=[{"kind": "User", "name": "tenant"}]))
+        verbs = [
+            "create",
+            "get",
+            "list",
+            "patch",
+        ]  # without `escalate`, so a new Role is compared with this one
+        self.client.call(
+            "POST",
+            rbac + "clusterroles",
+            named("tenant", rules=[{"apiGroups": ["*"], "resources": ["*"], "verbs": verbs}]),
+        )
+        self.client.call(
+            "POST",
+            rbac + "clusterrolebindings",
+            named(
+                "tenant",
+                roleRef={"kind": "ClusterRole", "name": "tenant"},
+                subjects=[{"kind": "User", "name": "tenant"}],
+            ),
+        )
         self.client.call("POST", CORE + "serviceaccounts", named("default"))
         for request in requests:
-            if os.environ.get("SHOAL_TEST_ONLY", "") not in request.name and not request.name.startswith("a "):
+            if os.environ.get(
+                "SHOAL_TEST_ONLY", ""
+            ) not in request.name and not request.name.startswith("a "):
                 continue
             if request.path.startswith(THINGS):
                 self.node.until(lambda: self.client.get(THINGS + "?limit=1"))
@@ -114,8 +140,15 @@ class Objects(MeasuredNode):
 
     def run_pod(self, body, words):
         name = self.client.call("POST", CORE + "pods", body)["metadata"]["name"]
-        self.node.until(lambda: words in json.dumps(self.client.get(f"{CORE}pods/{name}/status")["status"]) or
-                        words in json.dumps(self.client.get(f"{CORE}events?fieldSelector=involvedObject.name={name}")))
+        self.node.until(
+            lambda: (
+                words in json.dumps(self.client.get(f"{CORE}pods/{name}/status")["status"])
+                or words
+                in json.dumps(
+                    self.client.get(f"{CORE}events?fieldSelector=involvedObject.name={name}")
+                )
+            )
+        )
         return words
 
     def test_pods(self):
@@ -123,12 +156,30 @@ class Objects(MeasuredNode):
         doubled = each(60, lambda i: {"name": f"v{i + 1}", "value": f"$(v{i})$(v{i})"})
         self.client.call("POST", CORE + "configmaps", named("m", data={"k": "x" * 1_000_000}))
         for name, words, own, spec in (
-            ("many-variables", running, {"env": each(10_000, lambda i: {"name": f"v{i}", "value": "$(v0)"})}, {}),
+            (
+                "many-variables",
+                running,
+                {"env": each(10_000, lambda i: {"name": f"v{i}", "value": "$(v0)"})},
+                {},
+            ),
             ("open-references", running, {"args": ["$(" * 500_000]}, {}),
             ("doubled-variables", "CreateContainerConfigError", {"env": doubled}, {}),
-            ("copied-variables", "CreateContainerConfigError",
-             {"envFrom": each(1000, lambda i: {"prefix": f"p{i}", "configMapRef": {"name": "m"}})}, {}),
-            ("many-containers", running, {}, {"containers": each(128, lambda i: container(f"c{i}"))}),
+            (
+                "copied-variables",
+                "CreateContainerConfigError",
+                {
+                    "envFrom": each(
+                        1000, lambda i: {"prefix": f"p{i}", "configMapRef": {"name": "m"}}
+                    )
+                },
+                {},
+            ),
+            (
+                "many-containers",
+                running,
+                {},
+                {"containers": each(128, lambda i: container(f"c{i}"))},
+            ),
         ):
             with self.subTest(name):
                 self.measure(name, lambda: self.run_pod(pod(name, own, **spec), words))
@@ -145,11 +196,31 @@ class Objects(MeasuredNode):
             return self.run_pod(pod(name + "-neighbour"), '"phase": "Running"')
 
         for name, path, spec in (
-            ("replicas", APPS + "replicasets", {"replicas": huge, "selector": selector, "template": large}),
-            ("ordinals", APPS + "statefulsets",
-             {"replicas": huge, "selector": selector, "template": large, "podManagementPolicy": "Parallel"}),
-            ("completions", "/apis/batch/v1/namespaces/default/jobs",
-             {"completions": huge, "parallelism": 100_000, "completionMode": "Indexed", "template": job}),
+            (
+                "replicas",
+                APPS + "replicasets",
+                {"replicas": huge, "selector": selector, "template": large},
+            ),
+            (
+                "ordinals",
+                APPS + "statefulsets",
+                {
+                    "replicas": huge,
+                    "selector": selector,
+                    "template": large,
+                    "podManagementPolicy": "Parallel",
+                },
+            ),
+            (
+                "completions",
+                "/apis/batch/v1/namespaces/default/jobs",
+                {
+                    "completions": huge,
+                    "parallelism": 100_000,
+                    "completionMode": "Indexed",
+                    "template": job,
+                },
+            ),
         ):
             with self.subTest(name):
                 self.measure(name, lambda: create(path, name, **spec))

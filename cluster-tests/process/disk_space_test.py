@@ -2,6 +2,7 @@
 
 If compactions fall far behind the writes, one may need more space than is left. shoald then ends with code 74, and its
 guard starts it again, as this test does."""
+
 import base64
 import os
 import random
@@ -16,7 +17,9 @@ from harness.shoald_node import MAPS
 
 DISK = "192m"  # with less, the files of one compaction do not fit between the limits
 SOFT, CRITICAL = "25%", "10%"
-TEXT = base64.b64encode(random.Random(1).randbytes(375_000)).decode()  # cannot be compressed with LZ4
+TEXT = base64.b64encode(
+    random.Random(1).randbytes(375_000)
+).decode()  # cannot be compressed with LZ4
 CREATES_MAX = 1000
 AGAIN_S = 45  # maximum time for which a create is refused after the deletes
 ROUNDS = 2
@@ -31,7 +34,9 @@ class DiskSpace(group.Group):
         data = os.path.join(self.folder, name)
         if name not in self.nodes:
             os.mkdir(data, 0o700)
-            subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={DISK}", "shoal-test", data], check=True)
+            subprocess.run(
+                ["mount", "-t", "tmpfs", "-o", f"size={DISK}", "shoal-test", data], check=True
+            )
             self.addCleanup(subprocess.run, ["umount", data], check=True)
         return super().start(name, *flags)
 
@@ -85,6 +90,7 @@ class DiskSpace(group.Group):
     def change(self, method, path, body, done):
         """Sends a request until it is answered. Returns None on success, or the reason for the refusal. `done` is the
         status that a retry gets if an earlier attempt took effect."""
+
         def attempt():
             try:
                 self.client.call(method, path, body)
@@ -101,10 +107,15 @@ class DiskSpace(group.Group):
     def create(self, name):
         """Also waits for all replicas. The log of such a disk keeps only three of these objects, and a replica that falls
         further behind needs a snapshot, for which a full disk has no room."""
-        refused = self.change("POST", MAPS, {"metadata": {"name": name}, "data": {"text": TEXT}}, 409)
+        refused = self.change(
+            "POST", MAPS, {"metadata": {"name": name}, "data": {"text": TEXT}}, 409
+        )
         if not refused:
             for node in sorted(self.nodes.keys() - {"n1"}):
-                self.persist(f"{node} has caught up", lambda: self.link(node).get("/api/v1/namespaces/default"))
+                self.persist(
+                    f"{node} has caught up",
+                    lambda: self.link(node).get("/api/v1/namespaces/default"),
+                )
         return refused
 
     def fill(self, prefix):
@@ -123,7 +134,11 @@ class DiskSpace(group.Group):
         """Creates `count` objects and retries those that are refused. Returns the elapsed seconds."""
         began = time.monotonic()
         for number in range(count):
-            self.until(f"{prefix}-{number} of {count} is created", lambda: self.create(f"{prefix}-{number}") is None, AGAIN_S)
+            self.until(
+                f"{prefix}-{number} of {count} is created",
+                lambda: self.create(f"{prefix}-{number}") is None,
+                AGAIN_S,
+            )
         return time.monotonic() - began
 
     def test_a_node_starts_although_an_unfinished_compaction_fills_its_disk(self):
@@ -133,7 +148,9 @@ class DiskSpace(group.Group):
         node.end(signal.SIGKILL)
         (node.data / "reserve").unlink()  # an earlier start has used it
         with open(node.data / "state/999999.sst", "wb") as unfinished:
-            os.posix_fallocate(unfinished.fileno(), 0, shutil.disk_usage(node.data).free - (1 << 20))
+            os.posix_fallocate(
+                unfinished.fileno(), 0, shutil.disk_usage(node.data).free - (1 << 20)
+            )
         self.assertEqual(6, len(self.names(self.start("n1").ready(), "kept-")))
 
     def test_creating_works_again_soon_after_half_of_the_objects_are_deleted(self):

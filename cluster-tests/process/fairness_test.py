@@ -4,6 +4,7 @@
 
 A webhook holds each write until the test lets it pass, so the results do not depend on speed.
 """
+
 import concurrent.futures
 import http.client
 import json
@@ -35,32 +36,98 @@ class FairnessTest(unittest.TestCase):
         self.node = Node(folder, "n1")
         self.addCleanup(self.node.end, signal.SIGKILL)
         self.client = self.node.start("--init", "--max-requests-inflight", "1").ready()
-        self.client.call("POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", {
-            "metadata": {"name": "tenants"}, "subjects": [{"kind": "Group", "name": "tenants"}],
-            "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"}})
-        self.client.call("POST", "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", {
-            "metadata": {"name": "hold"},
-            "webhooks": [{"name": "hold.example.com", "clientConfig": self.hooks.client_config("/hold"),
-                          "sideEffects": "None", "admissionReviewVersions": ["v1"], "timeoutSeconds": 30,
-                          "objectSelector": {"matchLabels": {"hold": "yes"}},
-                          "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"],
-                                     "resources": ["configmaps"]}]}]})
-        self.schema = self.client.call("POST", FLOW + "flowschemas", {"metadata": {"name": "tenants"}, "spec": {
-            "priorityLevelConfiguration": {"name": "tenants"}, "distinguisherMethod": {"type": "ByUser"},
-            "rules": [{"subjects": [{"kind": "Group", "group": {"name": "tenants"}}], "resourceRules": [
-                {"verbs": ["*"], "apiGroups": ["*"], "resources": ["*"], "namespaces": ["*"]}]}]}})
+        self.client.call(
+            "POST",
+            "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
+            {
+                "metadata": {"name": "tenants"},
+                "subjects": [{"kind": "Group", "name": "tenants"}],
+                "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"},
+            },
+        )
+        self.client.call(
+            "POST",
+            "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations",
+            {
+                "metadata": {"name": "hold"},
+                "webhooks": [
+                    {
+                        "name": "hold.example.com",
+                        "clientConfig": self.hooks.client_config("/hold"),
+                        "sideEffects": "None",
+                        "admissionReviewVersions": ["v1"],
+                        "timeoutSeconds": 30,
+                        "objectSelector": {"matchLabels": {"hold": "yes"}},
+                        "rules": [
+                            {
+                                "apiGroups": [""],
+                                "apiVersions": ["v1"],
+                                "operations": ["CREATE"],
+                                "resources": ["configmaps"],
+                            }
+                        ],
+                    }
+                ],
+            },
+        )
+        self.schema = self.client.call(
+            "POST",
+            FLOW + "flowschemas",
+            {
+                "metadata": {"name": "tenants"},
+                "spec": {
+                    "priorityLevelConfiguration": {"name": "tenants"},
+                    "distinguisherMethod": {"type": "ByUser"},
+                    "rules": [
+                        {
+                            "subjects": [{"kind": "Group", "group": {"name": "tenants"}}],
+                            "resourceRules": [
+                                {
+                                    "verbs": ["*"],
+                                    "apiGroups": ["*"],
+                                    "resources": ["*"],
+                                    "namespaces": ["*"],
+                                }
+                            ],
+                        }
+                    ],
+                },
+            },
+        )
 
     def add_level(self, response):
         """Creates the priority level of the tenants, with one seat."""
-        return self.client.call("POST", FLOW + "prioritylevelconfigurations", {
-            "metadata": {"name": "tenants"}, "spec": {"type": "Limited", "limited": {
-                "nominalConcurrencyShares": 1, "borrowingLimitPercent": 0, "limitResponse": response}}})
+        return self.client.call(
+            "POST",
+            FLOW + "prioritylevelconfigurations",
+            {
+                "metadata": {"name": "tenants"},
+                "spec": {
+                    "type": "Limited",
+                    "limited": {
+                        "nominalConcurrencyShares": 1,
+                        "borrowingLimitPercent": 0,
+                        "limitResponse": response,
+                    },
+                },
+            },
+        )
 
     def ask(self, user, method, path, body=None):
-        link = http.client.HTTPSConnection(self.client.host, context=self.client.tls, timeout=PATIENCE_S)
+        link = http.client.HTTPSConnection(
+            self.client.host, context=self.client.tls, timeout=PATIENCE_S
+        )
         self.addCleanup(link.close)
-        link.request(method, path, body, {"Impersonate-User": user, "Impersonate-Group": "tenants",
-                                          "Content-Type": "application/json"})
+        link.request(
+            method,
+            path,
+            body,
+            {
+                "Impersonate-User": user,
+                "Impersonate-Group": "tenants",
+                "Content-Type": "application/json",
+            },
+        )
         return link.getresponse()
 
     def write(self, user):
@@ -72,7 +139,9 @@ class FairnessTest(unittest.TestCase):
         return sum(map(float, re.findall(lines, self.client.get("/metrics"), re.MULTILINE)))
 
     def test_a_flood_does_not_starve_another_user(self):
-        level = self.add_level({"type": "Queue", "queuing": {"handSize": HAND, "queueLengthLimit": QUEUE_LENGTH}})
+        level = self.add_level(
+            {"type": "Queue", "queuing": {"handSize": HAND, "queueLengthLimit": QUEUE_LENGTH}}
+        )
         room = HAND * QUEUE_LENGTH
         flood = [self.write("flooder") for _ in range(1 + room)]
         self.node.until(lambda: self.metric("current_inqueue_requests") == room)
@@ -84,10 +153,16 @@ class FairnessTest(unittest.TestCase):
         self.passes.release(room + 2)
         self.assertEqual({one.result().status for one in [*flood, polite]}, {201})
         order = [request["userInfo"]["username"] for _, request in self.hooks.seen]
-        self.assertLessEqual(order.index("polite"), 1 + HAND, "it waits for one request of each other queue")
+        self.assertLessEqual(
+            order.index("polite"), 1 + HAND, "it waits for one request of each other queue"
+        )
         for answer in (refused, polite.result()):
-            self.assertEqual(answer.getheader("X-Kubernetes-PF-FlowSchema-UID"), self.schema["metadata"]["uid"])
-            self.assertEqual(answer.getheader("X-Kubernetes-PF-PriorityLevel-UID"), level["metadata"]["uid"])
+            self.assertEqual(
+                answer.getheader("X-Kubernetes-PF-FlowSchema-UID"), self.schema["metadata"]["uid"]
+            )
+            self.assertEqual(
+                answer.getheader("X-Kubernetes-PF-PriorityLevel-UID"), level["metadata"]["uid"]
+            )
         self.assertEqual(self.metric("rejected_requests_total"), 1)
         self.assertEqual(self.metric("current_executing_seats"), 0)
 
@@ -97,7 +172,9 @@ class FairnessTest(unittest.TestCase):
         held = self.write("ann")
         self.node.until(lambda: self.hooks.seen)
         self.assertEqual(self.ask("bob", "GET", MAPS).status, 429)
-        self.assertEqual(self.ask("bob", "GET", "/api/v1/nodes").status, 200, "this has another level")
+        self.assertEqual(
+            self.ask("bob", "GET", "/api/v1/nodes").status, 200, "this has another level"
+        )
         self.passes.release()
         self.assertEqual(held.result().status, 201)
         self.assertEqual(self.ask("bob", "GET", MAPS).status, 200)

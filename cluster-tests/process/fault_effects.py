@@ -1,4 +1,5 @@
 """Injects faults into a local cluster, and reads their effects from the kernel, without asking shoald."""
+
 import contextlib
 import os
 import pathlib
@@ -16,13 +17,25 @@ NETLINK_NETFILTER, NFPROTO_INET, GET_TABLES, GET_ELEMENTS = 12, 1, 0xA01, 0xA0D
 
 
 def inject(api, name, **spec):
-    return api.call("POST", FAULTS, {"apiVersion": "shoal.dev/v1alpha1", "kind": "Fault",
-                                     "metadata": {"name": name}, "spec": spec})
+    return api.call(
+        "POST",
+        FAULTS,
+        {
+            "apiVersion": "shoal.dev/v1alpha1",
+            "kind": "Fault",
+            "metadata": {"name": name},
+            "spec": spec,
+        },
+    )
 
 
 def create_pod(api, name, node, memory="64Mi", **spec):
     """Creates a pod that does nothing."""
-    api.call("POST", PODS, pod(name, app={"resources": {"limits": {"memory": memory}}}, nodeName=node, **spec))
+    api.call(
+        "POST",
+        PODS,
+        pod(name, app={"resources": {"limits": {"memory": memory}}}, nodeName=node, **spec),
+    )
 
 
 def text_of(path):
@@ -42,7 +55,9 @@ def processes_in(cgroup):
             head, _, rest = text_of(f"/proc/{pid}/stat").rpartition(")")
             fields = rest.split()
             if fields and fields[0] not in "ZX":
-                found.append((int(fields[19]), int(pid), head.partition("(")[2], fields[0], int(fields[1])))
+                found.append(
+                    (int(fields[19]), int(pid), head.partition("(")[2], fields[0], int(fields[1]))
+                )
     return sorted(found)
 
 
@@ -79,18 +94,22 @@ class PacketFilter:
                 size, kind = struct.unpack_from("IH", data)
                 if kind in (2, 3):  # an error, or the end
                     return answers
-                rest, data = data[20:size], data[size + 3 & ~3:]
+                rest, data = data[20:size], data[size + 3 & ~3 :]
                 answers.append({})
                 while rest:
                     size, number = struct.unpack_from("HH", rest)
-                    answers[-1][number & 0x3FFF], rest = rest[4:size], rest[size + 3 & ~3:]
+                    answers[-1][number & 0x3FFF], rest = rest[4:size], rest[size + 3 & ~3 :]
 
     def tables(self):
         names = [table[1].rstrip(b"\0") for table in self._dump(GET_TABLES)]
         return [name for name in names if name.startswith(b"shoal-fault-")]
 
     def is_dropping(self):
-        return any(answer.get(3) for name in self.tables() for answer in self._dump(GET_ELEMENTS, name, b"active"))
+        return any(
+            answer.get(3)
+            for name in self.tables()
+            for answer in self._dump(GET_ELEMENTS, name, b"active")
+        )
 
 
 class NodeState:
@@ -101,7 +120,12 @@ class NodeState:
     def processes(self):
         """Returns {"shoald": (pid, state), ...}. A child has the name of its parent for a moment, so the oldest counts."""
         all = processes_in(hierarchy("pids") / self.cgroup / "daemon")[::-1]
-        return {name: (pid, state) for name, program in PROGRAMS.items() for _, pid, its, state, _ in all if its == program}
+        return {
+            name: (pid, state)
+            for name, program in PROGRAMS.items()
+            for _, pid, its, state, _ in all
+            if its == program
+        }
 
     def pid(self, process):
         return self.processes().get(process, (0, ""))[0]
@@ -115,8 +139,9 @@ class NodeState:
     def has_frozen_or_stressed_pod(self):
         root = hierarchy("pids")
         pods = root / self.cgroup / "kubepods"
-        return (any(is_frozen(os.path.relpath(folder, root)) for folder, _, _ in os.walk(pods))
-                or any(program == "shoal-stress" for _, _, program, _, _ in processes_in(pods)))
+        return any(
+            is_frozen(os.path.relpath(folder, root)) for folder, _, _ in os.walk(pods)
+        ) or any(program == "shoal-stress" for _, _, program, _, _ in processes_in(pods))
 
 
 class PodState:

@@ -3,6 +3,7 @@ new machines, is lost completely, and is restored on another machine.
 
     FALSE_CLOCK=false_clock.so first_year_test.py SHOALD-BINARY SHOAL-BINARY
 """
+
 import base64
 import json
 import os
@@ -24,7 +25,9 @@ REPLICAS = 6
 
 class FirstYear(unittest.TestCase):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-test-")))
+        self.folder = pathlib.Path(
+            self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-test-"))
+        )
         self.machines, self.addresses, self.secrets = {}, iter(range(1, 255)), {}
         self.clock = self.folder / "clock"
         self.clock.write_text("%+09d" % 0)
@@ -42,7 +45,9 @@ class FirstYear(unittest.TestCase):
 
     def new_machine(self, name):
         machine = Node(self.folder, name, f"127.0.27.{next(self.addresses)}")
-        machine.environment.update(LD_PRELOAD=os.environ["FALSE_CLOCK"], SHOAL_CLOCK_FILE=str(self.clock))
+        machine.environment.update(
+            LD_PRELOAD=os.environ["FALSE_CLOCK"], SHOAL_CLOCK_FILE=str(self.clock)
+        )
         self.addCleanup(machine.end, signal.SIGKILL)
         self.machines[name] = machine
         return machine
@@ -55,7 +60,12 @@ class FirstYear(unittest.TestCase):
         return link
 
     def join_flags(self, through, token):
-        return "--join", f"{self.machines[through].host}:{self.machines[through].peer_port}", "--token-file", str(token)
+        return (
+            "--join",
+            f"{self.machines[through].host}:{self.machines[through].peer_port}",
+            "--token-file",
+            str(token),
+        )
 
     def join(self, name, through, token_from):
         token = self.private_file(name + ".token", self.shoal("token", "create", on=token_from))
@@ -66,9 +76,15 @@ class FirstYear(unittest.TestCase):
 
     def await_voters(self, count, on):
         def voters():
-            output = group.shoal("raft", "status", "-o", "json", "--data-dir", self.machines[on].data)
+            output = group.shoal(
+                "raft", "status", "-o", "json", "--data-dir", self.machines[on].data
+            )
             items = json.loads(output.stdout or "{}").get("items", [])
-            return items and len(items[0]["status"].get("configuration", {}).get("voters", [])) == count
+            return (
+                items
+                and len(items[0]["status"].get("configuration", {}).get("voters", [])) == count
+            )
+
         self.machines[on].until(voters)
 
     def lose(self, name):
@@ -81,35 +97,67 @@ class FirstYear(unittest.TestCase):
         self.lose(old)
         # The command is refused until the cluster has noticed that the machine is gone.
         self.machines[new].until(
-            lambda: group.shoal("raft", "remove", old, "--data-dir", self.machines[new].data).returncode == 0)
+            lambda: (
+                group.shoal("raft", "remove", old, "--data-dir", self.machines[new].data).returncode
+                == 0
+            )
+        )
         link = self.api_of(new)
         self.machines[new].until(lambda: link.call("DELETE", f"{NODES}/{old}"))
         self.await_voters(3, on=new)
 
     def add_secret(self, name):
         self.secrets[name] = base64.b64encode(os.urandom(12)).decode()
-        self.api_of(name).call("POST", SECRETS, {"metadata": {"name": name}, "data": {"key": self.secrets[name]}})
+        self.api_of(name).call(
+            "POST", SECRETS, {"metadata": {"name": name}, "data": {"key": self.secrets[name]}}
+        )
 
     def add_service(self, link):
         labels = {"app": "web"}
-        link.call("POST", "/apis/apps/v1/namespaces/default/deployments", {"metadata": {"name": "web"}, "spec": {
-            "replicas": REPLICAS, "selector": {"matchLabels": labels},
-            "template": {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "c", "image": "web"}]}}}})
-        link.call("POST", "/api/v1/namespaces/default/services",
-                  {"metadata": {"name": "web"}, "spec": {"selector": labels, "ports": [{"port": 80}]}})
+        link.call(
+            "POST",
+            "/apis/apps/v1/namespaces/default/deployments",
+            {
+                "metadata": {"name": "web"},
+                "spec": {
+                    "replicas": REPLICAS,
+                    "selector": {"matchLabels": labels},
+                    "template": {
+                        "metadata": {"labels": labels},
+                        "spec": {"containers": [{"name": "c", "image": "web"}]},
+                    },
+                },
+            },
+        )
+        link.call(
+            "POST",
+            "/api/v1/namespaces/default/services",
+            {"metadata": {"name": "web"}, "spec": {"selector": labels, "ports": [{"port": 80}]}},
+        )
 
     def ready_nodes(self, link):
-        return {node["metadata"]["name"] for node in link.get(NODES)["items"]
-                if any((one["type"], one["status"]) == ("Ready", "True") for one in node["status"].get("conditions", []))}
+        return {
+            node["metadata"]["name"]
+            for node in link.get(NODES)["items"]
+            if any(
+                (one["type"], one["status"]) == ("Ready", "True")
+                for one in node["status"].get("conditions", [])
+            )
+        }
 
     def await_service(self, on):
         """Waits until all replicas are ready endpoints, and all ready endpoints are on machines that exist."""
         link = self.api_of(on)
 
         def is_served():
-            nodes = [endpoint["nodeName"] for each in link.get(SLICES)["items"] for endpoint in each.get("endpoints") or []
-                     if endpoint["conditions"]["ready"]]
+            nodes = [
+                endpoint["nodeName"]
+                for each in link.get(SLICES)["items"]
+                for endpoint in each.get("endpoints") or []
+                if endpoint["conditions"]["ready"]
+            ]
             return len(nodes) == REPLICAS and set(nodes) <= set(self.machines)
+
         self.machines[on].until(is_served)
 
     def found(self):
@@ -159,9 +207,16 @@ class FirstYear(unittest.TestCase):
 
         for name in self.machines:
             link = self.api_of(name)
-            self.assertEqual(self.secrets, {one["metadata"]["name"]: one["data"]["key"] for one in link.get(SECRETS)["items"]})
+            self.assertEqual(
+                self.secrets,
+                {one["metadata"]["name"]: one["data"]["key"] for one in link.get(SECRETS)["items"]},
+            )
             self.machines[name].until(lambda: self.ready_nodes(link) == set(self.machines))
-        ranges = [node["spec"]["podCIDR"] for node in link.get(NODES)["items"] if "podCIDR" in node["spec"]]
+        ranges = [
+            node["spec"]["podCIDR"]
+            for node in link.get(NODES)["items"]
+            if "podCIDR" in node["spec"]
+        ]
         self.assertCountEqual(set(ranges), ranges)
 
 

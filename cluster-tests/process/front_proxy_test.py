@@ -1,7 +1,8 @@
 """A front proxy authenticates users and names them in headers (--requestheader-*).
 
-    front_proxy_test.py SHOALD-BINARY [NAMES OF TESTS]
+front_proxy_test.py SHOALD-BINARY [NAMES OF TESTS]
 """
+
 import contextlib
 import http.client
 import json
@@ -29,19 +30,42 @@ class FrontProxyTest(unittest.TestCase):
         node = Node(cls.folder, "n1")
         cls.addClassCleanup(node.end, signal.SIGKILL)
         cls.client = node.start(
-            "--init", f"--client-ca-file={cls.users[0]}", f"--requestheader-client-ca-file={cls.proxies[0]}",
-            "--requestheader-allowed-names=gateway", "--requestheader-username-headers=X-Other,X-User",
-            "--requestheader-uid-headers=X-Uid", "--requestheader-group-headers=X-Group",
-            "--requestheader-extra-headers-prefix=X-Extra-").ready()
+            "--init",
+            f"--client-ca-file={cls.users[0]}",
+            f"--requestheader-client-ca-file={cls.proxies[0]}",
+            "--requestheader-allowed-names=gateway",
+            "--requestheader-username-headers=X-Other,X-User",
+            "--requestheader-uid-headers=X-Uid",
+            "--requestheader-group-headers=X-Group",
+            "--requestheader-extra-headers-prefix=X-Extra-",
+        ).ready()
 
     @classmethod
     def issue(cls, name, subject, authority=None):
         """Returns the files of a certificate and its key."""
         pair = cls.folder / f"{name}.crt", cls.folder / f"{name}.key"
         signer = ["-CA", authority[0], "-CAkey", authority[1]] if authority else []
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1",
-                        "-nodes", "-subj", subject, "-out", pair[0], "-keyout", pair[1], *signer],
-                       check=True, capture_output=True)
+        subprocess.run(
+            [
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                "ec",
+                "-pkeyopt",
+                "ec_paramgen_curve:prime256v1",
+                "-nodes",
+                "-subj",
+                subject,
+                "-out",
+                pair[0],
+                "-keyout",
+                pair[1],
+                *signer,
+            ],
+            check=True,
+            capture_output=True,
+        )
         return pair
 
     def whoami(self, subject, authority, headers):
@@ -52,15 +76,25 @@ class FrontProxyTest(unittest.TestCase):
             # Anybody can append a CA's certificate to the chain, so it must not grant anything.
             certificate.write_text(certificate.read_text() + self.proxies[0].read_text())
             tls.load_cert_chain(certificate, key)
-        with contextlib.closing(http.client.HTTPSConnection(self.client.host, context=tls, timeout=PATIENCE_S)) as link:
+        with contextlib.closing(
+            http.client.HTTPSConnection(self.client.host, context=tls, timeout=PATIENCE_S)
+        ) as link:
             link.request("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", "{}", headers)
             answer = link.getresponse()
-            return json.load(answer)["status"]["userInfo"] if answer.status == 201 else answer.status
+            return (
+                json.load(answer)["status"]["userInfo"] if answer.status == 201 else answer.status
+            )
 
     def test_the_proxy_names_the_user(self):
-        self.assertEqual(self.whoami("/CN=gateway", self.proxies, HEADERS), {
-            "username": "ann", "uid": "7", "groups": ["dev", "system:authenticated"],
-            "extra": {"example.com/team": ["red"]}})
+        self.assertEqual(
+            self.whoami("/CN=gateway", self.proxies, HEADERS),
+            {
+                "username": "ann",
+                "uid": "7",
+                "groups": ["dev", "system:authenticated"],
+                "extra": {"example.com/team": ["red"]},
+            },
+        )
 
     def test_headers_of_other_clients_have_no_effect(self):
         self.assertEqual(self.whoami(None, None, HEADERS), 403)
@@ -72,10 +106,15 @@ class FrontProxyTest(unittest.TestCase):
         self.assertEqual(self.whoami("/O=system:masters/CN=gateway", self.proxies, {}), 401)
 
     def test_dangerous_and_useless_flags_are_refused(self):
-        shared = [f"--client-ca-file={self.users[0]}", f"--requestheader-client-ca-file={self.users[0]}"]
-        for flags, advice in ((["--requestheader-group-headers=X"], "--requestheader-client-ca-file"),
-                              (shared, "--requestheader-username-headers"),
-                              ([*shared, "--requestheader-username-headers=X"], "--requestheader-allowed-names")):
+        shared = [
+            f"--client-ca-file={self.users[0]}",
+            f"--requestheader-client-ca-file={self.users[0]}",
+        ]
+        for flags, advice in (
+            (["--requestheader-group-headers=X"], "--requestheader-client-ca-file"),
+            (shared, "--requestheader-username-headers"),
+            ([*shared, "--requestheader-username-headers=X"], "--requestheader-allowed-names"),
+        ):
             code, output = Node(self.folder, "n2").refused("--init", *flags)
             self.assertEqual(code, USAGE, output)
             self.assertIn(advice, output)

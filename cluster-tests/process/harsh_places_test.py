@@ -3,6 +3,7 @@ problem and must never return wrong data.
 
     FALSE_CLOCK=false_clock.so harsh_places_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import os
 import re
 import signal
@@ -25,7 +26,9 @@ class WrongClocks(group.Group):
         """Shifts a node's wall clock from its next start on. Its monotonic clock is not affected."""
         self.assertTrue(FALSE_CLOCK, "FALSE_CLOCK must name libfalse_clock.so, as ctest sets it")
         node = self.nodes[name]
-        node.environment = dict(os.environ, LD_PRELOAD=FALSE_CLOCK, SHOAL_CLOCK_OFF_BY=str(years * YEAR_S))
+        node.environment = dict(
+            os.environ, LD_PRELOAD=FALSE_CLOCK, SHOAL_CLOCK_OFF_BY=str(years * YEAR_S)
+        )
 
     def led_by(self, name):
         """Returns the leader that a node reports. Uses the peer port, because a wrong clock makes the API's certificate
@@ -41,7 +44,10 @@ class WrongClocks(group.Group):
             until("another leads", lambda: self.led_by(asked) not in (None, "", leader))
         finally:
             self.send(leader, signal.SIGCONT)
-        until("all follow one", lambda: len({self.led_by(each) for each in self.nodes} - {None, ""}) == 1)
+        until(
+            "all follow one",
+            lambda: len({self.led_by(each) for each in self.nodes} - {None, ""}) == 1,
+        )
 
     def version(self, link):
         return int(link.get(MAPS)["metadata"]["resourceVersion"])
@@ -86,25 +92,39 @@ class SmallDisk(group.Group):
     def mount(self, node, size):
         options = f"size={size}" if not os.path.ismount(node.data) else f"remount,size={size}"
         node.data.mkdir(mode=0o700, exist_ok=True)
-        subprocess.run(["mount", "-t", "tmpfs", "-o", options, "shoal-test", str(node.data)], check=True)
+        subprocess.run(
+            ["mount", "-t", "tmpfs", "-o", options, "shoal-test", str(node.data)], check=True
+        )
 
-    def test_a_joining_node_reports_a_lack_of_space_for_the_snapshot_and_joins_when_space_is_freed(self):
+    def test_a_joining_node_reports_a_lack_of_space_for_the_snapshot_and_joins_when_space_is_freed(
+        self,
+    ):
         text = os.urandom(250_000).hex()
         count = STATE_BYTES // len(text)
         for i in range(count):
-            self.client.call("POST", MAPS, {"metadata": {"name": f"big-{i}"}, "data": {"text": text}})
+            self.client.call(
+                "POST", MAPS, {"metadata": {"name": f"big-{i}"}, "data": {"text": text}}
+            )
         joiner = self.nodes["n2"] = Node(self.folder, "n2")
         self.mount(joiner, SMALL_BYTES)
         self.addCleanup(subprocess.run, ["umount", str(joiner.data)], check=True)
         self.addCleanup(joiner.end, signal.SIGKILL)
         token = self.nodes["n1"].data / "join-token"
-        self.start("n2", "--join", f"127.0.0.1:{self.nodes['n1'].peer_port}", "--token-file", str(token))
-        until("it says that its disk is full", lambda: re.search("[Nn]o space left", joiner.log.read_text()))
+        self.start(
+            "n2", "--join", f"127.0.0.1:{self.nodes['n1'].peer_port}", "--token-file", str(token)
+        )
+        until(
+            "it says that its disk is full",
+            lambda: re.search("[Nn]o space left", joiner.log.read_text()),
+        )
         self.client.call("POST", MAPS, {"metadata": {"name": "others-go-on"}})
         self.assertEqual(["n1"], self.voters())
         # The node may exit at any moment.
-        status = until("it answers or exits", lambda: self.status_of("n2")[1],
-                       lambda found: found or joiner.process.poll() is not None)
+        status = until(
+            "it answers or exits",
+            lambda: self.status_of("n2")[1],
+            lambda found: found or joiner.process.poll() is not None,
+        )
         if status:
             self.assertLess(status["log"]["applied"], self.statuses()["n1"]["log"]["committed"])
             with self.assertRaises((group.api.Refused, group.api.Unsure)):
@@ -117,6 +137,7 @@ class SmallDisk(group.Group):
             if joiner.process is first and first.poll() is not None:
                 self.start("n2")  # as the guard would
             return wanted <= self.names(self.link("n2"))
+
         until("it has everything", has_everything)
 
     def test_a_follower_with_a_full_disk_exits_and_the_others_continue(self):
@@ -136,10 +157,13 @@ class SmallDisk(group.Group):
             self.client.call("POST", MAPS, {"metadata": {"name": name}, "data": {"text": text}})
             wanted.add(name)
             return follower.process.poll() is not None
+
         until("it stops", stopped)
         self.assertEqual(DISK_FAILED, follower.process.poll(), follower.log.read_text()[-2000:])
         self.assertIn("event=disk_failed", follower.log.read_text())
-        code, output = follower.refused(*self.flags["n3"])  # restart as the guard would, while the disk is still full
+        code, output = follower.refused(
+            *self.flags["n3"]
+        )  # restart as the guard would, while the disk is still full
         self.assertEqual(1, code, output)
         self.assertIn("o space left on device", output)
         ballast.unlink()

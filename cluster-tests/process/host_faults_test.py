@@ -5,13 +5,23 @@
 The effects are read from the kernel. Most faults last until the test deletes them, so that nothing depends on the speed
 of the machine. faults_end checks that they also end on time.
 """
+
 import contextlib
 import itertools
 import os
 import subprocess
 import time
 
-from fault_effects import FAULTS, NodeState, PodState, connects, create_pod, inject, sends_dns, text_of
+from fault_effects import (
+    FAULTS,
+    NodeState,
+    PodState,
+    connects,
+    create_pod,
+    inject,
+    sends_dns,
+    text_of,
+)
 from harness import api, group, local_nodes, shoald_node
 from harness.containers import DEFAULT, IDLE, container
 from harness.local_cluster import API_PORT, PEER_PORT
@@ -28,16 +38,21 @@ class HostFaults(local_nodes.LocalNodes):
         name = f"f{next(NUMBERS)}"
         if "pod" in spec:
             spec["pod"] = {"name": spec["pod"]}
-        self.until("n2 serves", lambda: self.links["n2"].get(FAULTS + "?fieldSelector=spec.node%3Dn2"))
+        self.until(
+            "n2 serves", lambda: self.links["n2"].get(FAULTS + "?fieldSelector=spec.node%3Dn2")
+        )
         with contextlib.suppress(api.Unsure):  # on a busy machine, a kill can overtake its answer
             inject(self.links["n2"], name, type=type, node="n2", duration=duration, **spec)
         return name
 
     def status(self, name, accept):
         """Waits until accept(status) is true. Returns the status, with its counters as further fields."""
+
         def read():
             status = self.links["n2"].get(f"{FAULTS}/{name}")["status"]
-            status.update({each["name"]: each["value"] for each in status["evidence"].get("counters", [])})
+            status.update(
+                {each["name"]: each["value"] for each in status["evidence"].get("counters", [])}
+            )
             return accept(status) and status
 
         return self.until(f"the status of {name}", read)
@@ -65,18 +80,30 @@ class HostFaults(local_nodes.LocalNodes):
         """They are all active when KillProcess ends shoald, and the next shoald ends them."""
         n1, n2 = self.cluster.network("n1"), self.cluster.network("n2")
         address = self.cluster.nodes["n2"]["address"]
-        names = [self.begin("FreezePod", pod="frozen"), self.begin("CutPodNetwork", pod="cut"),
-                 self.begin("FailDNS", pod="busy"), self.begin("StressCPU", pod="busy"),
-                 self.begin("StressMemory", pod="busy", memory="24Mi"), self.begin("CutLink")]
-        effects = {"frozen": pods["frozen"].is_frozen, "cut": lambda: not connects(n2, pods["cut"].ip, 80),
-                   "DNS": lambda: not sends_dns(pods["busy"].network), "stress": pods["busy"].stress_pids,
-                   "link": lambda: not connects(n1, address, PEER_PORT),
-                   "link of pods": lambda: not connects(n1, pods["busy"].ip, 80)}
+        names = [
+            self.begin("FreezePod", pod="frozen"),
+            self.begin("CutPodNetwork", pod="cut"),
+            self.begin("FailDNS", pod="busy"),
+            self.begin("StressCPU", pod="busy"),
+            self.begin("StressMemory", pod="busy", memory="24Mi"),
+            self.begin("CutLink"),
+        ]
+        effects = {
+            "frozen": pods["frozen"].is_frozen,
+            "cut": lambda: not connects(n2, pods["cut"].ip, 80),
+            "DNS": lambda: not sends_dns(pods["busy"].network),
+            "stress": pods["busy"].stress_pids,
+            "link": lambda: not connects(n1, address, PEER_PORT),
+            "link of pods": lambda: not connects(n1, pods["busy"].ip, 80),
+        }
         for what, holds in effects.items():
             self.until(what, holds)
         self.until("the API port is spared", lambda: connects(n1, address, API_PORT))
         self.until("other ports are spared", lambda: connects(n1, address, 22))
-        self.until("the memory is in use", lambda: any(Process("", pid).resident_mb() > 24 for pid in pods["busy"].stress_pids()))
+        self.until(
+            "the memory is in use",
+            lambda: any(Process("", pid).resident_mb() > 24 for pid in pods["busy"].stress_pids()),
+        )
         for name in names:
             self.proven(name)
         self.check_kill("shoald")
@@ -86,7 +113,9 @@ class HostFaults(local_nodes.LocalNodes):
             self.end(name)
         for what, holds in effects.items():
             self.until(f"the end of {what}", lambda: not holds())
-        self.assertEqual([each.filter.tables() for each in (self.node, *pods.values())], [[]] * (len(pods) + 1))
+        self.assertEqual(
+            [each.filter.tables() for each in (self.node, *pods.values())], [[]] * (len(pods) + 1)
+        )
 
     def check_kill(self, process):
         before = self.node.pid(process)
@@ -133,19 +162,44 @@ class HostFaults(local_nodes.LocalNodes):
         self.end(name)
         name = self.begin("FlapLink", period="1s")
         for wanted in (False, True, False):
-            self.until("the link flaps", lambda: wanted == connects(
-                self.cluster.network("n1"), self.cluster.nodes["n2"]["address"], PEER_PORT))
+            self.until(
+                "the link flaps",
+                lambda: (
+                    wanted
+                    == connects(
+                        self.cluster.network("n1"), self.cluster.nodes["n2"]["address"], PEER_PORT
+                    )
+                ),
+            )
         self.end(name)
 
     def check_cut_between_pods(self, pods):
         own, remote, other = pods["cut"], pods["busy"], pods["frozen"]
-        service = self.links["n1"].call("POST", DEFAULT + "/services", {
-            "metadata": {"name": "busy"}, "spec": {"selector": {"app": "busy"}, "ports": [{"port": 80}]}})["spec"]["clusterIP"]
-        self.until("the endpoint", lambda: remote.ip in subprocess.check_output(
-            ["nsenter", "--net=" + self.cluster.network("n2"), "nft", "list", "ruleset"], text=True))
+        service = self.links["n1"].call(
+            "POST",
+            DEFAULT + "/services",
+            {
+                "metadata": {"name": "busy"},
+                "spec": {"selector": {"app": "busy"}, "ports": [{"port": 80}]},
+            },
+        )["spec"]["clusterIP"]
+        self.until(
+            "the endpoint",
+            lambda: (
+                remote.ip
+                in subprocess.check_output(
+                    ["nsenter", "--net=" + self.cluster.network("n2"), "nft", "list", "ruleset"],
+                    text=True,
+                )
+            ),
+        )
         with self.assertRaisesRegex(api.Refused, "422.*matches no other pod"):
             self.begin("CutPodNetwork", pod="cut", remote={"pods": "app=cut"})
-        for chosen, direction in (({"pod": "busy"}, "Both"), ({"pods": "app=busy"}, "Incoming"), ({"service": "busy"}, "Outgoing")):
+        for chosen, direction in (
+            ({"pod": "busy"}, "Both"),
+            ({"pods": "app=busy"}, "Incoming"),
+            ({"service": "busy"}, "Outgoing"),
+        ):
             name = self.begin("CutPodNetwork", pod="cut", remote=chosen, direction=direction)
             self.assertFalse(connects(own.network, remote.ip, 80))
             self.assertFalse(connects(own.network, service, 80))
@@ -161,21 +215,39 @@ class HostFaults(local_nodes.LocalNodes):
               mv /out/new /out/last
             done"""
         mounts = [{"name": name, "mountPath": "/" + name} for name in ("data", "out")]
-        create_pod(self.links["n1"], "db", "n2", volumes=[{"name": each["name"], "emptyDir": {}} for each in mounts],
-                   securityContext={"seccompProfile": {"type": "RuntimeDefault"}} if self.runtime == "cri" else {},
-                   containers=[container("idle", IDLE, resources={"requests": {"cpu": "1m"}}), container("writer", script, volumeMounts=mounts)])
+        create_pod(
+            self.links["n1"],
+            "db",
+            "n2",
+            volumes=[{"name": each["name"], "emptyDir": {}} for each in mounts],
+            securityContext={"seccompProfile": {"type": "RuntimeDefault"}}
+            if self.runtime == "cri"
+            else {},
+            containers=[
+                container("idle", IDLE, resources={"requests": {"cpu": "1m"}}),
+                container("writer", script, volumeMounts=mounts),
+            ],
+        )
         pod = PodState(self.links["n2"], self.node, "db")
         pod.filter.close()
 
         def await_report(*words):
-            self.until(f"the writer reports {words}", lambda: any(
-                all(word in text_of(f"/proc/{pid}/root/out/last") for word in words) for _, pid, *_ in pod.processes()))
+            self.until(
+                f"the writer reports {words}",
+                lambda: any(
+                    all(word in text_of(f"/proc/{pid}/root/out/last") for word in words)
+                    for _, pid, *_ in pod.processes()
+                ),
+            )
 
         for type, field in (("FailVolume", "volume"), ("KillPod", "container")):
             with self.assertRaisesRegex(api.Refused, "422.*has no running container.* wrong"):
                 self.begin(type, pod="db", **{field: "wrong"})
         await_report("appended", "overwritten")
-        for type, words in (("FillVolume", ["No space left", "overwritten"]), ("FailVolume", ["/data/fixed': Input/output error"])):
+        for type, words in (
+            ("FillVolume", ["No space left", "overwritten"]),
+            ("FailVolume", ["/data/fixed': Input/output error"]),
+        ):
             name = self.begin(type, pod="db", volume="data")
             await_report(*words)
             if type == "FailVolume":
@@ -183,16 +255,36 @@ class HostFaults(local_nodes.LocalNodes):
                 self.until("n2 has caught up", lambda: self.links["n2"].get(DEFAULT + "/pods/db"))
             self.end(name)
             await_report("appended", "overwritten")
-        self.assertEqual(self.ended(self.begin("SlowVolume", "3s", pod="db", volume="data", delay="1m"))["delayedWrites"], 1)
-        self.assertTrue(self.ended(self.begin("KillPod", pod="db", container="writer"))["effective"])
-        self.until("only the writer restarts", lambda: [0, 1] == [
-            each["restartCount"] for each in self.links["n1"].get(DEFAULT + "/pods/db")["status"]["containerStatuses"]])
+        self.assertEqual(
+            self.ended(self.begin("SlowVolume", "3s", pod="db", volume="data", delay="1m"))[
+                "delayedWrites"
+            ],
+            1,
+        )
+        self.assertTrue(
+            self.ended(self.begin("KillPod", pod="db", container="writer"))["effective"]
+        )
+        self.until(
+            "only the writer restarts",
+            lambda: (
+                [0, 1]
+                == [
+                    each["restartCount"]
+                    for each in self.links["n1"].get(DEFAULT + "/pods/db")["status"][
+                        "containerStatuses"
+                    ]
+                ]
+            ),
+        )
 
     def start(self):
         self.up(2)
         self.node = NodeState(self.cluster, "n2")
         self.addCleanup(self.node.filter.close)
-        self.until("pods can be created", lambda: self.links["n1"].get(DEFAULT + "/serviceaccounts/default"))
+        self.until(
+            "pods can be created",
+            lambda: self.links["n1"].get(DEFAULT + "/serviceaccounts/default"),
+        )
         for name, memory in PODS.items():
             create_pod(self.links["n1"], name, "n2", memory)
         pods = {name: PodState(self.links["n2"], self.node, name) for name in PODS}
@@ -214,7 +306,9 @@ class WithProcesses(HostFaults):
         pods = self.start()
         self.check_slow_links()
         self.check_stop("guard")
-        self.check_until_seen("StopProcess", lambda: self.node.is_stopped("shoald"), process="shoald")
+        self.check_until_seen(
+            "StopProcess", lambda: self.node.is_stopped("shoald"), process="shoald"
+        )
         self.check_runtime(pods)
         self.check_kill("guard")
 
@@ -226,7 +320,9 @@ class WithContainerd(HostFaults):
         pods = self.start()
         self.check_stop("containerd")
         self.check_runtime(pods)
-        self.proven(self.begin("FreezePod", pod="frozen"))  # it must not keep `shoal down` from killing the pod
+        self.proven(
+            self.begin("FreezePod", pod="frozen")
+        )  # it must not keep `shoal down` from killing the pod
         self.check_kill("containerd")
 
 
@@ -246,13 +342,18 @@ class OnLoopback(group.Group):
         self.until("pods can be created", lambda: n1.get(DEFAULT + "/serviceaccounts/default"))
         create_pod(n1, "web", "n2")
         self.until("n2 knows the pod", lambda: n2.get(DEFAULT + "/pods/web"))
-        for reason, spec in (("is simulated", {"type": "FreezePod", "pod": {"name": "web"}}),
-                             ("needs shoal-guard", {"type": "StopProcess"}),
-                             ("share a network stack", {"type": "CutLink", "percent": 50})):
+        for reason, spec in (
+            ("is simulated", {"type": "FreezePod", "pod": {"name": "web"}}),
+            ("needs shoal-guard", {"type": "StopProcess"}),
+            ("share a network stack", {"type": "CutLink", "percent": 50}),
+        ):
             with self.assertRaisesRegex(api.Refused, f"422.*{reason}"):
                 inject(n2, "refused", node="n2", duration="1h", **spec)
         inject(n2, "cut", type="CutLink", node="n2", direction="Incoming", duration="1h")
-        self.until("n1 commits alone", lambda: n1.call("POST", shoald_node.MAPS, {"metadata": {"generateName": "during-"}}))
+        self.until(
+            "n1 commits alone",
+            lambda: n1.call("POST", shoald_node.MAPS, {"metadata": {"generateName": "during-"}}),
+        )
         self.until("messages are held", lambda: n2.get(f"{FAULTS}/cut")["status"]["effective"])
         self.assertNotIn("during-", str(n2.get(shoald_node.MAPS + "?resourceVersion=0")))
         n2.call("DELETE", f"{FAULTS}/cut")

@@ -4,6 +4,7 @@
 
 The tests of actors/net/http cover the timeouts, and webhooks_test.py a webhook that never answers.
 """
+
 import gzip
 import http.client
 import json
@@ -37,7 +38,9 @@ def h2_frame(kind, flags, stream, payload=b""):
 
 def h2_get(stream, path):
     fields = {":method": "GET", ":scheme": "https", ":authority": "shoal", ":path": path}
-    block = "".join(f"\0{chr(len(name))}{name}{chr(len(value))}{value}" for name, value in fields.items())
+    block = "".join(
+        f"\0{chr(len(name))}{name}{chr(len(value))}{value}" for name, value in fields.items()
+    )
     return h2_frame(H2_HEADERS, H2_END_STREAM | H2_END_HEADERS, stream, block.encode())
 
 
@@ -86,7 +89,9 @@ class HostileClientsTest(unittest.TestCase):
             self.assertTrue(re.search(words, message), message[:200])
 
     def ask(self, method, path, body=None, kind="application/json", headers=None):
-        link = http.client.HTTPSConnection(self.client.host, context=self.client.tls, timeout=PATIENCE_S)
+        link = http.client.HTTPSConnection(
+            self.client.host, context=self.client.tls, timeout=PATIENCE_S
+        )
         self.addCleanup(link.close)
         link.request(method, path, body, {"Content-Type": kind, **(headers or {})})
         return link.getresponse()
@@ -99,16 +104,28 @@ class HostileClientsTest(unittest.TestCase):
         """Opens `count` watches on one HTTP/2 connection, and never reads their events."""
         tls = api.tls_of(self.node.data / "admin.kubeconfig")
         tls.set_alpn_protocols(["h2"])
-        self.connect(tls).sendall(H2_PREFACE + h2_frame(H2_SETTINGS, 0, 0) +
-                                  b"".join(h2_get(2 * i + 1, path) for i in range(count)))
+        self.connect(tls).sendall(
+            H2_PREFACE
+            + h2_frame(H2_SETTINGS, 0, 0)
+            + b"".join(h2_get(2 * i + 1, path) for i in range(count))
+        )
 
     def await_watches(self, count):
         def total(name):
-            return sum(map(float, re.findall(rf"^{name}{{.*}} (\S+)$", self.client.get("/metrics"), re.MULTILINE)))
+            return sum(
+                map(
+                    float,
+                    re.findall(rf"^{name}{{.*}} (\S+)$", self.client.get("/metrics"), re.MULTILINE),
+                )
+            )
 
         # The request for the metrics is then the only one whose answer has not begun.
-        self.node.until(lambda: total("apiserver_longrunning_requests") == count and
-                        total("apiserver_flowcontrol_current_executing_requests") == 1)
+        self.node.until(
+            lambda: (
+                total("apiserver_longrunning_requests") == count
+                and total("apiserver_flowcontrol_current_executing_requests") == 1
+            )
+        )
 
     def test_ten_thousand_idle_watches(self):
         for done in range(H2_STREAMS_MAX, 10_001, H2_STREAMS_MAX):
@@ -117,18 +134,29 @@ class HostileClientsTest(unittest.TestCase):
         self.check_unharmed(150)
 
     def test_watches_that_do_not_read_a_long_history(self):
-        watch = MAPS + "?watch=1&resourceVersion=" + self.client.get(MAPS)["metadata"]["resourceVersion"]
+        watch = (
+            MAPS
+            + "?watch=1&resourceVersion="
+            + self.client.get(MAPS)["metadata"]["resourceVersion"]
+        )
         for _ in range(40):
-            self.client.call("POST", MAPS, {"metadata": {"generateName": "m-"}, "data": {"a": "x" * 1_000_000}})
+            self.client.call(
+                "POST", MAPS, {"metadata": {"generateName": "m-"}, "data": {"a": "x" * 1_000_000}}
+            )
         self.peak_before = self.peak_mib()
         self.open_watches(watch, 15)
         self.await_watches(15)
         self.check_unharmed(250)
         events = self.ask("GET", watch)
-        self.assertEqual(len({json.loads(events.readline())["object"]["metadata"]["name"] for _ in range(41)}), 41)
+        self.assertEqual(
+            len({json.loads(events.readline())["object"]["metadata"]["name"] for _ in range(41)}),
+            41,
+        )
 
     def test_anonymous_clients_that_never_finish_their_bodies(self):
-        request = f"POST {MAPS} HTTP/1.1\r\nHost: shoal\r\nContent-Length: {3 * MIB}\r\n\r\n".encode()
+        request = (
+            f"POST {MAPS} HTTP/1.1\r\nHost: shoal\r\nContent-Length: {3 * MIB}\r\n\r\n".encode()
+        )
         tls = ssl._create_unverified_context()
         links = []
         for _ in range(200):
@@ -142,7 +170,9 @@ class HostileClientsTest(unittest.TestCase):
         self.check_unharmed(100)
 
     def test_anonymous_connections_that_read_nothing(self):
-        resource.setrlimit(resource.RLIMIT_NOFILE, [resource.getrlimit(resource.RLIMIT_NOFILE)[1]] * 2)
+        resource.setrlimit(
+            resource.RLIMIT_NOFILE, [resource.getrlimit(resource.RLIMIT_NOFILE)[1]] * 2
+        )
         tls = ssl._create_unverified_context()
         tls.set_alpn_protocols(["h2"])
         no_window = h2_frame(H2_SETTINGS, 0, 0, struct.pack(">HI", H2_INITIAL_WINDOW_SIZE, 0))
@@ -151,7 +181,9 @@ class HostileClientsTest(unittest.TestCase):
         self.check_unharmed(150)
 
     def test_one_connection_that_reads_no_large_objects(self):
-        self.client.call("POST", MAPS, {"metadata": {"name": "large"}, "data": {"a": "x" * 1_000_000}})
+        self.client.call(
+            "POST", MAPS, {"metadata": {"name": "large"}, "data": {"a": "x" * 1_000_000}}
+        )
         self.open_watches(MAPS + "/large", H2_STREAMS_MAX)
         self.open_watches(MAPS + "?watch=1", H2_STREAMS_MAX)
         self.await_watches(H2_STREAMS_MAX)
@@ -159,7 +191,9 @@ class HostileClientsTest(unittest.TestCase):
 
     def test_huge_headers(self):
         self.assertEqual(self.ask("GET", MAPS, headers={"X-Large": "x" * 70_000}).status, 431)
-        self.assertEqual(self.ask("GET", MAPS, headers={f"X-{i}": "x" * 10 for i in range(5000)}).status, 431)
+        self.assertEqual(
+            self.ask("GET", MAPS, headers={f"X-{i}": "x" * 10 for i in range(5000)}).status, 431
+        )
         self.check_unharmed(50)
 
     def test_deep_nesting(self):
@@ -168,18 +202,33 @@ class HostileClientsTest(unittest.TestCase):
         self.check_refused(deep, "POST", MAPS, nested)
         self.check_refused(deep, "PATCH", MAPS + "/m", nested, "application/merge-patch+json")
         self.check_refused(deep, "POST", MAPS, "a: " + "[" * depth + "]" * depth, YAML)
-        chain = "a0: &a0 x\n" + "".join(f"a{i + 1}: &a{i + 1} {'[' * 90}*a{i}{']' * 90}\n" for i in range(140))
+        chain = "a0: &a0 x\n" + "".join(
+            f"a{i + 1}: &a{i + 1} {'[' * 90}*a{i}{']' * 90}\n" for i in range(140)
+        )
         self.check_refused(deep, "POST", MAPS, chain, YAML)
-        self.check_refused(deep, "POST", DEFINITIONS, deep_definition(), "application/vnd.kubernetes.protobuf")
-        for expression in ("(" * 40_000 + "true" + ")" * 40_000, "1+" * 40_000 + "1", "object" + ".a" * 40_000):
-            policy = {"metadata": {"name": "p"}, "spec": {"validations": [{"expression": expression}]}}
+        self.check_refused(
+            deep, "POST", DEFINITIONS, deep_definition(), "application/vnd.kubernetes.protobuf"
+        )
+        for expression in (
+            "(" * 40_000 + "true" + ")" * 40_000,
+            "1+" * 40_000 + "1",
+            "object" + ".a" * 40_000,
+        ):
+            policy = {
+                "metadata": {"name": "p"},
+                "spec": {"validations": [{"expression": expression}]},
+            }
             self.check_refused(deep, "POST", POLICIES, json.dumps(policy))
         self.check_unharmed(250)
 
     def test_small_bodies_that_expand(self):
         bomb = gzip.compress(b" " * MIB) * 1000
-        self.check_refused("invalid character", "POST", MAPS, bomb, headers={"Content-Encoding": "gzip"})
-        laughs = "a0: &a0 x\n" + "".join(f"a{i + 1}: &a{i + 1} [*a{i}, *a{i}, *a{i}]\n" for i in range(40))
+        self.check_refused(
+            "invalid character", "POST", MAPS, bomb, headers={"Content-Encoding": "gzip"}
+        )
+        laughs = "a0: &a0 x\n" + "".join(
+            f"a{i + 1}: &a{i + 1} [*a{i}, *a{i}, *a{i}]\n" for i in range(40)
+        )
         self.check_refused("aliasing", "POST", MAPS, laughs, YAML)
         anchors = f"a: &a {'x' * 10_000}\nb: {'&b [' * 90}{'*a,' * 1000}{']' * 90}"
         self.check_refused("aliasing", "POST", MAPS, anchors, YAML)

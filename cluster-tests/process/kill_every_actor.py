@@ -1,7 +1,8 @@
 """Kills every actor once while a client writes. Then kills shoald itself, whose pods must keep running.
 
-    kill_every_actor.py SHOAL-BINARY
+kill_every_actor.py SHOAL-BINARY
 """
+
 import os
 import re
 import sys
@@ -26,27 +27,49 @@ POLL_QUICKLY_EVERY_S = 0.002
 WRITE_EVERY_S = 0.005
 RETRY_EVERY_S = 0.01
 PASSING = {409, 429, 500, 503, 504}  # statuses after which a client retries
-TALKER = ("import itertools, time\n"
-          "for i in itertools.count(): print('line', i); time.sleep(0.002)")
+TALKER = "import itertools, time\nfor i in itertools.count(): print('line', i); time.sleep(0.002)"
 
 
 def pod(name, node, *command, restart="Always"):
     container = {"name": "main", "image": "none", "command": list(command)}
-    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name},
-            "spec": {"nodeName": node, "restartPolicy": restart, "terminationGracePeriodSeconds": 1,
-                     "containers": [container]}}
+    return {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": {"name": name},
+        "spec": {
+            "nodeName": node,
+            "restartPolicy": restart,
+            "terminationGracePeriodSeconds": 1,
+            "containers": [container],
+        },
+    }
 
 
 def deployment(replicas, *command):
     labels = {"app": "kept"}
-    probe = {"exec": {"command": ["true"]}, "periodSeconds": 2, "timeoutSeconds": 60, "failureThreshold": 1}
-    container = {"name": "main", "image": "none", "command": list(command),
-                 "readinessProbe": probe, "livenessProbe": probe}
-    template = {"metadata": {"labels": labels},
-                "spec": {"terminationGracePeriodSeconds": 1, "containers": [container]}}
-    return {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "kept"},
-            "spec": {"replicas": replicas, "selector": {"matchLabels": labels},
-                     "template": template}}
+    probe = {
+        "exec": {"command": ["true"]},
+        "periodSeconds": 2,
+        "timeoutSeconds": 60,
+        "failureThreshold": 1,
+    }
+    container = {
+        "name": "main",
+        "image": "none",
+        "command": list(command),
+        "readinessProbe": probe,
+        "livenessProbe": probe,
+    }
+    template = {
+        "metadata": {"labels": labels},
+        "spec": {"terminationGracePeriodSeconds": 1, "containers": [container]},
+    }
+    return {
+        "apiVersion": "apps/v1",
+        "kind": "Deployment",
+        "metadata": {"name": "kept"},
+        "spec": {"replicas": replicas, "selector": {"matchLabels": labels}, "template": template},
+    }
 
 
 class Writer(threading.Thread):
@@ -151,6 +174,7 @@ class KillEveryActor(unittest.TestCase):
                 return False
             newer = now["restarts"] > before["restarts"] or now["generation"] > before["generation"]
             return newer or now["ageSeconds"] < time.monotonic() - killed_at
+
         until(f"{path} is back, was {before}", back)
         return time.monotonic() - killed_at
 
@@ -159,9 +183,12 @@ class KillEveryActor(unittest.TestCase):
 
         The actor of a single object stops when it is idle, so only those of this test's Deployment are included."""
         name = DEPLOYMENT.rsplit("/", 1)[1]
-        return [path for path in sorted(self.actors())
-                if (path.startswith(self.victim + "/") or "/controllers" in path)
-                and (name in path or not OBJECT_ACTOR.match(path))]
+        return [
+            path
+            for path in sorted(self.actors())
+            if (path.startswith(self.victim + "/") or "/controllers" in path)
+            and (name in path or not OBJECT_ACTOR.match(path))
+        ]
 
     def check_writes(self, writer):
         if writer.error is not None:
@@ -172,8 +199,9 @@ class KillEveryActor(unittest.TestCase):
             found.setdefault(attempt, []).append(one["metadata"]["uid"])
         twice = {attempt: uids for attempt, uids in found.items() if len(uids) > 1}
         self.assertEqual({}, twice, "attempts that were carried out more than once")
-        lost = [attempt for attempt, uid in writer.acknowledged.items()
-                if found.get(attempt) != [uid]]
+        lost = [
+            attempt for attempt, uid in writer.acknowledged.items() if found.get(attempt) != [uid]
+        ]
         self.assertEqual([], lost, "acknowledged writes that are not there")
 
     def test_every_actor_restarts_and_no_write_is_lost_or_duplicated(self):
@@ -183,17 +211,33 @@ class KillEveryActor(unittest.TestCase):
         writer = Writer(self.client(self.asked, 5))
         writer.start()
         victims = self.victims()
-        services = ["api/listener", f"links/{self.asked}", "peer-listener", "webhooks", "proxy", "disk/log", "disk/apply",
-                    "log", "guard-watch", "epoch-check"]
+        services = [
+            "api/listener",
+            f"links/{self.asked}",
+            "peer-listener",
+            "webhooks",
+            "proxy",
+            "disk/log",
+            "disk/apply",
+            "log",
+            "guard-watch",
+            "epoch-check",
+        ]
         self.assertLessEqual({f"{self.victim}/{service}" for service in services}, set(victims))
         times = {path: self.kill_actor(path) for path in victims}
         until("a write after the last kill", lambda: writer.last > time.monotonic() - 1)
         writer.stop()
-        self.assertLessEqual({"runtime", "prober", "main", "readiness", "liveness"}, {path.rsplit("/", 1)[1] for path in times})
+        self.assertLessEqual(
+            {"runtime", "prober", "main", "readiness", "liveness"},
+            {path.rsplit("/", 1)[1] for path in times},
+        )
         slowest = max(times, key=times.get)
-        print(f"{len(times)} actors killed, the slowest back after {times[slowest] * 1000:.0f} ms: "
-              f"{slowest}; {len(writer.acknowledged)} writes acknowledged in {writer.attempts} attempts, "
-              f"longest pause {writer.pause_max_s * 1000:.0f} ms", file=sys.stderr)
+        print(
+            f"{len(times)} actors killed, the slowest back after {times[slowest] * 1000:.0f} ms: "
+            f"{slowest}; {len(writer.acknowledged)} writes acknowledged in {writer.attempts} attempts, "
+            f"longest pause {writer.pause_max_s * 1000:.0f} ms",
+            file=sys.stderr,
+        )
         self.check_writes(writer)
         time.sleep(REPLACED_S)  # a node that counted as dead for a while would lose its pods
         self.assertEqual(pods, self.pods())
@@ -204,7 +248,11 @@ class KillEveryActor(unittest.TestCase):
         until("a seventh pod", lambda: self.ready_replicas() == 7)
 
     def test_shoald_restarts_without_disturbing_its_pods(self):
-        node, quitter, talker = self.victim, f"{self.cluster.name}-quitter", f"{self.cluster.name}-talker"
+        node, quitter, talker = (
+            self.victim,
+            f"{self.cluster.name}-quitter",
+            f"{self.cluster.name}-talker",
+        )
         script = "trap 'exit 7' USR1; while :; do sleep 0.01; done"
         quits = pod("quitter", node, "sh", "-c", script, quitter, restart="Never")
         self.api.call("POST", PODS, quits)
@@ -212,8 +260,9 @@ class KillEveryActor(unittest.TestCase):
         until("both run", lambda: self.runs("quitter") and self.runs("talker"))
         pids = pids_of(talker)
         outage_s = self.kill_process(node, lambda: self.tell_to_quit(quitter))
-        print(f"shoald of {node} killed: its API away for {outage_s * 1000:.0f} ms",
-              file=sys.stderr)
+        print(
+            f"shoald of {node} killed: its API away for {outage_s * 1000:.0f} ms", file=sys.stderr
+        )
         until("its end is reported", lambda: self.status_of("quitter").get("phase") == "Failed")
         state = self.status_of("quitter")["containerStatuses"][0]
         ended = state["state"]["terminated"]
@@ -224,24 +273,37 @@ class KillEveryActor(unittest.TestCase):
 
         def log():
             return self.api.get(f"{PODS}/talker/log").splitlines()
+
         written = len(until("its log", log))
         lines = until("lines from after the restart", log, lambda seen: len(seen) > written + 100)
         self.assertEqual([f"line {i}" for i in range(len(lines))], lines)
 
     def test_links_and_listeners_restart_without_an_election_or_a_verdict(self):
         def ready():
-            return [(one["status"], one["lastTransitionTime"]) for node in self.api.get("/api/v1/nodes")["items"]
-                    for one in node["status"].get("conditions", []) if one["type"] == "Ready"]
+            return [
+                (one["status"], one["lastTransitionTime"])
+                for node in self.api.get("/api/v1/nodes")["items"]
+                for one in node["status"].get("conditions", [])
+                if one["type"] == "Ready"
+            ]
 
         def terms():
             return [one["status"]["term"] for one in self.api.get(RAFT)["items"]]
+
         until("all nodes are ready", lambda: [status for status, _ in ready()] == ["True"] * 3)
         before = terms(), ready()
-        for node, peer in ((self.victim, self.asked), (self.asked, self.victim), (self.other, self.victim)):
+        for node, peer in (
+            (self.victim, self.asked),
+            (self.asked, self.victim),
+            (self.other, self.victim),
+        ):
             client = self.client(node)
             for service in (f"links/{peer}", "peer-listener", "api/listener"):
                 self.kill_actor(f"{node}/{service}")
-                until(f"{node} serves a write", lambda: client.call("POST", MAPS, {"metadata": {"generateName": "a-"}}))
+                until(
+                    f"{node} serves a write",
+                    lambda: client.call("POST", MAPS, {"metadata": {"generateName": "a-"}}),
+                )
         self.assertEqual(before, (terms(), ready()))
 
     def tell_to_quit(self, word):
@@ -272,6 +334,7 @@ class KillEveryActor(unittest.TestCase):
                 except (api.Unsure, api.Refused):
                     client.close()
                 time.sleep(POLL_QUICKLY_EVERY_S)
+
         looker = threading.Thread(target=look, daemon=True)
         looker.start()
         until("its API is looked at", lambda: last[0])

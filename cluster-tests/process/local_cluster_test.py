@@ -1,7 +1,8 @@
 """Tests `shoal up`, `kill` and `down` with stand-ins for shoald and its guard, and checks that nothing is left behind.
 
-    local_cluster_test.py SHOAL-BINARY [NAMES OF TESTS]
+local_cluster_test.py SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import json
 import os
 import pathlib
@@ -25,7 +26,9 @@ NOBODY = 65534
 def shoal(*words, state, as_nobody=False, check=True):
     environment = dict(os.environ, SHOAL_LOCAL_STATE=state)
     identity = {"user": NOBODY, "group": NOBODY, "extra_groups": []} if as_nobody else {}
-    result = subprocess.run([SHOAL, *words], env=environment, capture_output=True, text=True, **identity)
+    result = subprocess.run(
+        [SHOAL, *words], env=environment, capture_output=True, text=True, **identity
+    )
     if check and result.returncode != 0:
         raise AssertionError(f"shoal {' '.join(words)}: {result.returncode}\n{result.stderr}")
     return result
@@ -52,7 +55,11 @@ def traces(name):
     found = [str(path) for path in pathlib.Path("/run/netns").glob(f"shoal-{name}-*")]
     found += [str(path) for path in pathlib.Path("/sys/fs/cgroup").glob(f"*/shoal/{name}")]
     found += [str(path) for path in pathlib.Path("/sys/fs/cgroup").glob(f"shoal/{name}")]
-    found += [line for line in pathlib.Path("/proc/mounts").read_text().splitlines() if f"/{name}/" in line]
+    found += [
+        line
+        for line in pathlib.Path("/proc/mounts").read_text().splitlines()
+        if f"/{name}/" in line
+    ]
     for folder in pathlib.Path("/proc").glob("[0-9]*"):
         try:
             words = (folder / "cmdline").read_bytes().replace(b"\0", b" ").decode(errors="replace")
@@ -72,7 +79,9 @@ class LocalCluster(unittest.TestCase):
         self.folder = tempfile.mkdtemp(prefix="shoal-test-")
         if self.as_nobody:
             os.chown(self.folder, NOBODY, NOBODY)
-        self.up = json.loads(self.shoal("up", "--nodes", "3", "--json", "--timeout", "20", *STANDIN).stdout)
+        self.up = json.loads(
+            self.shoal("up", "--nodes", "3", "--json", "--timeout", "20", *STANDIN).stdout
+        )
 
     def tearDown(self):
         self.shoal("down")
@@ -84,11 +93,15 @@ class LocalCluster(unittest.TestCase):
         return shoal(*command, state=self.folder, as_nobody=self.as_nobody, **options)
 
     def node(self, name):
-        found = json.loads(self.shoal("status", "--wait", "0s", "-o", "json", check=False).stdout)["nodes"]
+        found = json.loads(self.shoal("status", "--wait", "0s", "-o", "json", check=False).stdout)[
+            "nodes"
+        ]
         return next(node for node in found if node["name"] == name)
 
     def pod_of(self, name):
-        return int(pathlib.Path(self.folder, self.name, "nodes", name, "data", "pod.pid").read_text())
+        return int(
+            pathlib.Path(self.folder, self.name, "nodes", name, "data", "pod.pid").read_text()
+        )
 
     def test_up_prints_every_node_and_each_answers(self):
         self.assertEqual(["n1", "n2", "n3"], [node["name"] for node in self.up["nodes"]])
@@ -123,7 +136,9 @@ class LocalCluster(unittest.TestCase):
     def test_a_killed_node_stays_down_and_the_others_answer(self):
         dead, pod = self.node("n1"), self.pod_of("n1")
         self.shoal("kill", "--node", "n1", "--wait", "0")
-        self.assertFalse(process_runs(dead["pid"]) or process_runs(dead["guard_pid"]) or process_runs(pod))
+        self.assertFalse(
+            process_runs(dead["pid"]) or process_runs(dead["guard_pid"]) or process_runs(pod)
+        )
         self.assertEqual("killed", self.node("n1")["state"])
         self.assertFalse(connects(port_of(dead)))
         self.assertTrue(connects(port_of(self.node("n2"))))
@@ -143,7 +158,9 @@ class LocalCluster(unittest.TestCase):
         self.assertEqual([], traces(self.name))
 
     def test_an_unknown_runtime_is_refused_at_once(self):
-        result = shoal("up", "--name", self.name + "c", "--runtime", "docker", state=self.folder, check=False)
+        result = shoal(
+            "up", "--name", self.name + "c", "--runtime", "docker", state=self.folder, check=False
+        )
         self.assertEqual(2, result.returncode)
         self.assertIn("cri, process or simulated", result.stderr)
 
@@ -164,17 +181,24 @@ class AsRoot(LocalCluster):
             groups = pathlib.Path(f"/proc/{node['pid']}/cgroup").read_text()
             self.assertIn(node["cgroup"] + "/daemon", groups)
         top = self.node("n1")["cgroup"].split("/")[0]
-        weights = {file.read_text().strip() for name in ("cpu.shares", "cpu.weight")
-                   for file in pathlib.Path("/sys/fs/cgroup").glob(f"**/{top}/{name}")}
-        self.assertTrue(weights & {"16384", "1600"}, weights)  # a busy machine does not starve the cluster
+        weights = {
+            file.read_text().strip()
+            for name in ("cpu.shares", "cpu.weight")
+            for file in pathlib.Path("/sys/fs/cgroup").glob(f"**/{top}/{name}")
+        }
+        self.assertTrue(
+            weights & {"16384", "1600"}, weights
+        )  # a busy machine does not starve the cluster
         out = self.shoal("enter", "--node", "n3", "--", "cat", "/proc/net/fib_trie").stdout
         self.assertIn(self.node("n3")["address"], out)
 
     def test_a_killed_node_refuses_connections_at_once(self):
         self.shoal("kill", "--node", "n2", "--wait", "0")
         address = self.node("n2")["address"]
-        program = f"import socket,time; t=time.monotonic()\ntry: socket.create_connection(('{address}',6443))\n" \
-                  "except ConnectionRefusedError: print(time.monotonic()-t)"
+        program = (
+            f"import socket,time; t=time.monotonic()\ntry: socket.create_connection(('{address}',6443))\n"
+            "except ConnectionRefusedError: print(time.monotonic()-t)"
+        )
         out = self.shoal("enter", "--node", "n1", "--", sys.executable, "-c", program).stdout
         self.assertLess(float(out), 0.9)  # TCP retransmits an unanswered SYN after 1 s
 
@@ -194,8 +218,19 @@ class FailedStart(unittest.TestCase):
         for program in (HERE / "standin").iterdir():
             (folder / program.name).write_text("#!/bin/sh\necho the reason\nexec sleep 60\n")
             (folder / program.name).chmod(0o755)
-        done = shoal("up", "--name", f"f{os.getpid()}", "--programs", folder, "--runtime", "process", "--timeout", "3",
-                     state=folder / "state", check=False)
+        done = shoal(
+            "up",
+            "--name",
+            f"f{os.getpid()}",
+            "--programs",
+            folder,
+            "--runtime",
+            "process",
+            "--timeout",
+            "3",
+            state=folder / "state",
+            check=False,
+        )
         self.assertRegex(done.stderr, r"not within 3 s. The last lines of its log:\s+the reason")
 
 
@@ -209,6 +244,11 @@ if __name__ == "__main__":
         SHOAL = shutil.copy(program, f"{copies}/bin")
         if (libraries := program.parents[1] / "lib/shoal/lib").is_dir():  # those of a package
             shutil.copytree(libraries, f"{copies}/lib/shoal/lib")
-        STANDIN = ("--programs", shutil.copytree(HERE / "standin", f"{copies}/standin"), "--runtime", "process")
+        STANDIN = (
+            "--programs",
+            shutil.copytree(HERE / "standin", f"{copies}/standin"),
+            "--runtime",
+            "process",
+        )
         subprocess.run(["chmod", "-R", "a+rX", copies], check=True)
         unittest.main()

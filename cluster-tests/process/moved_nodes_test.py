@@ -1,7 +1,8 @@
 """Nodes that restart with another address must find each other. The test runs in its own network namespace.
 
-    moved_nodes_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
+moved_nodes_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import os
 import subprocess
 import sys
@@ -30,7 +31,11 @@ class MovedNodes(group.Group):
         turn = self.hosts[name] = self.hosts.get(name, 0) + 1
         host = f"{NETWORK}{turn}{name[1:]}"
         ip("address", "add", f"{host}/32", "dev", "lo")
-        self.addCleanup(subprocess.run, ["ip", "address", "del", f"{host}/32", "dev", "lo"], stderr=subprocess.DEVNULL)
+        self.addCleanup(
+            subprocess.run,
+            ["ip", "address", "del", f"{host}/32", "dev", "lo"],
+            stderr=subprocess.DEVNULL,
+        )
         return host
 
     def stop(self, *names):
@@ -52,12 +57,18 @@ class MovedNodes(group.Group):
         wanted = {"before"} | {f"{written}-{name}" for name in self.nodes}
         for name in self.nodes:
             self.until(f"{name} has everything", lambda: wanted <= self.names(self.link(name)))
-            self.until(f"{name} is known where it is", lambda: self.known_hosts(name) == {
-                each: node.host for each, node in self.nodes.items()})
+            self.until(
+                f"{name} is known where it is",
+                lambda: (
+                    self.known_hosts(name) == {each: node.host for each, node in self.nodes.items()}
+                ),
+            )
 
     def known_hosts(self, at):
         items = self.link(at).get(group.PEERS)["items"]
-        return {item["metadata"]["name"]: item["status"]["address"].rsplit(":", 1)[0] for item in items}
+        return {
+            item["metadata"]["name"]: item["status"]["address"].rsplit(":", 1)[0] for item in items
+        }
 
     def check_links_stay(self):
         """Checks that the links are stable: both nodes of a pair may connect, but they keep one connection."""
@@ -65,7 +76,7 @@ class MovedNodes(group.Group):
         before = {name: node.log.stat().st_size for name, node in self.nodes.items()}
         time.sleep(QUIET_S)
         for name, node in self.nodes.items():
-            output = node.log.read_bytes()[before[name]:].decode()
+            output = node.log.read_bytes()[before[name] :].decode()
             self.assertNotIn("link", output, f"{name} lost or made a link")
 
     def test_one_node_after_the_other_moves(self):

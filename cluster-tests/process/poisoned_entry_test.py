@@ -3,6 +3,7 @@ all nodes crash, they stop before the entry, still serve reads, and continue whe
 
     poisoned_entry_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import re
 
 from harness import api, group
@@ -28,12 +29,14 @@ class PoisonedEntry(group.Group):
 
     def eventually(self, condition):
         """Waits for a condition. Meanwhile, restarts nodes that have crashed, as the guard would."""
+
         def read_state():
             for name, node in self.nodes.items():
                 if node.process.poll() is not None:
                     self.deaths[name] += 1
                     self.start(name)
             return condition()
+
         self.until("the expected state of the nodes", read_state, PATIENCE_S)
 
     def served_by(self, name):
@@ -94,15 +97,20 @@ class PoisonedEntry(group.Group):
             self.eventually(lambda: self.write(name, f"after-{name}"))
             self.eventually(lambda: self.link(name).get("/readyz"))
         for name in NAMES:
-            self.eventually(lambda: kept | {f"after-{one}" for one in NAMES} <= self.served_by(name))
+            self.eventually(
+                lambda: kept | {f"after-{one}" for one in NAMES} <= self.served_by(name)
+            )
             self.assertFalse({"poison-1", "too-early"} & self.served_by(name))
         self.assertEqual(0, shoal("raft", "skip", entry, *self.asked_at("n2")).returncode)
         self.assertEqual({3}, set(self.deaths.values()), "nobody died any more")
 
     def check_what_is_not_skipped(self, entry):
-        for index, code, word in ((entry + 1, 1, "is held before entry"),
-                                  (entry - 1, 1, "has applied entry"), ("x", 2, "'x'"),
-                                  (0, 2, "'0'")):
+        for index, code, word in (
+            (entry + 1, 1, "is held before entry"),
+            (entry - 1, 1, "has applied entry"),
+            ("x", 2, "'x'"),
+            (0, 2, "'0'"),
+        ):
             done = shoal("raft", "skip", index, *self.asked_at("n1"))
             self.assertEqual(code, done.returncode, done.stderr)
             self.assertIn(word, done.stderr)

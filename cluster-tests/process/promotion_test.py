@@ -1,7 +1,8 @@
 """Promotes a worker that is killed before it has saved its new role.
 
-    promotion_test.py SHOALD-BINARY SHOAL-BINARY
+promotion_test.py SHOALD-BINARY SHOAL-BINARY
 """
+
 import signal
 
 from harness import group
@@ -20,8 +21,13 @@ class Promotion(group.Group):
         members.rename(before)
         members.mkdir()  # so it cannot save the members, and stays a worker
         self.send("w1", signal.SIGCONT)
-        self.until("it is promoted", lambda: "waiting until w1 has a replica" in self.shoal_on(
-            "n1", "node", "promote", "w1", "--timeout", "1s").stderr)
+        self.until(
+            "it is promoted",
+            lambda: (
+                "waiting until w1 has a replica"
+                in self.shoal_on("n1", "node", "promote", "w1", "--timeout", "1s").stderr
+            ),
+        )
         worker.end(signal.SIGKILL)
         members.rmdir()
         before.rename(members)
@@ -30,8 +36,15 @@ class Promotion(group.Group):
         self.until("it ends to change its role", lambda: worker.process.poll() is not None)
         self.assertIn("event=role_changed role=replica", worker.log.read_text())
         self.start("w1")
-        self.until("it has a replica", lambda: self.shoal_on(
-            "w1", "snapshot", "save", f"{self.folder}/backup", "--node", "w1").returncode == 0)
+        self.until(
+            "it has a replica",
+            lambda: (
+                self.shoal_on(
+                    "w1", "snapshot", "save", f"{self.folder}/backup", "--node", "w1"
+                ).returncode
+                == 0
+            ),
+        )
 
 
 if __name__ == "__main__":

@@ -1,7 +1,8 @@
 """Tests objects that crash or stall shoald. Each is quarantined after two failures, and the rest goes on.
 
-    quarantine_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
+quarantine_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import json
 import os
 import pathlib
@@ -33,7 +34,15 @@ class GuardedNode(shoald_node.Node):
     def command(self, *more):
         own = [word for word in super().command(*more, "--allow-faults") if word != "--no-guard"]
         guard = pathlib.Path(shoald_node.SHOALD).with_name("shoal-guard")
-        return [guard, "--dir", self.data / "guard", "--watchdog-ms", str(self.watchdog_ms), "--", *own]
+        return [
+            guard,
+            "--dir",
+            self.data / "guard",
+            "--watchdog-ms",
+            str(self.watchdog_ms),
+            "--",
+            *own,
+        ]
 
     def end(self, number=signal.SIGTERM):
         return super().end(signal.SIGTERM)  # shoald would survive a guard that is killed
@@ -51,10 +60,16 @@ class GuardedGroup(group.Group):
     node_class = GuardedNode
 
     def logged(self, text):
-        return [line for node in self.nodes.values() for line in node.log.read_text().splitlines() if text in line]
+        return [
+            line
+            for node in self.nodes.values()
+            for line in node.log.read_text().splitlines()
+            if text in line
+        ]
 
     def send_request(self, method, path, body=None, **more):
         """The answer may be lost, because the request makes the node crash."""
+
         def done():
             try:
                 self.client.call(method, path, body, **more)
@@ -62,25 +77,41 @@ class GuardedGroup(group.Group):
                 if refused.status != {"POST": 409, "DELETE": 404}.get(method):
                     raise
             return True
+
         self.until(f"{method} {path}", done)
 
 
 class Quarantine(GuardedGroup):
     def deploy(self, name):
         labels = {"app": name}
-        self.send_request("POST", DEPLOYMENTS, {"metadata": {"name": name}, "spec": {
-            "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": POD_SPEC}}})
+        self.send_request(
+            "POST",
+            DEPLOYMENTS,
+            {
+                "metadata": {"name": name},
+                "spec": {
+                    "selector": {"matchLabels": labels},
+                    "template": {"metadata": {"labels": labels}, "spec": POD_SPEC},
+                },
+            },
+        )
 
     def await_ready(self, name, replicas=1):
-        self.until(f"{name} is ready",
-                   lambda: self.client.get(f"{DEPLOYMENTS}/{name}")["status"].get("readyReplicas") == replicas)
+        self.until(
+            f"{name} is ready",
+            lambda: (
+                self.client.get(f"{DEPLOYMENTS}/{name}")["status"].get("readyReplicas") == replicas
+            ),
+        )
 
     def message(self, path):
         conditions = self.client.get(path)["status"].get("conditions") or []
         return next((each["message"] for each in conditions if each["type"] == "Quarantined"), "")
 
     def await_message(self, path, pattern):
-        return self.until(f"{path} is quarantined with {pattern}", lambda: re.search(pattern, self.message(path))).string
+        return self.until(
+            f"{path} is quarantined with {pattern}", lambda: re.search(pattern, self.message(path))
+        ).string
 
     def test_a_deployment_that_crashes_its_controller_is_quarantined_until_it_is_released(self):
         self.grow(3)
@@ -91,11 +122,23 @@ class Quarantine(GuardedGroup):
         self.await_ready("innocent")
         # The shard can move to another node before the previous one has recorded its strike.
         self.assertIn(len(self.logged("signal=SIGSEGV")), range(2, len(self.nodes) + 2))
-        self.assertEqual(1, len(self.logged("event=object_quarantined object=apps/deployments/default/crashes")))
-        self.assertIn('shoal_quarantined_objects{component="deployment-controller"} 1', self.client.get("/metrics"))
+        self.assertEqual(
+            1, len(self.logged("event=object_quarantined object=apps/deployments/default/crashes"))
+        )
+        self.assertIn(
+            'shoal_quarantined_objects{component="deployment-controller"} 1',
+            self.client.get("/metrics"),
+        )
         events = "/api/v1/namespaces/default/events?fieldSelector=reason=Quarantined,type=Warning"
         self.until("an Event", lambda: self.client.get(events)["items"])
-        why = shoal("why", "deployment/crashes", "-o", "json", "--kubeconfig", self.nodes["n1"].data / "admin.kubeconfig")
+        why = shoal(
+            "why",
+            "deployment/crashes",
+            "-o",
+            "json",
+            "--kubeconfig",
+            self.nodes["n1"].data / "admin.kubeconfig",
+        )
         self.assertEqual("Quarantined", json.loads(why.stdout)["cause"], why.stderr)
 
         self.send_request("PATCH", path, {"spec": {"replicas": 2}}, kind=MERGE)
@@ -103,13 +146,22 @@ class Quarantine(GuardedGroup):
         for node in self.nodes.values():
             (node.data / "work-fault").unlink()
         key, value = message.split()[-1].split("=")
-        self.send_request("PATCH", "/api/v1/namespaces/kube-system", {"metadata": {"annotations": {key: value}}},
-                          kind=MERGE)
+        self.send_request(
+            "PATCH",
+            "/api/v1/namespaces/kube-system",
+            {"metadata": {"annotations": {key: value}}},
+            kind=MERGE,
+        )
         self.await_ready("crashes", 2)
         self.until("the condition is gone", lambda: not self.message(path))
         self.until("the release is logged", lambda: self.logged("reason=administrator"))
-        self.assertEqual(["changed", "administrator"],
-                         [re.search(r"reason=(\w+)", line)[1] for line in sorted(self.logged("event=object_released"))])
+        self.assertEqual(
+            ["changed", "administrator"],
+            [
+                re.search(r"reason=(\w+)", line)[1]
+                for line in sorted(self.logged("event=object_released"))
+            ],
+        )
 
     def test_a_single_node_survives_stalls_overflows_and_exceptions(self):
         self.deploy("throws")
@@ -128,6 +180,7 @@ class Quarantine(GuardedGroup):
         def messages(reason):
             path = f"/api/v1/namespaces/default/events?fieldSelector=reason={reason},involvedObject.kind=Namespace"
             return [each["message"] for each in self.client.get(path)["items"]]
+
         for number in range(3):
             self.deploy(f"throws-{number}")
         self.until("an Event about the hold", lambda: messages("Quarantined"))
@@ -135,8 +188,12 @@ class Quarantine(GuardedGroup):
         self.until("the hold is logged", lambda: self.logged(held))
         self.assertEqual(1, len(self.logged(held)))
         key, value = messages("Quarantined")[0].split()[-1].split("=")
-        self.send_request("PATCH", "/api/v1/namespaces/kube-system", {"metadata": {"annotations": {key: value}}},
-                          kind=MERGE)
+        self.send_request(
+            "PATCH",
+            "/api/v1/namespaces/kube-system",
+            {"metadata": {"annotations": {key: value}}},
+            kind=MERGE,
+        )
         self.until("an Event about its end", lambda: messages("Released"))
 
 
@@ -151,7 +208,9 @@ class Signals(GuardedGroup):
             os.kill(self.spinning_thread(node.shoald_pid()), number)
             self.until("a restart", lambda: self.logged(f"reason=signal signal={number.name}"))
         (node.data / "work-fault").unlink()
-        self.until("the pod runs", lambda: self.client.get(f"{PODS}/spins")["status"]["phase"] == "Running")
+        self.until(
+            "the pod runs", lambda: self.client.get(f"{PODS}/spins")["status"]["phase"] == "Running"
+        )
         self.assertEqual([], self.logged("event=object_quarantined") + self.logged("failure=crash"))
 
     @staticmethod

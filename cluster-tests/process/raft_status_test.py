@@ -3,6 +3,7 @@ stopped nodes, and with a node that lags.
 
     raft_status_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import itertools
 import json
 import signal
@@ -25,10 +26,12 @@ class RaftStatus(group.Group):
 
     def settled(self, name):
         """Waits until a node has applied its whole log, and returns the result of status_of()."""
+
         def poll():
             code, status, verdict = self.status_of(name)
             done = status["log"]["applied"] == status["log"]["committed"] == status["log"]["last"]
             return (code, status, verdict) if done else None
+
         return until(f"{name} has applied its log", poll)
 
     def test_every_node_reports_the_same_status_over_the_api_and_its_peer_port(self):
@@ -37,12 +40,29 @@ class RaftStatus(group.Group):
             before = self.statuses()
             leader = self.leader()
             found = {name: (*self.settled(name), self.statuses(at=name)) for name in self.nodes}
-            calm = self.statuses()[leader]["term"] == before[leader]["term"] and before[leader]["role"] == "Leader"
-            complete = all(set(through_api) == set(self.nodes) for *_, through_api in found.values())
+            calm = (
+                self.statuses()[leader]["term"] == before[leader]["term"]
+                and before[leader]["role"] == "Leader"
+            )
+            complete = all(
+                set(through_api) == set(self.nodes) for *_, through_api in found.values()
+            )
             # A follower that misses heartbeats forgets its leader for a moment, also without a new term.
-            seen = [one for _, status, _, through_api in found.values() for one in (status, *through_api.values())]
-            followed = all(one["leader"] and len(one["configuration"]["voters"]) == 3 for one in seen)
-            return calm and complete and followed and "hears 3 of 3" in found[leader][2] and (leader, found)
+            seen = [
+                one
+                for _, status, _, through_api in found.values()
+                for one in (status, *through_api.values())
+            ]
+            followed = all(
+                one["leader"] and len(one["configuration"]["voters"]) == 3 for one in seen
+            )
+            return (
+                calm
+                and complete
+                and followed
+                and "hears 3 of 3" in found[leader][2]
+                and (leader, found)
+            )
 
         leader, found = until("all nodes report within one term", reports)
         for name, (code, status, verdict, through_api) in found.items():
@@ -51,18 +71,26 @@ class RaftStatus(group.Group):
             self.assertEqual(name == leader, status["role"] == "Leader", status)
             self.assertEqual(["n1", "n2", "n3"], sorted(status["configuration"]["voters"]))
             if name == leader:
-                self.assertIn(f"{name} leads term {status['term']} and hears 3 of 3 voters", verdict)
+                self.assertIn(
+                    f"{name} leads term {status['term']} and hears 3 of 3 voters", verdict
+                )
             else:
-                self.assertIn(f"{name} follows {leader}, the leader of term {status['term']}", verdict)
+                self.assertIn(
+                    f"{name} follows {leader}, the leader of term {status['term']}", verdict
+                )
             for other in through_api.values():
-                self.assertEqual([status[field] for field in SAME_ON_ALL],
-                                 [other[field] for field in SAME_ON_ALL])
+                self.assertEqual(
+                    [status[field] for field in SAME_ON_ALL],
+                    [other[field] for field in SAME_ON_ALL],
+                )
 
     def check_nobody_leads(self, name, answering):
         """Checks that the node, its API and the command all report that there is no leader."""
+
         def leaderless():
             code, status, verdict = self.status_of(name)
             return (code, status, verdict) if status.get("leader") == "" else None
+
         code, status, verdict = until(f"{name} knows that nobody leads", leaderless)
         self.assertEqual(1, code)
         self.assertNotEqual("Leader", status["role"])
@@ -104,8 +132,17 @@ class RaftStatus(group.Group):
 
     def test_a_paused_leader_soon_stops_reporting_itself_as_leader(self):
         # Both come from one report. After a further election, the term could be that of the successor.
-        term, old = until("a node leads", lambda: max(
-            ((status["term"], name) for name, status in self.statuses().items() if status["role"] == "Leader"), default=None))
+        term, old = until(
+            "a node leads",
+            lambda: max(
+                (
+                    (status["term"], name)
+                    for name, status in self.statuses().items()
+                    if status["role"] == "Leader"
+                ),
+                default=None,
+            ),
+        )
         asked = self.others(old)[0]
         self.send(old, signal.SIGSTOP)
         new = until("another leads", lambda: self.leader(at=asked))
@@ -117,12 +154,18 @@ class RaftStatus(group.Group):
         def knows_later_leader():  # on a busy machine, there may be yet another election
             status = self.status_of(old)[1]
             return status.get("leader") and status["term"] > term
+
         self.until("the old one knows the leader of a later term", knows_later_leader)
-        until("it serves what was written meanwhile", lambda: "meanwhile" in self.names(self.link(old)))
+        until(
+            "it serves what was written meanwhile",
+            lambda: "meanwhile" in self.names(self.link(old)),
+        )
 
     def test_a_lagging_node_reports_its_lag(self):
         leader = self.await_leader()
-        name = next(each for each in self.others(leader) if each != "n1")  # n1 runs without --allow-faults
+        name = next(
+            each for each in self.others(leader) if each != "n1"
+        )  # n1 runs without --allow-faults
         self.create_fault(name, "hang", type="HangDisk", node=name)
         for i in range(20):
             self.until(f"m-{i} is written", lambda: self.write(leader, f"m-{i}"))
@@ -140,8 +183,10 @@ class RaftStatus(group.Group):
         self.assertEqual(ahead["log"]["last"] - peer["match"], peer["lag"])
         self.assertGreater(peer["lag"], 15)
         self.link(name).call("DELETE", FAULTS)
-        until("it has caught up",
-                   lambda: self.status_of(name)[1]["log"]["applied"] >= ahead["log"]["applied"])
+        until(
+            "it has caught up",
+            lambda: self.status_of(name)[1]["log"]["applied"] >= ahead["log"]["applied"],
+        )
 
     def follower_with(self, fault, **fields):
         """Injects a fault into a follower other than n1, which setUp() has started without --allow-faults."""
@@ -155,9 +200,21 @@ class RaftStatus(group.Group):
 
         def find():
             self.write("n1", f"{state}-{next(numbers)}")
-            status = shoal("status", "--kubeconfig", self.nodes[at].data / "admin.kubeconfig", "--wait", "0s", "-o", "json")
-            return [each for each in json.loads(status.stdout)["verdict"]["findings"]
-                    if each["state"] == state and text in each["message"]]
+            status = shoal(
+                "status",
+                "--kubeconfig",
+                self.nodes[at].data / "admin.kubeconfig",
+                "--wait",
+                "0s",
+                "-o",
+                "json",
+            )
+            return [
+                each
+                for each in json.loads(status.stdout)["verdict"]["findings"]
+                if each["state"] == state and text in each["message"]
+            ]
+
         return self.until(f"the status says '{text}'", find)[0]["node"]
 
     def test_shoal_status_warns_of_a_slow_disk(self):

@@ -4,6 +4,7 @@ from the remaining disks, and report what is lost. The old members must then be 
     recover_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
     SHOAL_RECOVERY_ROUNDS=20 recover_test.py ...      runs 20 rounds instead of two
 """
+
 import hashlib
 import json
 import os
@@ -22,7 +23,11 @@ from harness.waiting import PATIENCE_S, until
 ROUNDS = int(os.environ.get("SHOAL_RECOVERY_ROUNDS", "2"))
 BEFORE = 40  # writes that are acknowledged before any node is killed
 DISK_BYTES = 64 << 20
-ROOMS = [0, 1 << 20, 4 << 20]  # free bytes: none, enough to open a database, enough for half of the data
+ROOMS = [
+    0,
+    1 << 20,
+    4 << 20,
+]  # free bytes: none, enough to open a database, enough for half of the data
 MEANWHILE_S = 0.2  # maximum time for which the writer continues before the kill
 
 
@@ -61,7 +66,9 @@ class Recover(group.Group):
         if quorum_seen:
             self.assertIn("Lost: nothing that was acknowledged", plan["plan"])
         else:
-            self.assertEqual(sorted(lost), sorted(listed.group(1).replace(",", "").split()), plan["plan"])
+            self.assertEqual(
+                sorted(lost), sorted(listed.group(1).replace(",", "").split()), plan["plan"]
+            )
         for name in left:
             self.assertIn(str(self.nodes[name].data), plan["plan"])
 
@@ -76,12 +83,16 @@ class Recover(group.Group):
         there = sorted(int(name[2:]) for name in found)
         self.assertEqual(list(range(len(there))), there, "a hole")
         self.assertGreaterEqual(len(there), kept)
-        self.assertLessEqual(len(there), acknowledged + 1)  # the last write may have been committed without an answer
+        self.assertLessEqual(
+            len(there), acknowledged + 1
+        )  # the last write may have been committed without an answer
         link.call("POST", MAPS, {"metadata": {"name": f"after-{len(there)}"}})
         # The node writes a kubeconfig just after its API has started, because the old one may be lost.
         node.until(lambda: (node.data / "admin.kubeconfig").exists())
         code, status, _ = self.status_of(chosen)
-        self.assertEqual((0, "Leader", [chosen]), (code, status["role"], status["configuration"]["voters"]))
+        self.assertEqual(
+            (0, "Leader", [chosen]), (code, status["role"], status["configuration"]["voters"])
+        )
         return link
 
     def old_members_are_refused(self, names, link):
@@ -103,7 +114,9 @@ class Recover(group.Group):
         shutil.rmtree(self.nodes[name].data)
         token = self.nodes[chosen].data / "join-token"
         self.nodes[chosen].until(token.exists)
-        self.start(name, "--join", f"127.0.0.1:{self.nodes[chosen].peer_port}", "--token-file", str(token))
+        self.start(
+            name, "--join", f"127.0.0.1:{self.nodes[chosen].peer_port}", "--token-file", str(token)
+        )
         until(f"{name} follows", lambda: self.status_of(name)[1].get("leader") == chosen)
         joined = self.link(name)
         until(f"{name} serves", lambda: self.names(joined) == self.names(link))
@@ -116,7 +129,9 @@ class Recover(group.Group):
         until("enough is written", lambda: writer.acknowledged >= BEFORE)
         lost = dice.sample(sorted(self.nodes), dead)
         left = [name for name in self.nodes if name not in lost]
-        kept = min(self.seen_by(name) for name in left)  # every remaining disk has at least these writes
+        kept = min(
+            self.seen_by(name) for name in left
+        )  # every remaining disk has at least these writes
         goes_on = dice.random() * MEANWHILE_S
         writer.join(goes_on)
         for name in lost:
@@ -159,9 +174,23 @@ class Recover(group.Group):
     def test_pods_leave_lost_nodes_although_these_are_the_majority(self):
         self.grow(3)
         pods = "/api/v1/namespaces/default/pods"
-        until("the pod is created", lambda: self.client.call("POST", pods, {"metadata": {"name": "a"}, "spec": {
-            "nodeName": "n3", "containers": [{"name": "main", "image": "none"}],
-            "tolerations": [{"operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 1}]}}))
+        until(
+            "the pod is created",
+            lambda: self.client.call(
+                "POST",
+                pods,
+                {
+                    "metadata": {"name": "a"},
+                    "spec": {
+                        "nodeName": "n3",
+                        "containers": [{"name": "main", "image": "none"}],
+                        "tolerations": [
+                            {"operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 1}
+                        ],
+                    },
+                },
+            ),
+        )
         until("it runs", lambda: self.client.get(f"{pods}/a")["status"]["phase"] == "Running")
         for node in self.nodes.values():
             node.process.kill()
@@ -211,7 +240,10 @@ class Recover(group.Group):
     def test_recovery_without_disk_space_reports_it_and_keeps_the_data(self):
         node = Node(self.folder, "only")
         node.data.mkdir(mode=0o700)
-        subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={DISK_BYTES}", "shoal-test", str(node.data)], check=True)
+        subprocess.run(
+            ["mount", "-t", "tmpfs", "-o", f"size={DISK_BYTES}", "shoal-test", str(node.data)],
+            check=True,
+        )
         self.addCleanup(subprocess.run, ["umount", str(node.data)], check=True)
         self.addCleanup(node.end, signal.SIGKILL)
         client = node.start("--init").ready()
@@ -225,12 +257,18 @@ class Recover(group.Group):
             space = os.statvfs(node.data)
             ballast.write_bytes(bytes(space.f_bavail * space.f_frsize - room))
             before = bytes_of(node.data)
-            for words in (("recover", "--yes"), ("snapshot", "save", f"{self.folder}/backup", "--data-dir")):
+            for words in (
+                ("recover", "--yes"),
+                ("snapshot", "save", f"{self.folder}/backup", "--data-dir"),
+            ):
                 output = shoal(*words, node.data)
                 self.assertEqual(1, output.returncode, f"{room}: {output.stdout}")
                 self.assertIn("MiB are needed", output.stderr)
             self.assertEqual(before, bytes_of(node.data))
-        needed = int(re.search(r"(\d+) MiB are needed", shoal("recover", "--yes", node.data).stderr)[1]) << 20
+        needed = (
+            int(re.search(r"(\d+) MiB are needed", shoal("recover", "--yes", node.data).stderr)[1])
+            << 20
+        )
         # The disk grows, because the size of the databases varies, and the ballast may be smaller than `needed`.
         size = DISK_BYTES - ROOMS[-1] + needed
         subprocess.run(["mount", "-o", f"remount,size={size}", str(node.data)], check=True)

@@ -5,6 +5,7 @@
 
 Never replace the archive of a published release. Its keys belong to a cluster that has existed only for the recording.
 """
+
 import contextlib
 import json
 import os
@@ -25,19 +26,46 @@ from harness.shoald_node import MAPS, Node
 from harness.waiting import until
 
 ARCHIVES = pathlib.Path(__file__).resolve().parent / "testdata/releases"
-NOT_KEPT = re.compile(r"/(reserve|LOG|LOG\.old\.\d+)$")  # reserved space, and the messages of RocksDB
+NOT_KEPT = re.compile(
+    r"/(reserve|LOG|LOG\.old\.\d+)$"
+)  # reserved space, and the messages of RocksDB
 DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"
-DEFINITION = {"group": "example.com", "scope": "Cluster", "names": {"plural": "things", "kind": "Thing"}, "versions": [
-    {"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}]}
+DEFINITION = {
+    "group": "example.com",
+    "scope": "Cluster",
+    "names": {"plural": "things", "kind": "Thing"},
+    "versions": [
+        {
+            "name": "v1",
+            "served": True,
+            "storage": True,
+            "schema": {
+                "openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}
+            },
+        }
+    ],
+}
 OBJECTS = {
     f"{MAPS}/settings": {"data": {"color": "grün"}, "binaryData": {"bytes": "AP8="}},
     f"{DEFAULT}/secrets/db": {"stringData": {"password": "only for this test"}},
     f"{DEFAULT}/services/web": {"spec": {"selector": {"app": "web"}, "ports": [{"port": 80}]}},
-    f"{DEFAULT}/persistentvolumeclaims/data": {"spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}},
-    f"{DEPLOYMENTS}/web": {"spec": {"selector": {"matchLabels": {"app": "web"}}, "template": pod("web")}},
-    "/apis/rbac.authorization.k8s.io/v1/clusterroles/reader": {"rules": [{"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]}]},
-    "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/things.example.com": {"spec": DEFINITION},
-    "/apis/example.com/v1/things/one": {"apiVersion": "example.com/v1", "kind": "Thing", "spec": {"sizes": [1, 2.5], "on": True}},
+    f"{DEFAULT}/persistentvolumeclaims/data": {
+        "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+    },
+    f"{DEPLOYMENTS}/web": {
+        "spec": {"selector": {"matchLabels": {"app": "web"}}, "template": pod("web")}
+    },
+    "/apis/rbac.authorization.k8s.io/v1/clusterroles/reader": {
+        "rules": [{"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]}]
+    },
+    "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/things.example.com": {
+        "spec": DEFINITION
+    },
+    "/apis/example.com/v1/things/one": {
+        "apiVersion": "example.com/v1",
+        "kind": "Thing",
+        "spec": {"sizes": [1, 2.5], "on": True},
+    },
 }
 
 
@@ -48,13 +76,21 @@ def shoal_at(node, *words):
 def create(link, path, fields):
     """Returns the parts of the new object that no controller changes."""
     collection, _, name = path.rpartition("/")
-    stored = until(path, lambda: link.call("POST", collection, {"metadata": {"name": name}, **fields}))
+    stored = until(
+        path, lambda: link.call("POST", collection, {"metadata": {"name": name}, **fields})
+    )
     stored.pop("status", None)
-    return {**stored, "metadata": {field: stored["metadata"][field] for field in ("uid", "creationTimestamp")}}
+    return {
+        **stored,
+        "metadata": {field: stored["metadata"][field] for field in ("uid", "creationTimestamp")},
+    }
 
 
 def await_pods(link, count):
-    until(f"{count} pods are ready", lambda: link.get(f"{DEPLOYMENTS}/web")["status"]["readyReplicas"] == count)
+    until(
+        f"{count} pods are ready",
+        lambda: link.get(f"{DEPLOYMENTS}/web")["status"]["readyReplicas"] == count,
+    )
 
 
 def record(version):
@@ -72,17 +108,30 @@ def record(version):
         (folder / "backup").mkdir()
         shutil.move(max(node.data.glob("backups/shoal-*")), folder / "backup")
         shutil.rmtree(node.data / "backups")
-        (folder / "record.json").write_text(json.dumps(
-            {"programs": group.shoal("--version").stdout.strip(), "time": int(time.time()), "objects": objects}))
+        (folder / "record.json").write_text(
+            json.dumps(
+                {
+                    "programs": group.shoal("--version").stdout.strip(),
+                    "time": int(time.time()),
+                    "objects": objects,
+                }
+            )
+        )
         with tarfile.open(ARCHIVES / f"{version}.tar.xz", "x:xz") as archive:
             for part in "n1", "backup", "recovery.key", "record.json":
-                archive.add(folder / part, part, filter=lambda entry: None if NOT_KEPT.search(entry.name) else entry)
+                archive.add(
+                    folder / part,
+                    part,
+                    filter=lambda entry: None if NOT_KEPT.search(entry.name) else entry,
+                )
 
 
 def without_new_fields(found, recorded):
     """A later version may fill in more defaults."""
     if isinstance(found, dict) and isinstance(recorded, dict):
-        return {name: without_new_fields(found.get(name), value) for name, value in recorded.items()}
+        return {
+            name: without_new_fields(found.get(name), value) for name, value in recorded.items()
+        }
     if isinstance(found, list) and isinstance(recorded, list) and len(found) == len(recorded):
         return list(map(without_new_fields, found, recorded))
     return found
@@ -93,10 +142,15 @@ class ReleasedData(unittest.TestCase):
         """Yields the folder and the record of each. Programs get the day of the recording, so that no certificate has expired."""
         self.assertTrue((ARCHIVES / "0.1.0.tar.xz").exists())
         for file in sorted(ARCHIVES.glob("*.tar.xz")):
-            folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix=f"shoal-{file.name}-")))
+            folder = pathlib.Path(
+                self.enterContext(tempfile.TemporaryDirectory(prefix=f"shoal-{file.name}-"))
+            )
             shutil.unpack_archive(file, folder)
             recorded = json.loads((folder / "record.json").read_text())
-            os.environ.update(LD_PRELOAD=os.environ["FALSE_CLOCK"], SHOAL_CLOCK_OFF_BY=str(recorded["time"] + 3600 - int(time.time())))
+            os.environ.update(
+                LD_PRELOAD=os.environ["FALSE_CLOCK"],
+                SHOAL_CLOCK_OFF_BY=str(recorded["time"] + 3600 - int(time.time())),
+            )
             yield folder, recorded
 
     def check(self, node, recorded):
@@ -105,10 +159,20 @@ class ReleasedData(unittest.TestCase):
         link.tls.verify_flags |= api.NO_CHECK_TIME
         node.until(lambda: link.get("/readyz"))
         for path, wanted in recorded["objects"].items():
-            self.assertEqual(wanted, without_new_fields(until(path, lambda: link.get(path)), wanted), recorded["programs"])
-        link.call("PATCH", f"{DEPLOYMENTS}/web", {"spec": {"replicas": 2}}, "application/merge-patch+json")
+            self.assertEqual(
+                wanted,
+                without_new_fields(until(path, lambda: link.get(path)), wanted),
+                recorded["programs"],
+            )
+        link.call(
+            "PATCH", f"{DEPLOYMENTS}/web", {"spec": {"replicas": 2}}, "application/merge-patch+json"
+        )
         await_pods(link, 2)
-        self.assertEqual(len(link.get("/apis/apps/v1/namespaces/default/replicasets")["items"]), 1, "the pods were rolled out again")
+        self.assertEqual(
+            len(link.get("/apis/apps/v1/namespaces/default/replicasets")["items"]),
+            1,
+            "the pods were rolled out again",
+        )
 
     def test_a_node_starts_with_the_data_directory(self):
         for folder, recorded in self.releases():
@@ -117,7 +181,14 @@ class ReleasedData(unittest.TestCase):
     def test_the_backup_is_restored(self):
         for folder, recorded in self.releases():
             node = Node(folder, "new")
-            shoal_at(node, "backup", "restore", folder / "backup", "--recovery-key", folder / "recovery.key")
+            shoal_at(
+                node,
+                "backup",
+                "restore",
+                folder / "backup",
+                "--recovery-key",
+                folder / "recovery.key",
+            )
             self.check(node, recorded)
 
 

@@ -1,7 +1,8 @@
 """An operator removes a node that is permanently gone. Its name can then be used again.
 
-    removed_node_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
+removed_node_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import re
 import shutil
 import signal
@@ -82,7 +83,10 @@ class RemovedNode(group.Group):
         shutil.rmtree(node.data)  # this also deletes its key
         node.log.unlink()
         self.start("n3")
-        command = until("it says what to run", lambda: re.search(r'shoal (raft remove n3 [^"]*)', node.log.read_text()))
+        command = until(
+            "it says what to run",
+            lambda: re.search(r'shoal (raft remove n3 [^"]*)', node.log.read_text()),
+        )
         until("that removes it", lambda: shoal(*command[1].split()).returncode == 0)
         until("it has joined", lambda: self.ids().get("n3", before) != before)
         until("it serves", lambda: self.link("n3").get(MAPS))

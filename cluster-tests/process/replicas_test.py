@@ -4,6 +4,7 @@ snapshots of all replicas at the same index must be identical.
     replicas_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
     SHOAL_REPLICAS_SEED=7 replicas_test.py ...      kills other nodes at other times
 """
+
 import json
 import os
 import pathlib
@@ -56,7 +57,9 @@ class Replicas(group.Group):
         output = shoal("snapshot", "save", file, *self.asked_at(name), "-o", "json")
         self.assertEqual(0, output.returncode, output.stderr)
         content = file.read_bytes()
-        content = content[HEAD_BYTES:content.rindex(json.loads(output.stdout)["recovery_key"].encode())]
+        content = content[
+            HEAD_BYTES : content.rindex(json.loads(output.stdout)["recovery_key"].encode())
+        ]
         file.unlink()
         return json.loads(output.stdout)["index"], content
 

@@ -1,7 +1,8 @@
 """`shoal rotate` replaces the data key and the certificate authority while nodes fail.
 
-    rotation_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
+rotation_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import base64
 import contextlib
 import http.client
@@ -28,15 +29,21 @@ class RotationTest(group.Group):
         return json.loads(done.stdout)
 
     def join(self, name):
-        token = pathlib.Path(self.folder, "new-token")  # the rotation has invalidated the first token
+        token = pathlib.Path(
+            self.folder, "new-token"
+        )  # the rotation has invalidated the first token
         token.touch(0o600)
         token.write_text(shoal("token", "create", *self.asked_at("n1")).stdout)
         self.start(name, "--join", f"127.0.0.1:{self.nodes['n1'].peer_port}", "--token-file", token)
 
     def create_secrets(self, count):
-        until("the recovery key exists", lambda: self.client.get(RECOVERY_KEY))  # the counts below include it
+        until(
+            "the recovery key exists", lambda: self.client.get(RECOVERY_KEY)
+        )  # the counts below include it
         for i in range(count):
-            self.client.call("POST", SECRETS, {"metadata": {"name": f"s{i}"}, "stringData": {"value": str(i)}})
+            self.client.call(
+                "POST", SECRETS, {"metadata": {"name": f"s{i}"}, "stringData": {"value": str(i)}}
+            )
         return self.secrets("n1")
 
     def secrets(self, at):
@@ -53,7 +60,10 @@ class RotationTest(group.Group):
         other = next(name for name in self.nodes if name != leader)
         begun = self.rotate(other, "data-key", "--timeout", "0")
         self.nodes[leader].end(signal.SIGKILL)
-        self.until("the next leader completes it", lambda: self.rotate(other, "status")["secretsCurrent"] == 151)
+        self.until(
+            "the next leader completes it",
+            lambda: self.rotate(other, "status")["secretsCurrent"] == 151,
+        )
         last = self.rotate(other, "data-key")
         self.assertEqual(len({one["dataKey"] for one in (first, begun, last)}), 3)
         self.start(leader)
@@ -71,13 +81,18 @@ class RotationTest(group.Group):
         expected = self.create_secrets(3)
         for age in ("old", "new"):
             self.rotate("n1", "data-key")
-            self.assertEqual(shoal("snapshot", "save", folder / f"{age}.shoal", *self.asked_at("n1")).returncode, 0)
+            self.assertEqual(
+                shoal("snapshot", "save", folder / f"{age}.shoal", *self.asked_at("n1")).returncode,
+                0,
+            )
             shutil.copytree(node.data / "identity", folder / age)
         for snapshot, identity in (("old", "new"), ("new", "old")):
             node.end()
             shutil.rmtree(node.data)
             shutil.copytree(folder / identity, node.data / "identity")
-            restored = shoal("snapshot", "restore", folder / f"{snapshot}.shoal", "--data-dir", node.data)
+            restored = shoal(
+                "snapshot", "restore", folder / f"{snapshot}.shoal", "--data-dir", node.data
+            )
             self.assertEqual(restored.returncode, 0, restored.stderr)
             self.start("n1").ready()
             self.assertEqual(self.secrets("n1"), expected)
@@ -94,7 +109,10 @@ class RotationTest(group.Group):
         self.assertEqual(bundle.count("BEGIN CERTIFICATE"), authorities)
         tls = api.tls_of(self.nodes["n1"].data / "admin.kubeconfig")
         link = self.connect("n2", tls)
-        self.until("pods get the bundle", lambda: link.get(MAPS + "/kube-root-ca.crt")["data"]["ca.crt"] == bundle)
+        self.until(
+            "pods get the bundle",
+            lambda: link.get(MAPS + "/kube-root-ca.crt")["data"]["ca.crt"] == bundle,
+        )
         return tls
 
     def test_the_authority_is_replaced_without_restarts(self):
@@ -115,7 +133,9 @@ class RotationTest(group.Group):
         self.connect("n1", renewed).get(MAPS)
         with self.assertRaises((api.Refused, api.Unsure)):
             kept.get(MAPS)
-        refused = http.client.HTTPSConnection(self.link("n1").host, context=trusts_both, timeout=PATIENCE_S)
+        refused = http.client.HTTPSConnection(
+            self.link("n1").host, context=trusts_both, timeout=PATIENCE_S
+        )
         self.addCleanup(refused.close)
         refused.request("GET", MAPS)
         answer = refused.getresponse()
@@ -128,11 +148,15 @@ class RotationTest(group.Group):
             self.until(f"{name} uses the new authority", lambda: link.get(MAPS))
 
     def accepts(self, link, token):
-        review = link.call("POST", "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": token}})
+        review = link.call(
+            "POST", "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": token}}
+        )
         return review["status"].get("authenticated", False)
 
     def new_token(self, link):
-        return link.call("POST", f"{CORE}/serviceaccounts/default/token", {"spec": {}})["status"]["token"]
+        return link.call("POST", f"{CORE}/serviceaccounts/default/token", {"spec": {}})["status"][
+            "token"
+        ]
 
     def test_service_account_tokens_follow_the_authority(self):
         self.grow(2)
@@ -151,27 +175,50 @@ class RotationTest(group.Group):
         """Follows docs/how-to/key-rotation.md."""
         self.grow(3)
         self.until("the account exists", lambda: self.client.get(f"{CORE}/serviceaccounts/default"))
-        self.client.call("POST", SECRETS, {"type": "kubernetes.io/service-account-token", "metadata": {
-            "name": "legacy", "annotations": {"kubernetes.io/service-account.name": "default"}}})
+        self.client.call(
+            "POST",
+            SECRETS,
+            {
+                "type": "kubernetes.io/service-account-token",
+                "metadata": {
+                    "name": "legacy",
+                    "annotations": {"kubernetes.io/service-account.name": "default"},
+                },
+            },
+        )
 
         def legacy_token(link):
-            return base64.b64decode(link.get(f"{SECRETS}/legacy").get("data", {}).get("token", "")).decode()
+            return base64.b64decode(
+                link.get(f"{SECRETS}/legacy").get("data", {}).get("token", "")
+            ).decode()
+
         stolen_tls = self.client.tls
-        stolen_tokens = [self.new_token(self.client), until("a token", lambda: legacy_token(self.client))]
+        stolen_tokens = [
+            self.new_token(self.client),
+            until("a token", lambda: legacy_token(self.client)),
+        ]
         stolen_tls.check_hostname, stolen_tls.verify_mode = False, ssl.CERT_NONE
-        spy = http.client.HTTPSConnection(self.link("n2").host, context=stolen_tls, timeout=PATIENCE_S)
+        spy = http.client.HTTPSConnection(
+            self.link("n2").host, context=stolen_tls, timeout=PATIENCE_S
+        )
         self.addCleanup(spy.close)
         spy.request("GET", f"{SECRETS}?watch=true")
         watch = spy.getresponse()
         self.nodes["n3"].end(signal.SIGKILL)
 
-        self.until("n3 is removed", lambda: shoal("raft", "remove", "n3", *self.asked_at("n1")).returncode == 0)
+        self.until(
+            "n3 is removed",
+            lambda: shoal("raft", "remove", "n3", *self.asked_at("n1")).returncode == 0,
+        )
         bundle = self.rotate("n1", "all")["caBundle"]
 
         with contextlib.suppress(http.client.IncompleteRead, ConnectionError, ssl.SSLError):
             watch.read()  # times out if the watch stays open
         for name in ("n1", "n2"):
-            self.until(f"{name} has the new keys", lambda: self.rotate(name, "status")["caBundle"] == bundle)
+            self.until(
+                f"{name} has the new keys",
+                lambda: self.rotate(name, "status")["caBundle"] == bundle,
+            )
             link = self.connect(name, api.tls_of(self.nodes["n1"].data / "admin.kubeconfig"))
             with self.assertRaisesRegex(api.Refused, "401"):
                 self.connect(name, stolen_tls).get(MAPS)
@@ -191,7 +238,10 @@ class RotationTest(group.Group):
         self.start("n3")
         for name in ("n2", "n3"):
             link = self.connect(name, tls)
-            self.until(f"{name} has a new certificate", lambda: link.get(f"/api/v1/nodes/{name}/proxy/metrics"))
+            self.until(
+                f"{name} has a new certificate",
+                lambda: link.get(f"/api/v1/nodes/{name}/proxy/metrics"),
+            )
             self.assertFalse((self.nodes[name].data / "identity/keys").exists())
 
 

@@ -3,6 +3,7 @@ its data from the other nodes.
 
     scrub_test.py SHOALD-BINARY [NAMES OF TESTS]
 """
+
 import os
 import signal
 

@@ -1,7 +1,8 @@
 """A node's data directory must never contain the plain text of a Secret, whether the node runs or is stopped.
 
-    secrets_at_rest_test.py SHOALD-BINARY
+secrets_at_rest_test.py SHOALD-BINARY
 """
+
 import base64
 import secrets
 import shutil
@@ -32,18 +33,26 @@ class SecretsAtRest(unittest.TestCase):
     def test_the_value_is_in_no_file(self):
         hidden, removed, shown = (secrets.token_hex(24) for _ in range(3))
         encoded = base64.b64encode(hidden.encode()).decode()
-        made = self.api.call("POST", SPACE + "secrets",
-                             {"metadata": {"name": "s"}, "stringData": {"password": hidden}})
+        made = self.api.call(
+            "POST",
+            SPACE + "secrets",
+            {"metadata": {"name": "s"}, "stringData": {"password": hidden}},
+        )
         self.assertEqual(made["data"]["password"], encoded)
         again = self.api.call("PUT", SPACE + "secrets/s", made)
-        self.assertEqual(again["metadata"]["resourceVersion"], made["metadata"]["resourceVersion"],
-                         "an update that changes nothing is no write")
-        self.api.call("POST", SPACE + "secrets",
-                      {"metadata": {"name": "t", "annotations": {"note": removed}}})
+        self.assertEqual(
+            again["metadata"]["resourceVersion"],
+            made["metadata"]["resourceVersion"],
+            "an update that changes nothing is no write",
+        )
+        self.api.call(
+            "POST", SPACE + "secrets", {"metadata": {"name": "t", "annotations": {"note": removed}}}
+        )
         self.api.call("DELETE", SPACE + "secrets/t")
         # As a control, the search must find the value of a ConfigMap.
-        self.api.call("POST", SPACE + "configmaps",
-                      {"metadata": {"name": "c"}, "data": {"note": shown}})
+        self.api.call(
+            "POST", SPACE + "configmaps", {"metadata": {"name": "c"}, "data": {"note": shown}}
+        )
         for moment in ("running", "stopped", "started again"):
             with self.subTest(moment=moment):
                 if moment == "stopped":

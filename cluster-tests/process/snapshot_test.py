@@ -3,6 +3,7 @@ files must be refused, and watches from the old cluster must be told to start ag
 
     snapshot_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import http.client
 import json
 import pathlib
@@ -61,7 +62,9 @@ class Snapshot(group.Group):
             began = writer.acknowledged
             file = self.path(name + ".shoal")
             saved[name] = (began, self.save(name, file))
-            self.assertEqual(saved[name][1], json.loads(shoal("snapshot", "verify", file, "-o", "json").stdout))
+            self.assertEqual(
+                saved[name][1], json.loads(shoal("snapshot", "verify", file, "-o", "json").stdout)
+            )
         self.assertTrue(writer.is_alive(), "a write failed while the state was saved")
         old_version = self.client.get(MAPS)["metadata"]["resourceVersion"]
         self.assertEqual("ADDED", watch_from(self.client, int(old_version) - 1))
@@ -69,7 +72,9 @@ class Snapshot(group.Group):
         for node in self.nodes.values():
             node.end(signal.SIGKILL)
         for name, (began, summary) in saved.items():
-            with self.subTest(saved=name):  # each restore must invalidate the watches of the previous one
+            with self.subTest(
+                saved=name
+            ):  # each restore must invalidate the watches of the previous one
                 old_version = self.check_restored(name, began, summary, old_version)
 
     def check_restored(self, name, began, summary, old_version):
@@ -88,23 +93,44 @@ class Snapshot(group.Group):
         self.addCleanup(link.close)
         node.until(lambda: link.get("/readyz"))
         found = link.get(MAPS)
-        there = sorted(int(item["metadata"]["name"][2:]) for item in found["items"]
-                       if item["metadata"]["name"].startswith("w-"))
+        there = sorted(
+            int(item["metadata"]["name"][2:])
+            for item in found["items"]
+            if item["metadata"]["name"].startswith("w-")
+        )
         self.assertEqual(list(range(len(there))), there, "a hole")
         self.assertGreaterEqual(len(there), began)
         self.assertGreater(int(found["metadata"]["resourceVersion"]), summary["revision"])
         self.assertEqual(GONE, watch_from(link, old_version))
         self.assertEqual(GONE, watch_from(link, summary["revision"]))
-        node.until(lambda: [peer["metadata"]["name"] for peer in link.get(PEERS)["items"]] == [name])
-        last = link.call("POST", MAPS, {"metadata": {"name": "after"}})["metadata"]["resourceVersion"]
+        node.until(
+            lambda: [peer["metadata"]["name"] for peer in link.get(PEERS)["items"]] == [name]
+        )
+        last = link.call("POST", MAPS, {"metadata": {"name": "after"}})["metadata"][
+            "resourceVersion"
+        ]
         node.end(signal.SIGKILL)
         return last
 
     def restore(self, node):
         """Starts a restore that uses only the recovery key, and returns its process."""
-        return subprocess.Popen([group.SHOAL, "snapshot", "restore", self.path("backup"), "--recovery-key",
-                                 self.path("backup.key"), "--data-dir", node.data, "-o", "json"],
-                                stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        return subprocess.Popen(
+            [
+                group.SHOAL,
+                "snapshot",
+                "restore",
+                self.path("backup"),
+                "--recovery-key",
+                self.path("backup.key"),
+                "--data-dir",
+                node.data,
+                "-o",
+                "json",
+            ],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            text=True,
+        )
 
     def test_old_members_that_reach_the_restored_node_exit_unless_they_have_a_leader(self):
         self.grow(3)
@@ -112,7 +138,9 @@ class Snapshot(group.Group):
         n1, n2, n3 = self.nodes.values()
         n1.end(signal.SIGKILL)
         shutil.rmtree(n1.data)
-        self.assertRegex(self.restore(n1).communicate()[1], f"(?s)second cluster.*n3 at 127.0.0.1:{n3.peer_port}")
+        self.assertRegex(
+            self.restore(n1).communicate()[1], f"(?s)second cluster.*n3 at 127.0.0.1:{n3.peer_port}"
+        )
         self.start("n1").ready()
         self.until("n2 warns", lambda: "event=second_cluster" in n2.log.read_text())
         self.until("the old cluster still works", lambda: self.write("n2", "newer"))
@@ -143,12 +171,16 @@ class Snapshot(group.Group):
         attempts = [self.restore(node) for node in (a, b, b)]
         for attempt in attempts:
             attempt.communicate()
-        self.assertEqual([0, 0, 1], sorted(attempt.returncode for attempt in attempts), "one fills a directory")
+        self.assertEqual(
+            [0, 0, 1], sorted(attempt.returncode for attempt in attempts), "one fills a directory"
+        )
         for node in (a, b):
             self.addCleanup(node.end, signal.SIGKILL)
             self.start(node.name).until((node.data / "join-token").exists)
         through_a, through_b = (("--join", f"{node.host}:{node.peer_port}") for node in (a, b))
-        code, output = Node(self.folder, "c").refused(*through_b, "--token-file", a.data / "join-token")
+        code, output = Node(self.folder, "c").refused(
+            *through_b, "--token-file", a.data / "join-token"
+        )
         self.assertEqual(USAGE, code, output)
         self.assertIn("the join token is wrong", output)
         self.start("c", *through_a, "--token-file", a.data / "join-token").ready()
@@ -160,14 +192,16 @@ class Snapshot(group.Group):
 
     def test_altered_and_truncated_files_are_refused(self):
         for i in range(BEFORE):
-            self.client.call("POST", MAPS, {"metadata": {"name": f"w-{i}"}, "data": {"k": "v" * 4000}})
+            self.client.call(
+                "POST", MAPS, {"metadata": {"name": f"w-{i}"}, "data": {"k": "v" * 4000}}
+            )
         good = self.path("good.shoal")
         self.save("n1", good)
         whole = good.read_bytes()
         spoiled = {"empty": b"", "no-snapshot": b"PK" + whole[2:], "longer": whole + b"\0"}
         for part in (9, len(whole) // 3, len(whole) // 2, len(whole) - 9, len(whole) - 1):
             spoiled[f"cut-{part}"] = whole[:part]
-            spoiled[f"altered-{part}"] = whole[:part] + bytes([whole[part] ^ 4]) + whole[part + 1:]
+            spoiled[f"altered-{part}"] = whole[:part] + bytes([whole[part] ^ 4]) + whole[part + 1 :]
         newer = bytearray(whole)
         newer[8] = 4  # the format level; 3 is an encrypted backup
         spoiled["newer"] = bytes(newer)
@@ -181,9 +215,13 @@ class Snapshot(group.Group):
                 left = [path.name for path in target.rglob("*")] if target.exists() else []
                 self.assertEqual([], left, "nothing may look like a data directory")
         self.assertIn("newer program", self.refused("verify", self.path("newer")))
-        self.assertIn("already exists", shoal("snapshot", "save", good, *self.asked_at("n1")).stderr)
-        self.assertIn("already exists", shoal("snapshot", "restore", good, "--data-dir",
-                                                self.nodes["n1"].data).stderr)
+        self.assertIn(
+            "already exists", shoal("snapshot", "save", good, *self.asked_at("n1")).stderr
+        )
+        self.assertIn(
+            "already exists",
+            shoal("snapshot", "restore", good, "--data-dir", self.nodes["n1"].data).stderr,
+        )
         self.assertEqual(2, shoal("snapshot", "restore", good, "--data-dir", "").returncode)
         self.assertEqual(whole, good.read_bytes())
 
@@ -194,8 +232,15 @@ class Snapshot(group.Group):
         disk.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", "size=4m", "shoal-test", disk], check=True)
         self.addCleanup(subprocess.run, ["umount", disk], check=True)
-        output = shoal("snapshot", "restore", self.path("backup"), "--recovery-key", self.path("backup.key"),
-                     "--data-dir", disk / "data")
+        output = shoal(
+            "snapshot",
+            "restore",
+            self.path("backup"),
+            "--recovery-key",
+            self.path("backup.key"),
+            "--data-dir",
+            disk / "data",
+        )
         self.assertIn("has 4 MiB free", output.stderr)
         self.assertEqual([], list(disk.iterdir()))
 
@@ -207,7 +252,15 @@ class Snapshot(group.Group):
         output = shoal("snapshot", "save", self.path("backup"), "--config", config)
         self.assertIn("is stopped", output.stderr)
         shutil.rmtree(node.data)
-        output = shoal("snapshot", "restore", self.path("backup"), "--recovery-key", self.path("backup.key"), "--config", config)
+        output = shoal(
+            "snapshot",
+            "restore",
+            self.path("backup"),
+            "--recovery-key",
+            self.path("backup.key"),
+            "--config",
+            config,
+        )
         self.assertEqual(0, output.returncode, output.stderr)
         self.assertIn("kept", self.names(self.start("n1").ready()))
 
@@ -226,7 +279,12 @@ class Snapshot(group.Group):
         def save_again():
             self.path("good").unlink(missing_ok=True)
             return shoal("snapshot", "save", self.path("good"), *self.asked_at("n2"))
-        until("a current backup", save_again, lambda done: done.returncode == 0 and "may lack" not in done.stderr)
+
+        until(
+            "a current backup",
+            save_again,
+            lambda done: done.returncode == 0 and "may lack" not in done.stderr,
+        )
         self.nodes["n1"].end(signal.SIGKILL)  # for a moment, n2 still takes n1 for its leader
         output = shoal("snapshot", "save", self.path("stale"), *self.asked_at("n2"))
         self.assertEqual(0, output.returncode, output.stderr)
@@ -240,17 +298,24 @@ class Snapshot(group.Group):
         self.assertEqual(1, shoal("snapshot", "save", file, *self.asked_at("n2")).returncode)
         self.assertEqual([], list(self.path(".").glob("never*")))
         # A stopped node is saved from its disk.
-        self.assertEqual(0, shoal("snapshot", "save", file, "--data-dir", self.nodes["n2"].data).returncode)
+        self.assertEqual(
+            0, shoal("snapshot", "save", file, "--data-dir", self.nodes["n2"].data).returncode
+        )
         self.assertEqual(0, shoal("snapshot", "verify", file).returncode)
 
     def test_former_members_return_to_a_restored_cluster_with_their_pod_ranges(self):
         """These are the steps of `shoal create --from-backup`."""
+
         def ranges():
-            return {node["metadata"]["name"]: node["spec"].get("podCIDR") for node in self.link("n1").get("/api/v1/nodes")["items"]}
+            return {
+                node["metadata"]["name"]: node["spec"].get("podCIDR")
+                for node in self.link("n1").get("/api/v1/nodes")["items"]
+            }
 
         def must(*words):
             done = shoal(*words)
             self.assertEqual(done.returncode, 0, done.stderr)
+
         self.grow(3)
         self.until("all nodes have a range", lambda: len(set(ranges().values()) - {None}) == 3)
         before, first, backup = ranges(), self.nodes["n1"], f"{self.folder}/backup"

@@ -1,4 +1,5 @@
 """Decides whether a figure that was sampled over time still grows."""
+
 from collections import namedtuple
 from statistics import median
 
@@ -20,7 +21,7 @@ def growth_percent(values):
 
 def trend_of(values, percent_max, slack=0):
     """Judges the last third of `values`. It is flat when it grows by at most `percent_max`, or by less than `slack`."""
-    last = values[len(values) * 2 // 3:]
+    last = values[len(values) * 2 // 3 :]
     level, percent = median(last), growth_percent(last)
     flat = percent <= percent_max or level * percent / 100 < slack
     return Trend(values[0], level, values[-1], percent, flat)

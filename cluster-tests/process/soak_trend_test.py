@@ -1,4 +1,5 @@
 """Tests how cluster-tests/process/soak decides whether a figure is flat."""
+
 import random
 import unittest
 
@@ -27,7 +28,9 @@ class Trend(unittest.TestCase):
 
     def test_noise_does_not_hide_growth(self):
         chance = random.Random(1)
-        self.assertFalse(trend_of(series(lambda t: 100 + t + chance.uniform(-20, 20)), PERCENT_MAX).flat)
+        self.assertFalse(
+            trend_of(series(lambda t: 100 + t + chance.uniform(-20, 20)), PERCENT_MAX).flat
+        )
 
     def test_growth_within_the_slack_is_flat(self):
         files = series(lambda t: 20 + t // 60)
@@ -45,7 +48,9 @@ class Interruption(unittest.TestCase):
         self.assertEqual(interruption_of(self.steady[::20], 180), "")
 
     def test_a_restart_is_reported(self):
-        self.assertIn("restarted before second 180", interruption_of([*self.steady, (180, [1, 9, 3])], 180))
+        self.assertIn(
+            "restarted before second 180", interruption_of([*self.steady, (180, [1, 9, 3])], 180)
+        )
 
     def test_a_node_that_stays_down_is_reported(self):
         self.assertIn("between the seconds 89 and 180", interruption_of(self.steady[:90], 180))

@@ -3,6 +3,7 @@ can lag slightly in a healthy cluster, and far after it was cut off.
 
     stale_replica_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import signal
 import threading
 
@@ -25,7 +26,9 @@ class StaleReplica(group.Group):
         self.grow(3)
         self.write("n1", "v")
         versions = [self.patch(f"n{i % 3 + 1}", "xy"[i % 2]) for i in range(ROUNDS)]
-        self.assertEqual(sorted(set(versions)), versions, "each of these patches changes the object")
+        self.assertEqual(
+            sorted(set(versions)), versions, "each of these patches changes the object"
+        )
 
     def test_an_object_created_on_one_node_can_be_deleted_on_the_next_at_once(self):
         self.grow(3)
@@ -51,11 +54,21 @@ class StaleReplica(group.Group):
         self.write(name, "v")
         self.patch(name, "1")
         other = next(each for each in self.nodes if each != name)
-        self.first_after_a_pause(name, lambda: until("others write", lambda: self.write(other, "during")),
-                                 "DELETE", f"{MAPS}/during")
+        self.first_after_a_pause(
+            name,
+            lambda: until("others write", lambda: self.write(other, "during")),
+            "DELETE",
+            f"{MAPS}/during",
+        )
         self.assertNotIn("during", self.names(self.link(other)))
-        self.first_after_a_pause(name, lambda: until("others write", lambda: self.patch(other, "2")),
-                                 "PATCH", f"{MAPS}/v", {"data": {"a": "1"}}, MERGE)
+        self.first_after_a_pause(
+            name,
+            lambda: until("others write", lambda: self.patch(other, "2")),
+            "PATCH",
+            f"{MAPS}/v",
+            {"data": {"a": "1"}},
+            MERGE,
+        )
         self.assertEqual("1", self.link(other).get(f"{MAPS}/v")["data"]["a"])
 
     def test_a_follower_that_was_paused(self):

@@ -1,7 +1,8 @@
 """`shoal status` while one part of a node hangs or is cut off. Needs root.
 
-    status_test.py SHOAL-BINARY [NAMES OF TESTS]
+status_test.py SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import base64
 import json
 import os
@@ -33,13 +34,23 @@ class Status(unittest.TestCase):
 
     def expect(self, area, text, node="", code=1):
         """Waits for a finding, and returns the whole status."""
+
         def read():
             done = self.cluster.attempt("status", "--wait", "0s", "-o", "json")
             return done.returncode, json.loads(done.stdout)
 
-        return until(f"the status says '{text}'", read, every_s=0.5, accept=lambda found: found[0] == code and any(
-            (each["area"], each["node"]) == (area, node) and text in each["message"]
-            for each in found[1]["verdict"]["findings"]))[1]
+        return until(
+            f"the status says '{text}'",
+            read,
+            every_s=0.5,
+            accept=lambda found: (
+                found[0] == code
+                and any(
+                    (each["area"], each["node"]) == (area, node) and text in each["message"]
+                    for each in found[1]["verdict"]["findings"]
+                )
+            ),
+        )[1]
 
     def create(self, collection, name, **fields):
         self.cluster.api.call("POST", collection, {"metadata": {"name": name}, **fields})
@@ -47,7 +58,9 @@ class Status(unittest.TestCase):
 
     def pause(self, program):
         """Stops the processes of this program on n2."""
-        pids = subprocess.check_output(["ip", "netns", "pids", os.path.basename(self.cluster.network("n2"))], text=True)
+        pids = subprocess.check_output(
+            ["ip", "netns", "pids", os.path.basename(self.cluster.network("n2"))], text=True
+        )
         named = subprocess.check_output(["pgrep", "-x", program], text=True)
         for pid in set(pids.split()) & set(named.split()):
             os.kill(int(pid), signal.SIGSTOP)
@@ -55,11 +68,14 @@ class Status(unittest.TestCase):
 
     def drop(self, hook, packets):
         """The switch between the nodes drops these packets."""
+
         def nft(script):
             with inside(self.cluster.network("switch")):
                 subprocess.run(["nft", script], check=True)
 
-        nft(f"table bridge test {{ chain c {{ type filter hook {hook} priority 0; {packets} drop; }}; }}")
+        nft(
+            f"table bridge test {{ chain c {{ type filter hook {hook} priority 0; {packets} drop; }}; }}"
+        )
         self.addCleanup(nft, "delete table bridge test")
 
     def test_containerd_hangs(self):
@@ -83,14 +99,19 @@ class Status(unittest.TestCase):
         self.expect("network", "'dns'", "n2")
 
     def test_an_actor_hangs(self):
-        self.create("/apis/shoal.dev/v1alpha1/faults", "stop",
-                    spec={"type": "SuspendActor", "actor": "n2/agent", "duration": "120s"})
+        self.create(
+            "/apis/shoal.dev/v1alpha1/faults",
+            "stop",
+            spec={"type": "SuspendActor", "actor": "n2/agent", "duration": "120s"},
+        )
         self.expect("nodes", "n2/agent", "n2")
 
     def test_the_network_drops_the_packets_of_pods(self):
         self.drop("forward", "ip daddr 10.244.0.0/14")
         self.expect("network", "vxlan = true", "n1")
-        done = self.cluster.attempt("deploy", "local.test/busybox:1", "--port", 8080, "--", "httpd", "-f", "-p", 8080)
+        done = self.cluster.attempt(
+            "deploy", "local.test/busybox:1", "--port", 8080, "--", "httpd", "-f", "-p", 8080
+        )
         self.assertIn("cannot reach other nodes", done.stderr)
         self.assertEqual(done.returncode, 1)
 
@@ -103,13 +124,47 @@ class Status(unittest.TestCase):
 
     def test_the_certificate_and_the_port_of_a_site(self):
         files = {name: self.cluster.folder / name for name in ("tls.crt", "tls.key")}
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "3", "-subj", "/CN=a.test",
-                        "-out", files["tls.crt"], "-keyout", files["tls.key"]], check=True, capture_output=True)
-        self.create(f"{CORE}/secrets", "site", type="kubernetes.io/tls",
-                    data={name: base64.b64encode(file.read_bytes()).decode() for name, file in files.items()})
-        path = {"path": "/", "pathType": "Prefix", "backend": {"service": {"name": "a", "port": {"number": 80}}}}
-        self.create(f"{NETWORKING}/ingresses", "site", spec={
-            "tls": [{"hosts": ["a.test"], "secretName": "site"}], "rules": [{"host": "a.test", "http": {"paths": [path]}}]})
+        subprocess.run(
+            [
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                "rsa:2048",
+                "-nodes",
+                "-days",
+                "3",
+                "-subj",
+                "/CN=a.test",
+                "-out",
+                files["tls.crt"],
+                "-keyout",
+                files["tls.key"],
+            ],
+            check=True,
+            capture_output=True,
+        )
+        self.create(
+            f"{CORE}/secrets",
+            "site",
+            type="kubernetes.io/tls",
+            data={
+                name: base64.b64encode(file.read_bytes()).decode() for name, file in files.items()
+            },
+        )
+        path = {
+            "path": "/",
+            "pathType": "Prefix",
+            "backend": {"service": {"name": "a", "port": {"number": 80}}},
+        }
+        self.create(
+            f"{NETWORKING}/ingresses",
+            "site",
+            spec={
+                "tls": [{"hosts": ["a.test"], "secretName": "site"}],
+                "rules": [{"host": "a.test", "http": {"paths": [path]}}],
+            },
+        )
         self.expect("credentials", "default/site expires in", "n1", code=0)
         self.drop("output", f"ip daddr {self.cluster.nodes['n2']['address']} tcp dport 443")
         self.expect("ingress", "port 443", "n2")
@@ -117,8 +172,13 @@ class Status(unittest.TestCase):
     def test_a_kubeconfig_that_expires_soon(self):
         file = pathlib.Path(self.cluster.folder, "short")
         file.write_text(self.cluster.shoal("kubeconfig", "--ttl", "2h"))
-        done = subprocess.run([SHOAL, "status", "--kubeconfig", file], env=self.cluster.environment,
-                              capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            [SHOAL, "status", "--kubeconfig", file],
+            env=self.cluster.environment,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         self.assertRegex(done.stdout, "credentials +warning +Your kubeconfig expires in")
 
 

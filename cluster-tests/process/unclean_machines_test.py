@@ -6,6 +6,7 @@ tools/test --long runs only the class Handled. The others wait for periodic chec
 Pod a runs on n1, pod b on n2. The switch between the nodes is a client outside the cluster.
 cluster-tests/process/containers/node_contract_test.py has the test for the CNI files of other programs.
 """
+
 import contextlib
 import json
 import os
@@ -68,25 +69,47 @@ class Machines(unittest.TestCase):
         cls.start_pod("a", "n1")
         cls.start_pod("b", "n2")
         serve(cluster.networks["n1"], ("", 8080), lambda *_: b"private")
-        cls.service = cluster.create(f"{CORE}/services", "b", {
-            "type": "NodePort", "selector": {"name": "b"}, "ports": [{"port": 80, "targetPort": 8080}]})["spec"]
+        cls.service = cluster.create(
+            f"{CORE}/services",
+            "b",
+            {
+                "type": "NodePort",
+                "selector": {"name": "b"},
+                "ports": [{"port": 80, "targetPort": 8080}],
+            },
+        )["spec"]
 
     @classmethod
     def start_pod(cls, name, node):
         cls.cluster.start_pod(name, node, {"name": name})
-        serve(cls.cluster.networks[name], ("", 8080), lambda request, _, over_tcp: bytes(LARGE) if over_tcp else request)
+        serve(
+            cls.cluster.networks[name],
+            ("", 8080),
+            lambda request, _, over_tcp: bytes(LARGE) if over_tcp else request,
+        )
 
     def shell(self, place, script, text=None):
         with inside(self.cluster.networks[place]):
-            return subprocess.run(["sh", "-ec", script], input=text, text=True, check=True, stdout=subprocess.PIPE,
-                                  env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}).stdout
+            return subprocess.run(
+                ["sh", "-ec", script],
+                input=text,
+                text=True,
+                check=True,
+                stdout=subprocess.PIPE,
+                env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"},
+            ).stdout
 
     def change(self, place, script, undo, text=None):
         self.shell(place, script, text)
         self.addCleanup(self.shell, place, undo)
 
     def iptables(self, node, tool, rules):
-        self.change(node, f"{tool}-restore", f"for c in INPUT FORWARD; do {tool} -P $c ACCEPT; done; {tool} -F; {tool} -X", rules)
+        self.change(
+            node,
+            f"{tool}-restore",
+            f"for c in INPUT FORWARD; do {tool} -P $c ACCEPT; done; {tool} -F; {tool} -X",
+            rules,
+        )
 
     def nft(self, place, table, text):
         self.change(place, "nft -f -", f"nft delete table {table}", text)
@@ -121,48 +144,98 @@ class Machines(unittest.TestCase):
         return False
 
     def expect_a_working_network(self):
-        for way in [("a", "b"), ("b", "a"), ("n1", "a"), ("n1", "b"), ("a", self.service["clusterIP"], 80),
-                    ("b", self.service["clusterIP"], 80), ("switch", "n1", self.service["ports"][0]["nodePort"])]:
+        for way in [
+            ("a", "b"),
+            ("b", "a"),
+            ("n1", "a"),
+            ("n1", "b"),
+            ("a", self.service["clusterIP"], 80),
+            ("b", self.service["clusterIP"], 80),
+            ("switch", "n1", self.service["ports"][0]["nodePort"]),
+        ]:
             until(f"the download {way}", lambda: self.downloads(*way))
         until("large datagrams", lambda: self.echoes("a", "b", 3000))
         for pod in "ab":
             until(f"{pod} reaches the API", lambda: self.connects(pod, "10.96.0.1", 443))
-            until(f"{pod} resolves names", lambda: self.cluster.run(
-                pod, "dig", f"@{DNS}", "+short", "+time=1", "+tries=1", "b.default.svc.cluster.local",
-                check=False).strip() == self.service["clusterIP"])
+            until(
+                f"{pod} resolves names",
+                lambda: (
+                    self.cluster.run(
+                        pod,
+                        "dig",
+                        f"@{DNS}",
+                        "+short",
+                        "+time=1",
+                        "+tries=1",
+                        "b.default.svc.cluster.local",
+                        check=False,
+                    ).strip()
+                    == self.service["clusterIP"]
+                ),
+            )
 
     def expect_condition(self, node, reason, text=""):
         def read():
             conditions = self.cluster.api.get(f"/api/v1/nodes/{node}")["status"]["conditions"]
             return [each for each in conditions if each["type"] == "MachineProblem"]
 
-        until(f"{node} has the condition {reason}: {text}", read, every_s=0.2, accept=lambda found: (
-            found[0]["reason"] == reason and text in found[0]["message"]
-            and found[0]["status"] == str(reason != "NoProblemFound")))
+        until(
+            f"{node} has the condition {reason}: {text}",
+            read,
+            every_s=0.2,
+            accept=lambda found: (
+                found[0]["reason"] == reason
+                and text in found[0]["message"]
+                and found[0]["status"] == str(reason != "NoProblemFound")
+            ),
+        )
 
     def doctor(self, place, *words):
         """Returns the exit code and the report."""
         with inside(self.cluster.networks[place]):
-            done = subprocess.run([SHOAL, "doctor", "-o", "json", *words], capture_output=True, text=True, check=False)
+            done = subprocess.run(
+                [SHOAL, "doctor", "-o", "json", *words], capture_output=True, text=True, check=False
+            )
         self.assertIn(done.returncode, (0, 1), done.stderr)
         return done.returncode, json.loads(done.stdout)
 
     def expect_finding(self, report, check, level, text):
-        self.assertTrue([each for each in report["findings"] if (each["check"], each["level"]) == (check, level)
-                         and text in each["message"] + each["fix"]], report)
+        self.assertTrue(
+            [
+                each
+                for each in report["findings"]
+                if (each["check"], each["level"]) == (check, level)
+                and text in each["message"] + each["fix"]
+            ],
+            report,
+        )
 
     def add_card(self, node, address):
         """Connects the node to a second network, in which the switch is 192.0.2.1."""
-        self.change("switch", f"""ip link add second up type veth peer name eth1 netns {self.cluster.networks[node]}
-            ip address add 192.0.2.1/24 dev second""", "ip link del second")
+        self.change(
+            "switch",
+            f"""ip link add second up type veth peer name eth1 netns {self.cluster.networks[node]}
+            ip address add 192.0.2.1/24 dev second""",
+            "ip link del second",
+        )
         self.shell(node, f"ip link set eth1 up; ip address add {address} dev eth1")
 
     def add_load_balancer(self, *ips):
-        self.cluster.api.call("POST", "/api/v1/namespaces/kube-system/configmaps", {
-            "metadata": {"name": "shoal-load-balancers"}, "data": {"addresses": ",".join(ips)}})
+        self.cluster.api.call(
+            "POST",
+            "/api/v1/namespaces/kube-system/configmaps",
+            {"metadata": {"name": "shoal-load-balancers"}, "data": {"addresses": ",".join(ips)}},
+        )
         for number, _ in enumerate(ips):
-            self.cluster.create(f"{CORE}/services", f"balanced-{number}", {
-                "type": "LoadBalancer", "selector": {"name": "b"}, "ports": [{"port": 80, "targetPort": 8080}]})
+            self.cluster.create(
+                f"{CORE}/services",
+                f"balanced-{number}",
+                {
+                    "type": "LoadBalancer",
+                    "selector": {"name": "b"},
+                    "ports": [{"port": 80, "targetPort": 8080}],
+                },
+            )
 
 
 class Handled(Machines):
@@ -179,7 +252,10 @@ class Handled(Machines):
         for ip in pool:
             until(f"{ip} answers", lambda: self.connects("switch", ip, 80))
         for place in ("switch", "a", "b", "n2"):
-            self.assertFalse(self.connects(place, "n1", 8080), f"the firewall still keeps {place} from other ports")
+            self.assertFalse(
+                self.connects(place, "n1", 8080),
+                f"the firewall still keeps {place} from other ports",
+            )
         self.assertFalse(self.connects("switch", "a", 8080))
         self.expect_condition("n1", "NoProblemFound")
         code, report = self.doctor("n1", "--peer", self.ips["n2"])
@@ -193,8 +269,14 @@ class OneAtATime(Machines):
         self.doCleanups()
         for node in self.cluster.nodes:
             self.expect_condition(node, "NoProblemFound")
-            until("no rule is left", lambda: "shoal" not in self.shell(node, "iptables-nft-save; iptables-legacy-save"))
-            until("no packet is marked", lambda: "shoal-firewall" not in self.shell(node, "nft list tables"))
+            until(
+                "no rule is left",
+                lambda: "shoal" not in self.shell(node, "iptables-nft-save; iptables-legacy-save"),
+            )
+            until(
+                "no packet is marked",
+                lambda: "shoal-firewall" not in self.shell(node, "nft list tables"),
+            )
 
     def test_the_forward_policy_of_docker_also_after_a_reload(self):
         for tool in ("iptables-legacy", "iptables-nft", "iptables-nft"):
@@ -214,47 +296,92 @@ class OneAtATime(Machines):
         self.expect_finding(report, "nodes", "error", "n2: This machine does not forward")
 
     def test_a_firewall_between_the_nodes(self):
-        self.nft("switch", "bridge cloud", """table bridge cloud { chain c { type filter hook forward priority 0;
-            ip saddr 10.244.0.0/16 drop; ip daddr 10.244.0.0/16 drop; tcp dport 443 drop; }; }""")
+        self.nft(
+            "switch",
+            "bridge cloud",
+            """table bridge cloud { chain c { type filter hook forward priority 0;
+            ip saddr 10.244.0.0/16 drop; ip daddr 10.244.0.0/16 drop; tcp dport 443 drop; }; }""",
+        )
         self.expect_condition("n1", "PeersProblem", "vxlan = true")
-        self.expect_finding(self.doctor("n1", "--peer", self.ips["n2"])[1], "peers", "warning", "ufw allow 443/tcp")
+        self.expect_finding(
+            self.doctor("n1", "--peer", self.ips["n2"])[1], "peers", "warning", "ufw allow 443/tcp"
+        )
 
     def test_policies_do_not_stop_the_probe(self):
-        self.cluster.create(f"{NETWORKING}/networkpolicies", "none", {"podSelector": {}, "policyTypes": ["Ingress", "Egress"]})
+        self.cluster.create(
+            f"{NETWORKING}/networkpolicies",
+            "none",
+            {"podSelector": {}, "policyTypes": ["Ingress", "Egress"]},
+        )
         self.addCleanup(self.cluster.api.call, "DELETE", f"{NETWORKING}/networkpolicies/none")
-        self.nft("n1", "ip deaf", f"table ip deaf {{ chain c {{ type filter hook input priority 0; ip daddr {DNS} drop; }}; }}")
+        self.nft(
+            "n1",
+            "ip deaf",
+            f"table ip deaf {{ chain c {{ type filter hook input priority 0; ip daddr {DNS} drop; }}; }}",
+        )
         self.expect_condition("n1", "DnsProblem")
-        self.assertEqual([each["level"] for each in self.doctor("n2")[1]["findings"] if each["check"] == "nodes"], ["error", "ok"])
+        self.assertEqual(
+            [
+                each["level"]
+                for each in self.doctor("n2")[1]["findings"]
+                if each["check"] == "nodes"
+            ],
+            ["error", "ok"],
+        )
 
     def test_interfaces_with_an_mtu_of_1400(self):
         for node, port in (("n1", "p1"), ("n2", "p2")):
             self.change(node, "ip link set eth0 mtu 1400", "ip link set eth0 mtu 1500")
             self.change("switch", f"ip link set {port} mtu 1400", f"ip link set {port} mtu 1500")
-            self.nft(node, "ip quiet", """table ip quiet { chain c { type filter hook output priority 0;
-                icmp type destination-unreachable drop; }; }""")
+            self.nft(
+                node,
+                "ip quiet",
+                """table ip quiet { chain c { type filter hook output priority 0;
+                icmp type destination-unreachable drop; }; }""",
+            )
         self.assertTrue(self.downloads("a", "b"))
-        self.assertLessEqual(self.segment_size("a", "b", 8080), 1360, "these pods are older than the change")
+        self.assertLessEqual(
+            self.segment_size("a", "b", 8080), 1360, "these pods are older than the change"
+        )
         self.start_pod("new", "n1")
         self.assertIn("mtu 1400", self.shell("new", "ip link show eth0"))
 
     def test_a_path_that_narrows_and_widens(self):
         self.change("switch", "ip link set p1 mtu 1300", "ip link set p1 mtu 1500")
         self.expect_a_working_network()
-        until("the route has the MTU", lambda: "mtu 130" in self.shell("n1", "ip route show proto 115"))
-        for way in [("a", "b", 8080), ("b", "a", 8080), ("n1", "b", 8080), ("n1", "n2", 6443), ("a", "n2", 6443)]:
+        until(
+            "the route has the MTU",
+            lambda: "mtu 130" in self.shell("n1", "ip route show proto 115"),
+        )
+        for way in [
+            ("a", "b", 8080),
+            ("b", "a", 8080),
+            ("n1", "b", 8080),
+            ("n1", "n2", 6443),
+            ("a", "n2", 6443),
+        ]:
             until(f"small segments for {way}", lambda: self.segment_size(*way) < 1270)
         self.doCleanups()
-        until("the route has no MTU", lambda: "mtu" not in self.shell("n1", "ip route show proto 115"))
+        until(
+            "the route has no MTU", lambda: "mtu" not in self.shell("n1", "ip route show proto 115")
+        )
 
     def test_a_network_that_overlaps_the_cluster(self):
-        for address, text in [("10.244.1.77/16", "pod range 10.244.1.0/24"), ("10.96.5.1/24", "Service range 10.96.0.0/16")]:
+        for address, text in [
+            ("10.244.1.77/16", "pod range 10.244.1.0/24"),
+            ("10.96.5.1/24", "Service range 10.96.0.0/16"),
+        ]:
             self.add_card("n2", address)
             self.expect_condition("n2", "RangesProblem", f"{text} overlaps the network")
             self.doCleanups()
 
     def test_pods_cannot_reach_the_loopback_of_their_node(self):
-        self.shell("a", """echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet; ip route del table local 127.0.0.0/8
-            ip route add 127.0.0.9 via 169.254.1.1 src %s""" % self.ips["a"])
+        self.shell(
+            "a",
+            """echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet; ip route del table local 127.0.0.0/8
+            ip route add 127.0.0.9 via 169.254.1.1 src %s"""
+            % self.ips["a"],
+        )
         self.assertFalse(self.connects("a", "127.0.0.9", 8080))
         self.assertTrue(self.connects("n1", "127.0.0.9", 8080))
 
@@ -284,7 +411,9 @@ class Locked(Machines):
     def lock(self, table, more=""):
         """The table lasts as long as its owner."""
         with inside(self.cluster.networks["n2"]):
-            owner = self.enterContext(subprocess.Popen(["/usr/sbin/nft", "-i"], stdin=subprocess.PIPE, text=True))
+            owner = self.enterContext(
+                subprocess.Popen(["/usr/sbin/nft", "-i"], stdin=subprocess.PIPE, text=True)
+            )
         rules = ZONES % (table, "flags owner;" + more, DOCUMENTED_PORTS)
         print(rules.replace("}\n", "};").replace("\n", " "), file=owner.stdin, flush=True)
 
@@ -298,9 +427,17 @@ class Locked(Machines):
 
     def test_a_locked_firewalld_gets_the_entries_of_the_cluster(self):
         self.lock("firewalld", "chain filter_IN_policy_shoal-input { };")
-        until("the last list", (self.lists / "shoal-forward").read_text, lambda text: text.count("10.244.2.0/24") == 3)
-        self.assertEqual(set((self.lists / "shoal-nodes").read_text().split()), {self.ips["n1"], self.ips["n2"]})
-        self.assertEqual((self.lists / "shoal-pods").read_text().split(), ["10.244.1.0/24", "10.244.2.0/24"])
+        until(
+            "the last list",
+            (self.lists / "shoal-forward").read_text,
+            lambda text: text.count("10.244.2.0/24") == 3,
+        )
+        self.assertEqual(
+            set((self.lists / "shoal-nodes").read_text().split()), {self.ips["n1"], self.ips["n2"]}
+        )
+        self.assertEqual(
+            (self.lists / "shoal-pods").read_text().split(), ["10.244.1.0/24", "10.244.2.0/24"]
+        )
 
 
 class Tunnel(Machines):
@@ -311,9 +448,15 @@ class Tunnel(Machines):
         self.nft("n2", "inet zones", ZONES % ("zones", "", DOCUMENTED_PORTS))
         self.change("switch", "ip link set p2 mtu 1400", "ip link set p2 mtu 1500")
         self.expect_a_working_network()
-        self.assertFalse(self.connects("b", "10.244.1.0", 8080), "the tunnel does not lead past the firewall")
-        self.nft("switch", "bridge cloud", """table bridge cloud { chain c { type filter hook forward priority 0;
-            udp dport 4789 drop; }; }""")
+        self.assertFalse(
+            self.connects("b", "10.244.1.0", 8080), "the tunnel does not lead past the firewall"
+        )
+        self.nft(
+            "switch",
+            "bridge cloud",
+            """table bridge cloud { chain c { type filter hook forward priority 0;
+            udp dport 4789 drop; }; }""",
+        )
         self.expect_condition("n1", "PeersProblem", "open UDP port 4789")
 
 
@@ -321,11 +464,22 @@ class BeforeTheNode(Machines):
     """The switch is the machine without a node."""
 
     def test_doctor_finds_ports_networks_and_missing_peers(self):
-        self.change("switch", "ip address add 10.96.0.7/24 dev br0", "ip address del 10.96.0.7/24 dev br0")
+        self.change(
+            "switch", "ip address add 10.96.0.7/24 dev br0", "ip address del 10.96.0.7/24 dev br0"
+        )
         with inside(self.cluster.networks["switch"]):
             self.enterContext(socket.create_server(("", 6443)))
-        code, report = self.doctor("switch", "--advertise", self.ips["switch"], "--peer", self.ips["switch"] + "99",
-                                   "--peer", "198.51.100.1", "--service-cluster-ip-range", "10.96.0.0/16")
+        code, report = self.doctor(
+            "switch",
+            "--advertise",
+            self.ips["switch"],
+            "--peer",
+            self.ips["switch"] + "99",
+            "--peer",
+            "198.51.100.1",
+            "--service-cluster-ip-range",
+            "10.96.0.0/16",
+        )
         self.assertEqual((code, report["ok"], report["mtu"]), (1, False, 1500))
         self.assertIn("10.96.0.0/24", report["networks"])
         self.expect_finding(report, "ports", "error", "python3 listens at TCP port 6443")
@@ -339,7 +493,9 @@ class Joining(Machines):
         """It outlives its shoald."""
         for process in pathlib.Path("/proc").glob("[0-9]*"):
             with contextlib.suppress(OSError):
-                if (process / "comm").read_text() == "shoal-dns\n" and (process / "ns/net").samefile(self.cluster.networks["switch"]):
+                if (process / "comm").read_text() == "shoal-dns\n" and (
+                    process / "ns/net"
+                ).samefile(self.cluster.networks["switch"]):
                     os.kill(int(process.name), signal.SIGKILL)
 
     def test_a_node_joins_over_a_narrow_path(self):
@@ -348,10 +504,27 @@ class Joining(Machines):
         self.shell("switch", "ip link set br0 mtu 1499 gso_max_segs 1; ip link set p1 mtu 1200")
         folder = self.enterContext(tempfile.TemporaryDirectory())
         with inside(self.cluster.networks["switch"]):
-            node = self.enterContext(subprocess.Popen(
-                [f"{SHOAL}d", "--no-guard", "--runtime=simulated", "--name=late", f"--data-dir={folder}", "--manage-network",
-                 "--listen-http=none", "--listen-https=none", "--advertise", self.ips["switch"], "--join", f"{self.ips['n1']}:6444",
-                 "--token-file", f"{self.cluster.data_dir('n1')}/join-token"], stderr=subprocess.DEVNULL))
+            node = self.enterContext(
+                subprocess.Popen(
+                    [
+                        f"{SHOAL}d",
+                        "--no-guard",
+                        "--runtime=simulated",
+                        "--name=late",
+                        f"--data-dir={folder}",
+                        "--manage-network",
+                        "--listen-http=none",
+                        "--listen-https=none",
+                        "--advertise",
+                        self.ips["switch"],
+                        "--join",
+                        f"{self.ips['n1']}:6444",
+                        "--token-file",
+                        f"{self.cluster.data_dir('n1')}/join-token",
+                    ],
+                    stderr=subprocess.DEVNULL,
+                )
+            )
         self.addCleanup(node.terminate)
         self.expect_condition("late", "NoProblemFound")
 
@@ -359,29 +532,58 @@ class Joining(Machines):
 class OtherRanges(unittest.TestCase):
     def test_later_nodes_get_their_ranges_from_that_of_the_first(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        holder = self.enterContext(subprocess.Popen(["unshare", "-n", "sh", "-c", "ip link set lo up; echo; cat"],
-                                                    stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        holder = self.enterContext(
+            subprocess.Popen(
+                ["unshare", "-n", "sh", "-c", "ip link set lo up; echo; cat"],
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+            )
+        )
         with killed_if_late(holder):
             self.assertEqual(holder.stdout.readline(), b"\n")
         self.enterContext(inside(f"/proc/{holder.pid}/ns/net"))
 
         def start(number, *flags):
             ip = f"127.0.0.{number}"
-            node = self.enterContext(subprocess.Popen(
-                [f"{SHOAL}d", "--no-guard", "--runtime=simulated", f"--name=n{number}", f"--data-dir={folder}/{number}",
-                 f"--listen-api={ip}:6443", f"--listen-peer={ip}:7443", *flags], stderr=subprocess.DEVNULL))
+            node = self.enterContext(
+                subprocess.Popen(
+                    [
+                        f"{SHOAL}d",
+                        "--no-guard",
+                        "--runtime=simulated",
+                        f"--name=n{number}",
+                        f"--data-dir={folder}/{number}",
+                        f"--listen-api={ip}:6443",
+                        f"--listen-peer={ip}:7443",
+                        *flags,
+                    ],
+                    stderr=subprocess.DEVNULL,
+                )
+            )
             self.addCleanup(node.kill)
 
         def ranges():
-            kubeconfig = subprocess.run([SHOAL, "kubeconfig", f"--data-dir={folder}/1"], capture_output=True, text=True, check=False)
+            kubeconfig = subprocess.run(
+                [SHOAL, "kubeconfig", f"--data-dir={folder}/1"],
+                capture_output=True,
+                text=True,
+                check=False,
+            )
             (folder / "kubeconfig").write_text(output_of(kubeconfig))
-            with contextlib.closing(Api("https://127.0.0.1:6443", tls_of(folder / "kubeconfig"), 5)) as api:
+            with contextlib.closing(
+                Api("https://127.0.0.1:6443", tls_of(folder / "kubeconfig"), 5)
+            ) as api:
                 return [node["spec"].get("podCIDR") for node in api.get("/api/v1/nodes")["items"]]
 
         start(1, "--init", "--cluster-cidr=172.24.0.0/14")
         until("the token", (folder / "1/join-token").read_text)
         start(2, "--join=127.0.0.1:7443", f"--token-file={folder}/1/join-token")
-        until("both ranges", ranges, lambda found: found == ["172.24.0.0/24", "172.24.1.0/24"], every_s=0.2)
+        until(
+            "both ranges",
+            ranges,
+            lambda found: found == ["172.24.0.0/24", "172.24.1.0/24"],
+            every_s=0.2,
+        )
 
 
 if __name__ == "__main__":

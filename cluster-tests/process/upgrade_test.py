@@ -3,6 +3,7 @@ operator holds it. No write may be lost, and the old version must be refused onc
 
     upgrade_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import json
 import os
 import shutil
@@ -46,8 +47,11 @@ class Writer(threading.Thread):
 
 def files(folder):
     """Returns the size and the modification time of every file below a folder."""
-    return {str(path): (path.stat().st_size, path.stat().st_mtime_ns)
-            for path in sorted(folder.rglob("*")) if path.is_file()}
+    return {
+        str(path): (path.stat().st_size, path.stat().st_mtime_ns)
+        for path in sorted(folder.rglob("*"))
+        if path.is_file()
+    }
 
 
 class Upgrade(unittest.TestCase):
@@ -58,7 +62,12 @@ class Upgrade(unittest.TestCase):
         self.client = self.start("n1", "--init", *BEFORE).ready()
         token = self.nodes["n1"].data / "join-token"
         self.nodes["n1"].until(token.exists)
-        self.join = ("--join", f"127.0.0.1:{self.nodes['n1'].peer_port}", "--token-file", str(token))
+        self.join = (
+            "--join",
+            f"127.0.0.1:{self.nodes['n1'].peer_port}",
+            "--token-file",
+            str(token),
+        )
         for name in NAMES[1:]:
             self.start(name, *self.join, *BEFORE)
         self.links = {name: self.link(name) for name in NAMES}
@@ -100,17 +109,35 @@ class Upgrade(unittest.TestCase):
 
     def upgrade(self, verb, name="n1"):
         node = self.nodes[name]
-        done = subprocess.run([SHOAL, "upgrade", "--data-dir", str(node.data), verb, "--node", name,
-                               "--at", f"127.0.0.1:{node.peer_port}", "-o", "json"],
-                              capture_output=True, text=True, timeout=60)
+        done = subprocess.run(
+            [
+                SHOAL,
+                "upgrade",
+                "--data-dir",
+                str(node.data),
+                verb,
+                "--node",
+                name,
+                "--at",
+                f"127.0.0.1:{node.peer_port}",
+                "-o",
+                "json",
+            ],
+            capture_output=True,
+            text=True,
+            timeout=60,
+        )
         self.assertEqual(0, done.returncode, done.stderr)
         return json.loads(done.stdout)
 
     def check_refused(self, node, *flags):
         code, output = node.refused(*flags, *BEFORE)
         self.assertEqual(USAGE, code, output)
-        self.assertIn("the cluster is at feature level 2, and this shoald knows levels 1 to 1: "
-                      "start a newer shoald", output)
+        self.assertIn(
+            "the cluster is at feature level 2, and this shoald knows levels 1 to 1: "
+            "start a newer shoald",
+            output,
+        )
 
     def test_a_rolling_upgrade_cannot_be_rolled_back_once_it_is_finalized(self):
         writer = Writer([self.link(name) for name in NAMES])

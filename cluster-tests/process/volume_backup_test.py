@@ -3,6 +3,7 @@ SeaweedFS, so only `tools/test --clients` runs it.
 
     volume_backup_test.py SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import hmac
 import json
 import os
@@ -32,39 +33,78 @@ class VolumeBackups:
     """Subclasses define start_server(), which returns the options that name the server."""
 
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-test-")))
+        self.folder = pathlib.Path(
+            self.enterContext(tempfile.TemporaryDirectory(prefix="shoal-test-"))
+        )
         self.cluster = PodCluster(SHOAL, "restic", 2, workers=1)
         self.addCleanup(self.cluster.down)
         self.cluster.environment.update(CREDENTIALS)
         self.api = self.cluster.api
         with inside(self.cluster.networks["switch"]):
             self.server_options = self.start_server(self.cluster.ips["switch"])
-        self.shoal("backup", "configure", "--s3-url", URL, *self.server_options, "--interval", "off", "--keep", 2, "--keep-daily", 0)
+        self.shoal(
+            "backup",
+            "configure",
+            "--s3-url",
+            URL,
+            *self.server_options,
+            "--interval",
+            "off",
+            "--keep",
+            2,
+            "--keep-daily",
+            0,
+        )
 
     def shoal(self, *words, code=0):
         """Returns the output, and after an expected failure also the messages."""
-        target = () if "--data-dir" in words or "new-key" in words else ("--name", self.cluster.name)
-        done = subprocess.run([SHOAL, *map(str, words), *target], env=self.cluster.environment, capture_output=True, text=True,
-                              timeout=10 * PATIENCE_S, check=False)
+        target = (
+            () if "--data-dir" in words or "new-key" in words else ("--name", self.cluster.name)
+        )
+        done = subprocess.run(
+            [SHOAL, *map(str, words), *target],
+            env=self.cluster.environment,
+            capture_output=True,
+            text=True,
+            timeout=10 * PATIENCE_S,
+            check=False,
+        )
         self.assertEqual(code, done.returncode, done.stdout + done.stderr)
         return done.stdout + (done.stderr if code else "")
 
     def claims(self):
-        return {each["claim"]: each for each in json.loads(self.shoal("volume", "list", "-o", "json"))["claims"]}
+        return {
+            each["claim"]: each
+            for each in json.loads(self.shoal("volume", "list", "-o", "json"))["claims"]
+        }
 
     def repository(self):
-        only, = self.api.get(f"{SYSTEM_MAPS}?labelSelector=shoal.dev/backup-repository")["items"]
+        (only,) = self.api.get(f"{SYSTEM_MAPS}?labelSelector=shoal.dev/backup-repository")["items"]
         return only
 
     def times(self, claim):
-        return [each["time"] for each in json.loads(self.shoal("volume", "list", f"default/{claim}", "-o", "json"))]
+        return [
+            each["time"]
+            for each in json.loads(self.shoal("volume", "list", f"default/{claim}", "-o", "json"))
+        ]
 
     def create_pod(self, name, claim, script, node=None, **metadata):
-        container = {"name": "main", "image": "none", "command": ["sh", "-c", script + "; exec sleep 3600"],
-                     "volumeMounts": [{"name": "data", "mountPath": "/data"}]}
-        self.cluster.create(f"{CORE}/pods", name, {
-            "containers": [container], "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": claim}}],
-            "nodeSelector": {"kubernetes.io/hostname": node} if node else {}}, **metadata)
+        container = {
+            "name": "main",
+            "image": "none",
+            "command": ["sh", "-c", script + "; exec sleep 3600"],
+            "volumeMounts": [{"name": "data", "mountPath": "/data"}],
+        }
+        self.cluster.create(
+            f"{CORE}/pods",
+            name,
+            {
+                "containers": [container],
+                "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": claim}}],
+                "nodeSelector": {"kubernetes.io/hostname": node} if node else {},
+            },
+            **metadata,
+        )
 
     def output_of(self, pod):
         return until(f"{pod} prints", lambda: self.api.get(f"{CORE}/pods/{pod}/log")).strip()
@@ -78,8 +118,13 @@ class VolumeBackups:
         return self.folder_of(name)
 
     def folder_of(self, claim):
-        source = self.api.get(f"{VOLUMES}/{self.api.get(f'{CLAIMS}/{claim}')['spec']['volumeName']}")["spec"]["csi"]
-        return pathlib.Path(self.cluster.data_dir(source["volumeAttributes"]["node"]) + "-volumes", source["volumeHandle"])
+        source = self.api.get(
+            f"{VOLUMES}/{self.api.get(f'{CLAIMS}/{claim}')['spec']['volumeName']}"
+        )["spec"]["csi"]
+        return pathlib.Path(
+            self.cluster.data_dir(source["volumeAttributes"]["node"]) + "-volumes",
+            source["volumeHandle"],
+        )
 
     def restore_on_an_empty_n1(self):
         key, wrong = self.folder / "recovery.key", self.folder / "wrong.key"
@@ -89,21 +134,43 @@ class VolumeBackups:
             self.cluster.shoal("kill", "--node", node)
             shutil.rmtree(self.cluster.data_dir(node))
             shutil.rmtree(self.cluster.data_dir(node) + "-volumes")
-        restore = ("backup", "restore", URL, *self.server_options, "--data-dir", self.cluster.data_dir("n1"), "--recovery-key")
+        restore = (
+            "backup",
+            "restore",
+            URL,
+            *self.server_options,
+            "--data-dir",
+            self.cluster.data_dir("n1"),
+            "--recovery-key",
+        )
         with inside(self.cluster.networks["switch"]):
             self.assertIn("recovery key", self.shoal(*restore, wrong, code=1))
             self.shoal(*restore, key)
         self.cluster.shoal("start", "--node", "n1")
-        until("only n1 is ready", lambda: [(is_ready(node), "taints" in node["spec"]) for node in self.api.get("/api/v1/nodes")["items"]],
-              lambda nodes: nodes == [(True, False), (False, True)])
+        until(
+            "only n1 is ready",
+            lambda: [
+                (is_ready(node), "taints" in node["spec"])
+                for node in self.api.get("/api/v1/nodes")["items"]
+            ],
+            lambda nodes: nodes == [(True, False), (False, True)],
+        )
 
     def test_volumes_and_images_survive_the_loss_of_all_machines(self):
         self.create_data("a", "n1")
         large = os.urandom(40 << 20)
-        (self.create_data("b", "n2", annotations={COMMAND: "cp /data/file /data/dump"}) / "large").write_bytes(large)
-        self.shoal("push", write_archive(self.folder / "app.tar", Image({"a": "1"}).docker_files("app:1")))
-        self.assertRegex(self.shoal("status"), r"default/b +n2 +none +no backup yet\nNot in backups: the layers")
-        self.assertRegex(self.shoal("status"), r"(?s)backups +warning.*backup of claim default/b: no backup yet")
+        (
+            self.create_data("b", "n2", annotations={COMMAND: "cp /data/file /data/dump"}) / "large"
+        ).write_bytes(large)
+        self.shoal(
+            "push", write_archive(self.folder / "app.tar", Image({"a": "1"}).docker_files("app:1"))
+        )
+        self.assertRegex(
+            self.shoal("status"), r"default/b +n2 +none +no backup yet\nNot in backups: the layers"
+        )
+        self.assertRegex(
+            self.shoal("status"), r"(?s)backups +warning.*backup of claim default/b: no backup yet"
+        )
         self.assertIn('persistentvolumeclaim="b"} +Inf', self.api.get("/metrics"))
         self.shoal("volume", "backup")
         self.assertEqual(["", ""], [each["problem"] for each in self.claims().values()])
@@ -111,18 +178,42 @@ class VolumeBackups:
         self.assertRegex(self.api.get("/metrics"), r'persistentvolumeclaim="b"} \d')
 
         self.restore_on_an_empty_n1()
-        self.assertIn("may return with newer data", self.shoal("volume", "restore", "default/b", code=1))
+        self.assertIn(
+            "may return with newer data", self.shoal("volume", "restore", "default/b", code=1)
+        )
         self.api.call("DELETE", "/api/v1/nodes/n2")
         self.create_pod("reader-a", "a", "cat /data/file")
         self.create_pod("reader-b", "b", "cat /data/dump")
-        self.assertRegex(self.shoal("why", "pod/reader-b"), "(?s)n2, which is gone for good.*shoal volume restore default/b")
-        until("why names the missing folder", lambda: "shoal volume restore default/a" in self.shoal("why", "pod/reader-a"))
+        self.assertRegex(
+            self.shoal("why", "pod/reader-b"),
+            "(?s)n2, which is gone for good.*shoal volume restore default/b",
+        )
+        until(
+            "why names the missing folder",
+            lambda: "shoal volume restore default/a" in self.shoal("why", "pod/reader-a"),
+        )
         for result in ("restored", "kept"):
-            self.assertEqual([result] * 2, [each["result"] for each in json.loads(self.shoal("volume", "restore", "--all", "-o", "json"))])
-        self.assertEqual(["planted-a", "planted-b"], [self.output_of("reader-a"), self.output_of("reader-b")])
+            self.assertEqual(
+                [result] * 2,
+                [
+                    each["result"]
+                    for each in json.loads(self.shoal("volume", "restore", "--all", "-o", "json"))
+                ],
+            )
+        self.assertEqual(
+            ["planted-a", "planted-b"], [self.output_of("reader-a"), self.output_of("reader-b")]
+        )
         self.assertTrue(large == (self.folder_of("b") / "large").read_bytes())
-        until("the image is back", lambda: list(pathlib.Path(self.cluster.data_dir("n1")).glob("images/*/*")) and
-              self.api.get("/apis/shoal.dev/v1alpha1/pushedimages")["items"][0]["status"].get("nodes") == ["n1"])
+        until(
+            "the image is back",
+            lambda: (
+                list(pathlib.Path(self.cluster.data_dir("n1")).glob("images/*/*"))
+                and self.api.get("/apis/shoal.dev/v1alpha1/pushedimages")["items"][0]["status"].get(
+                    "nodes"
+                )
+                == ["n1"]
+            ),
+        )
 
 
 class RealServer(VolumeBackups, unittest.TestCase):
@@ -138,12 +229,23 @@ class RealServer(VolumeBackups, unittest.TestCase):
         text = f"restic {repository['metadata']['name'].rsplit('-', 1)[1]} {repository['data']['salt']}"
         key = pathlib.Path(self.cluster.data_dir("n1"), "identity/data.key").read_bytes()
         folder = json.loads(self.shoal("volume", "list", "default/db", "-o", "json"))[0]["folder"]
-        environment = {**self.cluster.environment, "no_proxy": "*", "NO_PROXY": "*",
-                       "RESTIC_PASSWORD": hmac.digest(key, text.encode(), "sha256").hex(),
-                       "RESTIC_REPOSITORY": f"s3:{self.server_options[1]}/{BUCKET}/prod/{folder}"}
+        environment = {
+            **self.cluster.environment,
+            "no_proxy": "*",
+            "NO_PROXY": "*",
+            "RESTIC_PASSWORD": hmac.digest(key, text.encode(), "sha256").hex(),
+            "RESTIC_REPOSITORY": f"s3:{self.server_options[1]}/{BUCKET}/prod/{folder}",
+        }
         with inside(self.cluster.networks["switch"]):
-            self.assertEqual(b"planted-db\n", subprocess.check_output(["restic", "--no-cache", "dump", "latest", "/data/file"], env=environment))
-            config = json.loads(subprocess.check_output(["restic", "--no-cache", "cat", "config"], env=environment))
+            self.assertEqual(
+                b"planted-db\n",
+                subprocess.check_output(
+                    ["restic", "--no-cache", "dump", "latest", "/data/file"], env=environment
+                ),
+            )
+            config = json.loads(
+                subprocess.check_output(["restic", "--no-cache", "cat", "config"], env=environment)
+            )
         self.assertEqual(config["version"], 1, "restic 0.12 must be able to open it")
 
 
@@ -154,13 +256,29 @@ class SmallServer(VolumeBackups, unittest.TestCase):
         return "--s3-endpoint", self.server.endpoint, "--s3-ca", self.server.ca
 
     def test_a_busy_stateful_set_continues_after_its_node_is_removed(self):
-        script = ("cd /data; echo $(($(cat starts 2>/dev/null) + 1)) > next; mv next starts; cat starts; "
-                  "while :; do mkdir -p $(seq -f tmp/%g/a 200); rm -r tmp; done")
-        container = {"name": "main", "image": "none", "command": ["sh", "-c", script], "volumeMounts": [{"name": "data", "mountPath": "/data"}]}
+        script = (
+            "cd /data; echo $(($(cat starts 2>/dev/null) + 1)) > next; mv next starts; cat starts; "
+            "while :; do mkdir -p $(seq -f tmp/%g/a 200); rm -r tmp; done"
+        )
+        container = {
+            "name": "main",
+            "image": "none",
+            "command": ["sh", "-c", script],
+            "volumeMounts": [{"name": "data", "mountPath": "/data"}],
+        }
         self.cluster.patch("/api/v1/nodes/n1", {"spec": {"unschedulable": True}})
-        self.cluster.create("/apis/apps/v1/namespaces/default/statefulsets", "db", {
-            "selector": {"matchLabels": {"app": "db"}}, "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": CLAIM}],
-            "template": {"metadata": {"labels": {"app": "db"}}, "spec": {"containers": [container]}}})
+        self.cluster.create(
+            "/apis/apps/v1/namespaces/default/statefulsets",
+            "db",
+            {
+                "selector": {"matchLabels": {"app": "db"}},
+                "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": CLAIM}],
+                "template": {
+                    "metadata": {"labels": {"app": "db"}},
+                    "spec": {"containers": [container]},
+                },
+            },
+        )
         self.assertEqual("1", self.output_of("db-0"))
         self.cluster.patch("/api/v1/nodes/n1", {"spec": {"unschedulable": False}})
         self.shoal("volume", "backup")
@@ -169,7 +287,11 @@ class SmallServer(VolumeBackups, unittest.TestCase):
         self.shoal("node", "remove", "n2", "--force")
         self.shoal("rotate", "data-key")
         self.shoal("backup", "key", "--new")
-        until("why names the command", lambda: "volume restore default/data-db-0" in self.shoal("why", "sts/db"), every_s=1)
+        until(
+            "why names the command",
+            lambda: "volume restore default/data-db-0" in self.shoal("why", "sts/db"),
+            every_s=1,
+        )
         self.shoal("volume", "restore", "default/data-db-0")
         self.assertEqual("2", self.output_of("db-0"))
         self.shoal("volume", "backup")
@@ -180,7 +302,12 @@ class SmallServer(VolumeBackups, unittest.TestCase):
         (folder / "link").symlink_to("/etc")
         os.chown(folder, 70, 71)
         self.shoal("backup", "configure", "--interval", "720h")
-        until("the scheduled backup", lambda: self.claims()["default/db"]["bytes"], every_s=1, timeout_s=4 * PATIENCE_S)
+        until(
+            "the scheduled backup",
+            lambda: self.claims()["default/db"]["bytes"],
+            every_s=1,
+            timeout_s=4 * PATIENCE_S,
+        )
         for text in ("second", "third"):
             (folder / "file").write_text(text)
             self.shoal("volume", "backup", "default/db")
@@ -193,22 +320,33 @@ class SmallServer(VolumeBackups, unittest.TestCase):
         self.create_pod("reader", "old", "cat /data/file; echo")
         self.cluster.wait_for_event("reader", "does not exist")
         self.server.is_down = False
-        with subprocess.Popen([SHOAL, *restore, "--name", self.cluster.name], env=self.cluster.environment,
-                              stderr=subprocess.PIPE, text=True) as command:
+        with subprocess.Popen(
+            [SHOAL, *restore, "--name", self.cluster.name],
+            env=self.cluster.environment,
+            stderr=subprocess.PIPE,
+            text=True,
+        ) as command:
             self.assertIn("restoring default/old", command.stderr.readline())
             command.send_signal(signal.SIGINT)
         copy = self.folder_of("old")
-        until("the restore has begun", lambda: (copy.parent / ".restic/restore").exists() or copy.exists())
+        until(
+            "the restore has begun",
+            lambda: (copy.parent / ".restic/restore").exists() or copy.exists(),
+        )
         os.kill(self.cluster.processes("n2")[1], signal.SIGKILL)
         self.assertEqual("second", self.output_of("reader"))
-        self.assertEqual((70, 71, "/etc"), (copy.stat().st_uid, copy.stat().st_gid, os.readlink(copy / "link")))
+        self.assertEqual(
+            (70, 71, "/etc"), (copy.stat().st_uid, copy.stat().st_gid, os.readlink(copy / "link"))
+        )
 
     def test_the_job_on_a_worker_follows_no_links(self):
         (self.create_data("db", "n2") / "link").symlink_to("/etc")
         is_uploading = self.enterContext(self.server.stalled())
         self.shoal("backup", "configure", "--interval", "720h")
         until("the job uploads", is_uploading, timeout_s=4 * PATIENCE_S)
-        job = subprocess.check_output(["pgrep", "-xP", str(self.cluster.processes("n2")[1]), "shoal-backup"], text=True).strip()
+        job = subprocess.check_output(
+            ["pgrep", "-xP", str(self.cluster.processes("n2")[1]), "shoal-backup"], text=True
+        ).strip()
         seen = pathlib.Path(f"/proc/{job}/cwd/data")
         self.assertEqual("planted-db\n", (seen / "file").read_text())
         self.assertRaisesRegex(OSError, "symbolic links", (seen / "link/passwd").read_text)
@@ -220,7 +358,11 @@ class SmallServer(VolumeBackups, unittest.TestCase):
         for name in sleepers:
             self.create_data(name, "n2", annotations={COMMAND: "sleep 3000"})
         self.shoal("backup", "configure", "--interval", "720h")
-        until("all commands run", lambda: [each["job"] for each in self.claims().values()] == 4 * ["command"], every_s=1)
+        until(
+            "all commands run",
+            lambda: [each["job"] for each in self.claims().values()] == 4 * ["command"],
+            every_s=1,
+        )
         self.assertRegex(self.shoal("volume", "list"), r"sleeper-0 +n2 +none +1Gi +command for \d")
         self.shoal("backup", "configure", "--interval", "off")
         folder = self.create_data("db", "n2")
@@ -233,11 +375,23 @@ class SmallServer(VolumeBackups, unittest.TestCase):
             self.api.call("DELETE", f"{CLAIMS}/db")
             self.api.call("DELETE", f"{CORE}/pods/db?gracePeriodSeconds=0")
             find_job = ["pgrep", "-xP", str(self.cluster.processes("n2")[1]), "shoal-backup"]
-            until("the job has ended", lambda: subprocess.call(find_job, stdout=subprocess.DEVNULL) == 1, every_s=0.5)
+            until(
+                "the job has ended",
+                lambda: subprocess.call(find_job, stdout=subprocess.DEVNULL) == 1,
+                every_s=0.5,
+            )
 
     def test_sparse_files_and_metadata_return_and_changes_are_shown(self):
         folder = self.create_data("db", "n1")
-        self.cluster.patch(f"{CLAIMS}/db", {"metadata": {"labels": {"app": "db"}, "annotations": {"meta.helm.sh/release-name": "db"}}})
+        self.cluster.patch(
+            f"{CLAIMS}/db",
+            {
+                "metadata": {
+                    "labels": {"app": "db"},
+                    "annotations": {"meta.helm.sh/release-name": "db"},
+                }
+            },
+        )
         with open(folder / "sparse", "wb") as file:
             file.seek(1 << 40)
             file.write(b"end")
@@ -246,19 +400,31 @@ class SmallServer(VolumeBackups, unittest.TestCase):
         os.chown(folder, 70, 71)
         os.mkfifo(folder / "pipe")
         (folder / "link").symlink_to("/etc")
-        for before_upload, changed in ((lambda key: (folder / "file").write_text(key), True), (lambda key: None, False)):
+        for before_upload, changed in (
+            (lambda key: (folder / "file").write_text(key), True),
+            (lambda key: None, False),
+        ):
             self.server.before_upload = before_upload
             self.shoal("volume", "backup")
-            self.assertEqual(changed, "changed while they were read" in self.claims()["default/db"]["problem"])
+            self.assertEqual(
+                changed, "changed while they were read" in self.claims()["default/db"]["problem"]
+            )
         self.assertEqual(1, self.shoal("volume", "list", "default/db").count("changed while"))
 
         self.shoal("volume", "restore", "default/db", "--to", "copy", "--node", "n2")
         copy, metadata = self.folder_of("copy"), self.api.get(f"{CLAIMS}/copy")["metadata"]
-        self.assertEqual(("db", "db"), (metadata["labels"]["app"], metadata["annotations"]["meta.helm.sh/release-name"]))
+        self.assertEqual(
+            ("db", "db"),
+            (metadata["labels"]["app"], metadata["annotations"]["meta.helm.sh/release-name"]),
+        )
         self.assertNotIn("volume.kubernetes.io/selected-node", metadata["annotations"])
         for name in (".", "sparse", "pipe", "link"):
             for fact in ("st_mode", "st_uid", "st_nlink", "st_size", "st_mtime_ns"):
-                self.assertEqual(getattr((folder / name).lstat(), fact), getattr((copy / name).lstat(), fact), (name, fact))
+                self.assertEqual(
+                    getattr((folder / name).lstat(), fact),
+                    getattr((copy / name).lstat(), fact),
+                    (name, fact),
+                )
         self.assertEqual(b"red", os.getxattr(copy / "sparse", "user.color"))
         self.assertEqual(b"\0end", subprocess.check_output(["tail", "-c4", copy / "sparse"]))
 
@@ -270,7 +436,9 @@ class SmallServer(VolumeBackups, unittest.TestCase):
             if size == 0:
                 file.unlink()
             self.shoal("volume", "backup")
-            self.cluster.patch(f"{SYSTEM_MAPS}/{self.repository()['metadata']['name']}", {"data": {"read": "0"}})  # a day passes
+            self.cluster.patch(
+                f"{SYSTEM_MAPS}/{self.repository()['metadata']['name']}", {"data": {"read": "0"}}
+            )  # a day passes
         full, _ = self.times("db")
         key, pack = max(self.server.objects.items(), key=lambda each: len(each[1]))
         self.assertEqual(1, len(pack) >> 20, "the larger file is pruned")
@@ -287,11 +455,22 @@ class SmallServer(VolumeBackups, unittest.TestCase):
         self.assertEqual(1 << 20, (self.folder_of("db") / "file").stat().st_size)
 
     def test_failed_backups_are_reported_and_displace_nothing(self):
-        folder = self.create_data("db", "n2", annotations={COMMAND: '["test", "!", "-e", "/data/broken"]'})
+        folder = self.create_data(
+            "db", "n2", annotations={COMMAND: '["test", "!", "-e", "/data/broken"]'}
+        )
         change = {"metadata": {"name": "db", "annotations": {COMMAND: "id"}}}
         for path in ("db", "db/status"):
-            self.assertRaisesRegex(api.Refused, COMMAND, self.cluster.patch, f"{CORE}/pods/{path}", change)
-        self.assertRaisesRegex(api.Refused, COMMAND, self.api.call, "POST", f"{CORE}/pods/db/binding", {**change, "target": {"name": "n1"}})
+            self.assertRaisesRegex(
+                api.Refused, COMMAND, self.cluster.patch, f"{CORE}/pods/{path}", change
+            )
+        self.assertRaisesRegex(
+            api.Refused,
+            COMMAND,
+            self.api.call,
+            "POST",
+            f"{CORE}/pods/db/binding",
+            {**change, "target": {"name": "n1"}},
+        )
         self.shoal("volume", "backup")
         good = self.times("db")
         self.assertNotIn(b"planted", b"".join(self.server.objects.values()))
@@ -312,7 +491,12 @@ class SmallServer(VolumeBackups, unittest.TestCase):
         folder.mkdir()
         assert_fails("an empty folder has replaced")
         elsewhere.rename(folder)
-        del self.server.objects[min((key for key in self.server.objects if "/data/" in key), key=lambda key: len(self.server.objects[key]))]
+        del self.server.objects[
+            min(
+                (key for key in self.server.objects if "/data/" in key),
+                key=lambda key: len(self.server.objects[key]),
+            )
+        ]
         assert_fails("restic check has failed")
 
 

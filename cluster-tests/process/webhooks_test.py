@@ -3,6 +3,7 @@ answer delays no other requests.
 
     webhooks_test.py SHOALD-BINARY [NAMES OF TESTS]
 """
+
 import http.client
 import json
 import shutil
@@ -19,8 +20,12 @@ CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1"
 SETS = "/apis/apps/v1/namespaces/default/replicasets"
 PODS = "/api/v1/namespaces/default/pods"
 DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
-MAPS_RULE = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE", "UPDATE"],
-             "resources": ["configmaps"]}
+MAPS_RULE = {
+    "apiGroups": [""],
+    "apiVersions": ["v1"],
+    "operations": ["CREATE", "UPDATE"],
+    "resources": ["configmaps"],
+}
 
 
 def widgets(client_config):
@@ -29,15 +34,29 @@ def widgets(client_config):
 
     def version(name, stored, **fields):
         spec = {"type": "object", "properties": fields}
-        return {"name": name, "served": True, "storage": stored,
-                "schema": {"openAPIV3Schema": {"type": "object", "properties": {"spec": spec}}}}
+        return {
+            "name": name,
+            "served": True,
+            "storage": stored,
+            "schema": {"openAPIV3Schema": {"type": "object", "properties": {"spec": spec}}},
+        }
 
-    return {"metadata": {"name": "widgets.example.com"}, "spec": {
-        "group": "example.com", "scope": "Namespaced",
-        "names": {"plural": "widgets", "kind": "Widget"},
-        "versions": [version("v1", True, size=text), version("v2", False, width=number, height=number)],
-        "conversion": {"strategy": "Webhook", "webhook": {
-            "clientConfig": client_config, "conversionReviewVersions": ["v1"]}}}}
+    return {
+        "metadata": {"name": "widgets.example.com"},
+        "spec": {
+            "group": "example.com",
+            "scope": "Namespaced",
+            "names": {"plural": "widgets", "kind": "Widget"},
+            "versions": [
+                version("v1", True, size=text),
+                version("v2", False, width=number, height=number),
+            ],
+            "conversion": {
+                "strategy": "Webhook",
+                "webhook": {"clientConfig": client_config, "conversionReviewVersions": ["v1"]},
+            },
+        },
+    }
 
 
 class WebhookTest(unittest.TestCase):
@@ -55,8 +74,14 @@ class WebhookTest(unittest.TestCase):
     def add(self, kind, path, client_config=None, **fields):
         """Adds a webhook until the end of the test. `kind` is "mutating" or "validating"."""
         name = f"{path.strip('/')}.example.com"
-        hook = {"name": name, "clientConfig": client_config or self.hooks.client_config(path),
-                "rules": [MAPS_RULE], "sideEffects": "None", "admissionReviewVersions": ["v1"], **fields}
+        hook = {
+            "name": name,
+            "clientConfig": client_config or self.hooks.client_config(path),
+            "rules": [MAPS_RULE],
+            "sideEffects": "None",
+            "admissionReviewVersions": ["v1"],
+            **fields,
+        }
         url = f"{CONFIGURATIONS}/{kind}webhookconfigurations"
         self.client.call("POST", url, {"metadata": {"name": name}, "webhooks": [hook]})
         self.addCleanup(self.client.call, "DELETE", f"{url}/{name}")
@@ -78,26 +103,44 @@ class WebhookTest(unittest.TestCase):
 
     def test_objects_of_clients_are_changed_and_refused(self):
         self.hooks.answers["/change"] = lambda request: patched(
-            {"op": "add", "path": "/data", "value": {"by": request["userInfo"]["username"]}})
+            {"op": "add", "path": "/data", "value": {"by": request["userInfo"]["username"]}}
+        )
         self.hooks.answers["/check"] = lambda request: {
-            "allowed": request["name"] != "bad", "status": {"message": "no", "code": 403}}
+            "allowed": request["name"] != "bad",
+            "status": {"message": "no", "code": 403},
+        }
         self.add("mutating", "/change")
         self.add("validating", "/check")
         self.assertIn("by", self.create_map("good")["data"])
         error = self.refused("bad")
         self.assertEqual(403, error.status)
-        self.assertIn('admission webhook \\"check.example.com\\" denied the request: no', str(error))
+        self.assertIn(
+            'admission webhook \\"check.example.com\\" denied the request: no', str(error)
+        )
 
     def test_pods_of_a_replica_set_get_a_sidecar(self):
         sidecar = {"name": "sidecar", "image": "side"}
         self.hooks.answers["/inject"] = lambda request: patched(
-            {"op": "add", "path": "/spec/containers/-", "value": sidecar})
-        self.add("mutating", "/inject",
-                 rules=[{**MAPS_RULE, "operations": ["CREATE"], "resources": ["pods"]}])
+            {"op": "add", "path": "/spec/containers/-", "value": sidecar}
+        )
+        self.add(
+            "mutating",
+            "/inject",
+            rules=[{**MAPS_RULE, "operations": ["CREATE"], "resources": ["pods"]}],
+        )
         labels = {"app": "web"}
-        pod = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "web", "image": "web"}]}}
-        self.client.call("POST", SETS, {"metadata": {"name": "web"}, "spec": {
-            "replicas": 3, "selector": {"matchLabels": labels}, "template": pod}})
+        pod = {
+            "metadata": {"labels": labels},
+            "spec": {"containers": [{"name": "web", "image": "web"}]},
+        }
+        self.client.call(
+            "POST",
+            SETS,
+            {
+                "metadata": {"name": "web"},
+                "spec": {"replicas": 3, "selector": {"matchLabels": labels}, "template": pod},
+            },
+        )
         self.addCleanup(self.client.call, "DELETE", f"{SETS}/web")
         pods = []
 
@@ -111,8 +154,12 @@ class WebhookTest(unittest.TestCase):
             self.assertEqual(["web", "sidecar"], names)
 
     def test_a_silent_webhook_delays_only_its_own_requests(self):
-        self.add("validating", "/silent", timeoutSeconds=5,
-                 objectSelector={"matchLabels": {"slow": "yes"}})
+        self.add(
+            "validating",
+            "/silent",
+            timeoutSeconds=5,
+            objectSelector={"matchLabels": {"slow": "yes"}},
+        )
         other = api.Api(f"https://{self.node.host}:{self.node.api_port}", self.client.tls)
         self.addCleanup(other.close)
         errors = []
@@ -141,13 +188,22 @@ class WebhookTest(unittest.TestCase):
         self.assertIn("connect: connection refused", str(self.refused("closed")))
 
     def test_a_webhook_can_be_a_service(self):
-        for name, spec in (("empty", {"ports": [{"port": 443}]}),
-                           ("hooks", {"type": "ExternalName", "externalName": "localhost"})):
-            self.client.call("POST", "/api/v1/namespaces/default/services",
-                             {"metadata": {"name": name}, "spec": spec})
+        for name, spec in (
+            ("empty", {"ports": [{"port": 443}]}),
+            ("hooks", {"type": "ExternalName", "externalName": "localhost"}),
+        ):
+            self.client.call(
+                "POST",
+                "/api/v1/namespaces/default/services",
+                {"metadata": {"name": name}, "spec": spec},
+            )
         self.hooks.answers["/service"] = lambda _: {"allowed": False}
-        reference = {"namespace": "default", "name": "hooks", "path": "/service",
-                     "port": self.hooks.port}
+        reference = {
+            "namespace": "default",
+            "name": "hooks",
+            "path": "/service",
+            "port": self.hooks.port,
+        }
         self.add("validating", "/service", {"caBundle": self.hooks.ca, "service": reference})
         self.assertIn("denied the request without explanation", str(self.refused("s")))
         self.add("mutating", "/empty", {"service": {"namespace": "default", "name": "empty"}})
@@ -168,13 +224,31 @@ class WebhookTest(unittest.TestCase):
 
         self.hooks.answers["/convert"] = convert
         self.client.call("POST", DEFINITIONS, widgets(self.hooks.client_config("/convert")))
-        v1, v2 = (f"/apis/example.com/{version}/namespaces/default/widgets" for version in ("v1", "v2"))
+        v1, v2 = (
+            f"/apis/example.com/{version}/namespaces/default/widgets" for version in ("v1", "v2")
+        )
         self.node.until(lambda: self.client.get(v2))
         watch = self.events(f"{v2}?watch=true&resourceVersion=0&timeoutSeconds=60")
-        self.client.call("POST", v1, {"apiVersion": "example.com/v1", "kind": "Widget",
-                                      "metadata": {"name": "a"}, "spec": {"size": "2x3"}})
-        self.client.call("POST", v2, {"apiVersion": "example.com/v2", "kind": "Widget",
-                                      "metadata": {"name": "b"}, "spec": {"width": 4, "height": 5}})
+        self.client.call(
+            "POST",
+            v1,
+            {
+                "apiVersion": "example.com/v1",
+                "kind": "Widget",
+                "metadata": {"name": "a"},
+                "spec": {"size": "2x3"},
+            },
+        )
+        self.client.call(
+            "POST",
+            v2,
+            {
+                "apiVersion": "example.com/v2",
+                "kind": "Widget",
+                "metadata": {"name": "b"},
+                "spec": {"width": 4, "height": 5},
+            },
+        )
         # The watch also causes conversions. They must be finished before the test counts the calls.
         self.assertEqual([2, 4], [next(watch)["object"]["spec"]["width"] for _ in range(2)])
         self.assertEqual({"width": 2, "height": 3}, self.client.get(f"{v2}/a")["spec"])
@@ -182,8 +256,9 @@ class WebhookTest(unittest.TestCase):
         asked = len(self.hooks.seen)
         self.assertEqual([2, 4], [w["spec"]["width"] for w in self.client.get(v2)["items"]])
         self.assertEqual(asked + 1, len(self.hooks.seen))  # one call converts the whole list
-        changed = self.client.call("PATCH", f"{v2}/a", {"spec": {"width": 9}},
-                                   "application/merge-patch+json")
+        changed = self.client.call(
+            "PATCH", f"{v2}/a", {"spec": {"width": 9}}, "application/merge-patch+json"
+        )
         self.assertEqual({"width": 9, "height": 3}, changed["spec"])
         self.assertEqual("9x3", self.client.get(f"{v1}/a")["spec"]["size"])
         self.assertEqual(9, next(watch)["object"]["spec"]["width"])
@@ -192,32 +267,56 @@ class WebhookTest(unittest.TestCase):
             version["storage"] = not version["storage"]
         self.client.call("PUT", f"{DEFINITIONS}/widgets.example.com", definition)
         self.assertEqual([9, 4], [w["spec"]["width"] for w in self.client.get(v2)["items"]])
-        self.client.call("PUT", f"{v2}/b", self.client.get(f"{v2}/b"))  # this stores the object in v2
-        self.hooks.answers["/convert"] = lambda _: {"result": {"status": "Failure", "message": "no"}}
+        self.client.call(
+            "PUT", f"{v2}/b", self.client.get(f"{v2}/b")
+        )  # this stores the object in v2
+        self.hooks.answers["/convert"] = lambda _: {
+            "result": {"status": "Failure", "message": "no"}
+        }
         with self.assertRaises(api.Refused) as caught:
             self.client.get(f"{v2}/a")
-        self.assertIn("conversion webhook for example.com/v1, Kind=Widget failed: no",
-                      str(caught.exception))
+        self.assertIn(
+            "conversion webhook for example.com/v1, Kind=Widget failed: no", str(caught.exception)
+        )
         self.assertEqual("9x3", self.client.get(f"{v1}/a")["spec"]["size"])
         self.assertEqual({"width": 4, "height": 5}, self.client.get(f"{v2}/b")["spec"])
         self.hooks.answers["/convert"] = convert
         self.migrate_widgets_to_v2()
-        self.assertEqual([{"width": 9, "height": 3}, {"width": 4, "height": 5}],
-                         [w["spec"] for w in self.client.get(v2)["items"]])
+        self.assertEqual(
+            [{"width": 9, "height": 3}, {"width": 4, "height": 5}],
+            [w["spec"] for w in self.client.get(v2)["items"]],
+        )
 
     def migrate_widgets_to_v2(self):
         """Afterwards, the definition has neither v1 nor a webhook."""
         path = f"{DEFINITIONS}/widgets.example.com"
-        self.client.call("POST", "/apis/storagemigration.k8s.io/v1/storageversionmigrations", {
-            "metadata": {"name": "widgets"}, "spec": {"resource": {"group": "example.com", "resource": "widgets"}}})
+        self.client.call(
+            "POST",
+            "/apis/storagemigration.k8s.io/v1/storageversionmigrations",
+            {
+                "metadata": {"name": "widgets"},
+                "spec": {"resource": {"group": "example.com", "resource": "widgets"}},
+            },
+        )
         self.node.until(lambda: self.client.get(path)["status"]["storedVersions"] == ["v2"])
-        versions = [version for version in self.client.get(path)["spec"]["versions"] if version["name"] == "v2"]
-        self.client.call("PATCH", path, {"spec": {"versions": versions, "conversion": None}},
-                         "application/merge-patch+json")
+        versions = [
+            version
+            for version in self.client.get(path)["spec"]["versions"]
+            if version["name"] == "v2"
+        ]
+        self.client.call(
+            "PATCH",
+            path,
+            {"spec": {"versions": versions, "conversion": None}},
+            "application/merge-patch+json",
+        )
 
     def test_a_watch_reads_objects_that_are_stored_in_a_newer_version(self):
         definition = widgets({})
-        definition["metadata"]["name"], definition["spec"]["group"] = "widgets.example.org", "example.org"
+        definition["metadata"]["name"], definition["spec"]["group"] = (
+            "widgets.example.org",
+            "example.org",
+        )
         del definition["spec"]["conversion"]
         both = definition["spec"]["versions"]
         definition["spec"]["versions"] = both[:1]
@@ -229,8 +328,12 @@ class WebhookTest(unittest.TestCase):
         self.assertEqual("ADDED", next(watch)["type"])
         for version in both:
             version["storage"] = not version["storage"]
-        self.client.call("PATCH", f"{DEFINITIONS}/widgets.example.org", {"spec": {"versions": both}},
-                         "application/merge-patch+json")
+        self.client.call(
+            "PATCH",
+            f"{DEFINITIONS}/widgets.example.org",
+            {"spec": {"versions": both}},
+            "application/merge-patch+json",
+        )
         self.client.call("PATCH", f"{v1}/a", {}, "application/merge-patch+json")
         self.assertEqual("MODIFIED", next(watch)["type"])
 

@@ -1,7 +1,8 @@
 """A node whose disk was wiped is restarted with its usual flags, and rejoins the cluster under its old name.
 
-    wiped_node_test.py SHOALD-BINARY [NAMES OF TESTS]
+wiped_node_test.py SHOALD-BINARY [NAMES OF TESTS]
 """
+
 import pathlib
 import shutil
 import signal
@@ -25,7 +26,11 @@ class WipedNode(group.Group):
         self.grow(3)
 
     def common_flags(self, name):
-        return () if name == "n1" else ("--identity-dir", str(pathlib.Path(self.folder, name + "-key")))
+        return (
+            ()
+            if name == "n1"
+            else ("--identity-dir", str(pathlib.Path(self.folder, name + "-key")))
+        )
 
     def lose(self, name, *kept):
         node = self.nodes[name]
@@ -51,7 +56,9 @@ class WipedNode(group.Group):
         self.write("n1", "kept")
         self.lose("n2")  # its whole data directory; its key is stored elsewhere
         self.check_is_back("n2", at="n1")
-        self.lose("n1", "identity", "admin.kubeconfig")  # the first node loses only its log and state
+        self.lose(
+            "n1", "identity", "admin.kubeconfig"
+        )  # the first node loses only its log and state
         self.nodes["n3"].until(lambda: self.link("n3").get(MAPS))
         self.check_is_back("n1", at="n3")
 
@@ -66,7 +73,9 @@ class WipedNode(group.Group):
             self.send(name, signal.SIGSTOP)
         self.start("n2")  # the other nodes cannot answer
         n2.until(lambda: list(n2.data.glob("log/*.log")))
-        n2.until(lambda: max(path.stat().st_size for path in n2.data.glob("log/*.log")))  # it saves its new ID
+        n2.until(
+            lambda: max(path.stat().st_size for path in n2.data.glob("log/*.log"))
+        )  # it saves its new ID
         n2.end(signal.SIGKILL)
         for name in ("n1", "n3"):
             self.send(name, signal.SIGCONT)

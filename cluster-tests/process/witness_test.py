@@ -3,6 +3,7 @@ tests that a snapshot of a running node is consistent while writes continue.
 
     witness_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import json
 import os
 import pathlib
@@ -32,7 +33,12 @@ class Witness(unittest.TestCase):
         self.client = self.start("n1", "--init").ready()
         token = self.nodes["n1"].data / "join-token"
         self.nodes["n1"].until(token.exists)
-        self.join = ("--join", f"127.0.0.1:{self.nodes['n1'].peer_port}", "--token-file", str(token))
+        self.join = (
+            "--join",
+            f"127.0.0.1:{self.nodes['n1'].peer_port}",
+            "--token-file",
+            str(token),
+        )
         self.start("n2", *self.join)
         self.start("w", "--witness", *self.join)
         self.nodes["n1"].until(lambda: self.voters(self.client) == ["n1", "n2", "w"])
@@ -78,8 +84,9 @@ class Witness(unittest.TestCase):
         self.write(links["n1"], "without-w")
         self.start("w", "--witness")  # a member needs no token
         self.nodes["n1"].until(lambda: self.voters(links["n1"]) == ["n1", "n2", "w"])
-        self.assertLessEqual({"kept", "without-n1", "without-n2", "without-w"},
-                             self.names(links["n1"]))
+        self.assertLessEqual(
+            {"kept", "without-n1", "without-n2", "without-w"}, self.names(links["n1"])
+        )
 
     def test_a_node_catches_up_from_the_witness_even_after_a_key_rotation(self):
         n1, link = self.nodes["n1"], self.link("n2")
@@ -87,7 +94,9 @@ class Witness(unittest.TestCase):
         def rotate():
             return self.shoal("rotate", "data-key", "--data-dir", str(n1.data)).returncode == 0
 
-        n1.until(rotate)  # this succeeds once n2 has published its key, which the next rotation needs
+        n1.until(
+            rotate
+        )  # this succeeds once n2 has published its key, which the next rotation needs
         n1.until(lambda: self.voters(link) == ["n1", "n2", "w"])
         self.nodes["n2"].end(signal.SIGKILL)
         n1.until(rotate)
@@ -97,8 +106,14 @@ class Witness(unittest.TestCase):
 
     def test_a_voter_catches_up_after_its_disk_was_rolled_back(self):
         def leader():
-            return next((one["metadata"]["name"] for one in self.link("n1").get(RAFT)["items"]
-                         if one["status"].get("role") == "Leader"), None)
+            return next(
+                (
+                    one["metadata"]["name"]
+                    for one in self.link("n1").get(RAFT)["items"]
+                    if one["status"].get("role") == "Leader"
+                ),
+                None,
+            )
 
         leads = until("a leader", leader)
         name = "n2" if leads == "n1" else "n1"
@@ -114,17 +129,32 @@ class Witness(unittest.TestCase):
 
     def own_status(self, words):
         output = self.shoal(*words)
-        self.assertIn(output.returncode, (0, 1), output.stderr)  # the witness may or may not know a leader
+        self.assertIn(
+            output.returncode, (0, 1), output.stderr
+        )  # the witness may or may not know a leader
         return json.loads(output.stdout)["items"][0]["status"]
 
     def test_a_witness_never_leads_and_has_no_state_secrets_or_api(self):
-        self.client.call("POST", "/api/v1/namespaces/default/secrets",
-                         {"metadata": {"name": "s"}, "stringData": {"key": "correct-horse"}})
+        self.client.call(
+            "POST",
+            "/api/v1/namespaces/default/secrets",
+            {"metadata": {"name": "s"}, "stringData": {"key": "correct-horse"}},
+        )
         witness = self.nodes["w"]
         with self.assertRaises(OSError):
             socket.create_connection(("127.0.0.1", witness.api_port), timeout=1).close()
-        status = ("raft", "status", "--data-dir", str(witness.data), "--node", "w", "--at",
-                  f"127.0.0.1:{witness.peer_port}", "-o", "json")
+        status = (
+            "raft",
+            "status",
+            "--data-dir",
+            str(witness.data),
+            "--node",
+            "w",
+            "--at",
+            f"127.0.0.1:{witness.peer_port}",
+            "-o",
+            "json",
+        )
         witness.until(lambda: self.own_status(status)["role"] == "Witness")
         for name in ("n1", "n2"):
             self.nodes[name].end(signal.SIGKILL)
@@ -160,8 +190,19 @@ class Witness(unittest.TestCase):
         saved = []
         for file in files:
             began = len(acknowledged)
-            output = self.shoal("snapshot", "save", file, "--data-dir", str(n1.data), "--node", "n1",
-                              "--at", f"127.0.0.1:{n1.peer_port}", "-o", "json")
+            output = self.shoal(
+                "snapshot",
+                "save",
+                file,
+                "--data-dir",
+                str(n1.data),
+                "--node",
+                "n1",
+                "--at",
+                f"127.0.0.1:{n1.peer_port}",
+                "-o",
+                "json",
+            )
             self.assertEqual(0, output.returncode, output.stderr)
             saved.append((began, json.loads(output.stdout)))
             self.assertEqual(0o600, os.stat(file).st_mode & 0o777)
@@ -177,13 +218,17 @@ class Witness(unittest.TestCase):
     def restore(self, file, began, summary):
         """Restores the file. It must contain all writes from before the save, and later writes without gaps."""
         data = pathlib.Path(self.folder, "n9")
-        output = self.shoal("snapshot", "restore", file, "--recovery-key", file + ".key", "--data-dir", str(data))
+        output = self.shoal(
+            "snapshot", "restore", file, "--recovery-key", file + ".key", "--data-dir", str(data)
+        )
         self.assertEqual(0, output.returncode, output.stderr)
         client = self.start("n9", "--init").ready()
         found = self.names(client)
         self.assertLessEqual({f"before-{i}" for i in range(WRITES_BEFORE)}, found)
         there = sorted(int(name.split("-")[1]) for name in found if name.startswith("meanwhile-"))
-        self.assertEqual(list(range(len(there))), there, f"a hole at revision {summary['revision']}")
+        self.assertEqual(
+            list(range(len(there))), there, f"a hole at revision {summary['revision']}"
+        )
         self.assertGreaterEqual(len(there), began)
 
 

@@ -1,4 +1,5 @@
 """Debian's PostgreSQL on a replicated volume, and clients that record each commit."""
+
 import collections
 import contextlib
 import socket
@@ -35,15 +36,29 @@ class Database:
     def __init__(self, cluster, image=None):
         self.cluster, self.commits, self.clients, self.stopping = cluster, [], {}, threading.Event()
         cluster.claim("db", "1Gi")
-        cluster.create("/apis/apps/v1/namespaces/default/deployments", "db", {
-            "selector": {"matchLabels": {"app": "db"}},
-            "template": {"metadata": {"labels": {"app": "db"}}, "spec": postgres_pod("db", "-c max_wal_size=64MB -c shared_buffers=16MB", image)}})
+        cluster.create(
+            "/apis/apps/v1/namespaces/default/deployments",
+            "db",
+            {
+                "selector": {"matchLabels": {"app": "db"}},
+                "template": {
+                    "metadata": {"labels": {"app": "db"}},
+                    "spec": postgres_pod(
+                        "db", "-c max_wal_size=64MB -c shared_buffers=16MB", image
+                    ),
+                },
+            },
+        )
         self.volume = cluster.volume_of("db")
         until("PostgreSQL answers", lambda: self.query("SELECT 1"), timeout_s=600, every_s=1)
         self.client("pgbench", "--initialize")
-        self.query("CREATE TABLE commits (id bigint PRIMARY KEY); CREATE EXTENSION amcheck; CHECKPOINT")
+        self.query(
+            "CREATE TABLE commits (id bigint PRIMARY KEY); CREATE EXTENSION amcheck; CHECKPOINT"
+        )
         (cluster.folder / "transaction.sql").write_text(TRANSACTION)
-        self.threads = [threading.Thread(target=self._load, args=[node], daemon=True) for node in cluster.nodes]
+        self.threads = [
+            threading.Thread(target=self._load, args=[node], daemon=True) for node in cluster.nodes
+        ]
         for each in self.threads:
             each.start()
 
@@ -63,36 +78,78 @@ class Database:
         return self.cluster.writer_of(self.volume)["node"]
 
     def _command(self, node, program, *words):
-        return [f"{program_folder()}/{program}", "--host", self.cluster.ips[node], "--username", "postgres", *map(str, words), CONNECTION]
+        return [
+            f"{program_folder()}/{program}",
+            "--host",
+            self.cluster.ips[node],
+            "--username",
+            "postgres",
+            *map(str, words),
+            CONNECTION,
+        ]
 
     def client(self, program, *words, timeout_s=600):
         command = self._command(self.node(), program, *words)
         with inside(self.cluster.network("switch")):
-            done = subprocess.run(["timeout", "--verbose", str(timeout_s), *command], capture_output=True, text=True, check=False)
+            done = subprocess.run(
+                ["timeout", "--verbose", str(timeout_s), *command],
+                capture_output=True,
+                text=True,
+                check=False,
+            )
         if done.returncode:
             raise CommandFailed(f"{program}: {done.stdout}{done.stderr}")
         return done.stdout
 
     def query(self, text, **options):
-        return self.client("psql", "--no-psqlrc", "--tuples-only", "--no-align", "--command", text, **options).split()
+        return self.client(
+            "psql", "--no-psqlrc", "--tuples-only", "--no-align", "--command", text, **options
+        ).split()
 
     def _load(self, node):
-        command = self._command(node, "pgbench", "--no-vacuum", "--client", 2, "--rate", 20, "--time", 86400, "--random-seed=rand",
-                                "--file", self.cluster.folder / "transaction.sql")
+        command = self._command(
+            node,
+            "pgbench",
+            "--no-vacuum",
+            "--client",
+            2,
+            "--rate",
+            20,
+            "--time",
+            86400,
+            "--random-seed=rand",
+            "--file",
+            self.cluster.folder / "transaction.sql",
+        )
         with inside(self.cluster.network("switch")):
             while not self.stopping.wait(0.1):
                 with contextlib.suppress(OSError):
                     socket.create_connection((self.cluster.ips[node], PORT), 1).close()
-                    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as self.clients[node]:
+                    with subprocess.Popen(
+                        command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True
+                    ) as self.clients[node]:
                         for line in self.clients[node].stdout:
                             if line.startswith("committed "):
                                 _, number, server, began = line.split()
-                                self.commits.append(Commit(number, node, float(server), float(began), time.time()))
+                                self.commits.append(
+                                    Commit(number, node, float(server), float(began), time.time())
+                                )
 
     def await_commit(self, since, new_server=False):
         """Returns the first commit that has begun after a time, or whose server has."""
-        return until("PostgreSQL commits", lambda: next(
-            (each for each in self.commits if (each.server if new_server else each.began) > since), None), timeout_s=400, every_s=0.2)
+        return until(
+            "PostgreSQL commits",
+            lambda: next(
+                (
+                    each
+                    for each in self.commits
+                    if (each.server if new_server else each.began) > since
+                ),
+                None,
+            ),
+            timeout_s=400,
+            every_s=0.2,
+        )
 
     def lost_rows(self):
         acknowledged = {each.id for each in list(self.commits)}
@@ -111,12 +168,16 @@ class Database:
             self.client("pg_amcheck", "--heapallindexed")
         except CommandFailed as error:
             return str(error)
-        balanced = self.query("SELECT (SELECT sum(abalance) FROM pgbench_accounts) = (SELECT sum(bbalance) FROM pgbench_branches)")
+        balanced = self.query(
+            "SELECT (SELECT sum(abalance) FROM pgbench_accounts) = (SELECT sum(bbalance) FROM pgbench_branches)"
+        )
         return "" if balanced == ["t"] else "the balances differ"
 
     def is_intact(self):
         """Waits for the server, makes all checks, and prints their results."""
         until("PostgreSQL answers", lambda: self.query("SELECT 1"), timeout_s=600, every_s=1)
         lost, twice, damage = self.lost_rows(), self.second_writers(), self.damage()
-        print(f"PostgreSQL: {len(self.commits)} commits, {lost} lost, {twice} by a replaced server; {damage or 'no damage'}")
+        print(
+            f"PostgreSQL: {len(self.commits)} commits, {lost} lost, {twice} by a replaced server; {damage or 'no damage'}"
+        )
         return bool(self.commits) and not (lost or twice or damage)

@@ -1,4 +1,5 @@
 """The faults of the machines of a StorageCluster."""
+
 import contextlib
 import fcntl
 import mmap
@@ -24,12 +25,16 @@ def call(*command):
 
 def device_of(mount):
     number = os.stat(mount).st_dev
-    return "/dev/" + os.path.basename(os.readlink(f"/sys/dev/block/{os.major(number)}:{os.minor(number)}"))
+    return "/dev/" + os.path.basename(
+        os.readlink(f"/sys/dev/block/{os.major(number)}:{os.minor(number)}")
+    )
 
 
 def cut_power(mount):
     """Stops an ext4 on a loop device, which loses what was not synced."""
-    is_own = device_of(mount).startswith("/dev/loop") and os.stat(mount).st_dev not in {os.stat(each).st_dev for each in ("/", "/tmp")}
+    is_own = device_of(mount).startswith("/dev/loop") and os.stat(mount).st_dev not in {
+        os.stat(each).st_dev for each in ("/", "/tmp")
+    }
     assert is_own, "this would shut down a file system of the host"
     folder = os.open(mount, os.O_RDONLY)
     fcntl.ioctl(folder, EXT4_IOC_SHUTDOWN, struct.pack("I", WITHOUT_FLUSH))
@@ -76,6 +81,7 @@ def crawling(mount, delay_s=1.5):
 
 def start_with_pid(pid, command, **options):
     """Starts a daemon of Ceph with the PID of one that was killed, as can happen after a reboot."""
+
     def prepare():
         if os.getpid() != pid:
             os._exit(1)
@@ -84,12 +90,16 @@ def start_with_pid(pid, command, **options):
         fcntl.lockf(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
 
     def attempt():
-        with contextlib.suppress(ChildProcessError):  # this function may have started the previous one
+        with contextlib.suppress(
+            ChildProcessError
+        ):  # this function may have started the previous one
             os.waitpid(pid, 0)
         pathlib.Path("/proc/sys/kernel/ns_last_pid").write_text(str(pid - 1))
         return subprocess.Popen(command, preexec_fn=prepare, close_fds=False, **options)
 
-    return until(f"the PID {pid} is free", attempt, lambda process: process.pid == pid or not process.wait())
+    return until(
+        f"the PID {pid} is free", attempt, lambda process: process.pid == pid or not process.wait()
+    )
 
 
 class Machines(StorageCluster):
@@ -99,7 +109,16 @@ class Machines(StorageCluster):
         for node in self.nodes:
             self.shoal("kill", "--node", node)
         for node in self.nodes:
-            call("mkfs.ext4", "-q", "-E", "assume_storage_prezeroed=1", "-d", self.folder / "nodes" / node, self.folder / f"{node}.disk", "8G")
+            call(
+                "mkfs.ext4",
+                "-q",
+                "-E",
+                "assume_storage_prezeroed=1",
+                "-d",
+                self.folder / "nodes" / node,
+                self.folder / f"{node}.disk",
+                "8G",
+            )
             self.power_on(node)
         until("all nodes serve", lambda: all(map(self.serves, self.nodes)), every_s=0.2)
         self.wait_until_usable()
@@ -134,7 +153,11 @@ class Machines(StorageCluster):
 
     def signal(self, node, number, program=None):
         """Signals all processes of a node, or those of one program. Returns their number."""
-        pids = [pid for pid, name in self.programs(node).items() if program in (None, name) and pid != os.getpid()]
+        pids = [
+            pid
+            for pid, name in self.programs(node).items()
+            if program in (None, name) and pid != os.getpid()
+        ]
         for pid in pids:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, number)
@@ -148,8 +171,12 @@ class Machines(StorageCluster):
         if outbound:
             senders.update({each: [node] for each in others})
         for receiver, names in senders.items():
-            self.run(receiver, "nft", "table ip cut { chain in { type filter hook prerouting priority -400; ip saddr { %s } drop; }; }"
-                     % ", ".join(self.ips[each] for each in names))
+            self.run(
+                receiver,
+                "nft",
+                "table ip cut { chain in { type filter hook prerouting priority -400; ip saddr { %s } drop; }; }"
+                % ", ".join(self.ips[each] for each in names),
+            )
         try:
             yield
         finally:
@@ -159,7 +186,11 @@ class Machines(StorageCluster):
     @contextlib.contextmanager
     def frozen(self, volume):
         """Yields the device of a mounted volume."""
-        node = until("the volume is mounted", lambda: self.writer_of(volume), lambda writer: writer["phase"] == "Mounted")["node"]
+        node = until(
+            "the volume is mounted",
+            lambda: self.writer_of(volume),
+            lambda writer: writer["phase"] == "Mounted",
+        )["node"]
         guard = self.processes(node)[0]
         path = f"{self.data_dir(node)}-volumes/.replicated/{volume}/mount"
         call("fsfreeze", "--freeze", f"/proc/{guard}/root{path}")
@@ -170,9 +201,12 @@ class Machines(StorageCluster):
 
     def restart_disks_with_same_pid(self, node, keeps_environment):
         """Kills all disks at once, so that Ceph marks none down. That of this node returns with its PID. The caller must kill it."""
-        pid, = (pid for pid, name in self.programs(node).items() if name == "ceph-osd")
-        command, variables = (pathlib.Path(f"/proc/{pid}/{each}").read_text().split("\0")[:-1] for each in ("cmdline", "environ"))
-        folder, = (self.folder / "nodes" / node).glob("data-volumes/.ceph/*/osd")
+        (pid,) = (pid for pid, name in self.programs(node).items() if name == "ceph-osd")
+        command, variables = (
+            pathlib.Path(f"/proc/{pid}/{each}").read_text().split("\0")[:-1]
+            for each in ("cmdline", "environ")
+        )
+        (folder,) = (self.folder / "nodes" / node).glob("data-volumes/.ceph/*/osd")
         environment = dict(each.split("=", 1) for each in variables) if keeps_environment else None
         _, shoald = self.processes(node)
         os.kill(shoald, signal.SIGSTOP)  # it would start the disk first
@@ -181,18 +215,30 @@ class Machines(StorageCluster):
                 for each in self.nodes:
                     self.signal(each, number, "ceph-osd")
             with inside(self.network(node)):
-                return start_with_pid(pid, command, cwd=folder, env=environment, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+                return start_with_pid(
+                    pid,
+                    command,
+                    cwd=folder,
+                    env=environment,
+                    stdout=subprocess.DEVNULL,
+                    stderr=subprocess.DEVNULL,
+                )
         finally:
             os.kill(shoald, signal.SIGCONT)
 
     def taken_out(self):
         """Returns the nodes whose disks are taken out."""
-        return [each["node"] for each in self.api.get(POOL)["status"]["disks"] if "takenOutAt" in each]
+        return [
+            each["node"] for each in self.api.get(POOL)["status"]["disks"] if "takenOutAt" in each
+        ]
 
     def damage(self, node, line):
         """Changes each chunk of the node's disk that only repeats a line. Returns their number."""
-        path, = (self.folder / "nodes" / node).glob("data-volumes/.ceph/*/osd/block")
-        count, chunk = 0, mmap.mmap(-1, 128 << 10)  # a smaller one could be a part of Ceph's own log
+        (path,) = (self.folder / "nodes" / node).glob("data-volumes/.ceph/*/osd/block")
+        count, chunk = (
+            0,
+            mmap.mmap(-1, 128 << 10),
+        )  # a smaller one could be a part of Ceph's own log
         wanted = line * (len(chunk) // len(line))
         with open(os.open(path, os.O_RDWR | os.O_DIRECT), "r+b", buffering=0) as disk:
             while disk.readinto(chunk):
@@ -205,5 +251,7 @@ class Machines(StorageCluster):
     def check_file_system(self, volume):
         """Returns the complaints of e2fsck."""
         with self.frozen(volume) as device:
-            done = subprocess.run(["e2fsck", "-fn", device], capture_output=True, text=True, check=False)
+            done = subprocess.run(
+                ["e2fsck", "-fn", device], capture_output=True, text=True, check=False
+            )
         return done.stdout + done.stderr if done.returncode else ""

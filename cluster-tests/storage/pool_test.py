@@ -1,7 +1,8 @@
 """The life of the pool: refused disks, and nodes that join, leave and are replaced.
 
-    pool_test.py SHOAL-BINARY [NAMES OF TESTS]
+pool_test.py SHOAL-BINARY [NAMES OF TESTS]
 """
+
 import base64
 import hashlib
 import pathlib
@@ -35,9 +36,16 @@ class Pool(unittest.TestCase):
         return device
 
     def await_nodes(self, *nodes):
-        until(f"the pool consists of {nodes}", self.cluster.await_health, lambda status:
-              sorted((each["node"], each.get("draining", False)) for each in status["disks"]) == [(each, False) for each in nodes]
-              and {each["node"] for each in status["monitors"]} <= set(nodes), timeout_s=400)
+        until(
+            f"the pool consists of {nodes}",
+            self.cluster.await_health,
+            lambda status: (
+                sorted((each["node"], each.get("draining", False)) for each in status["disks"])
+                == [(each, False) for each in nodes]
+                and {each["node"] for each in status["monitors"]} <= set(nodes)
+            ),
+            timeout_s=400,
+        )
 
     def assert_refused(self, text, *words):
         done = self.cluster.storage("enable", *words)
@@ -49,13 +57,19 @@ class Pool(unittest.TestCase):
         self.start(3)
         used, foreign = self.device("used"), self.device("foreign")
         call("mkfs.ext4", "-q", used)
-        pathlib.Path(foreign).write_text("bluestore block device\n11111111-1111-1111-1111-111111111111\n")
+        pathlib.Path(foreign).write_text(
+            "bluestore block device\n11111111-1111-1111-1111-111111111111\n"
+        )
 
         def beginning(device):
             with open(device, "rb") as file:
                 return hashlib.sha256(file.read(1 << 20)).digest()
 
-        for device, text in ((used, "signature of ext4"), (foreign, "another Ceph cluster"), ("/dev/null", "not a block device")):
+        for device, text in (
+            (used, "signature of ext4"),
+            (foreign, "another Ceph cluster"),
+            ("/dev/null", "not a block device"),
+        ):
             before = beginning(device)
             self.assert_refused(text, "--size", "2Gi", "--disk", f"n2={device}")
             self.assertEqual(beginning(device), before)
@@ -64,8 +78,12 @@ class Pool(unittest.TestCase):
     def test_an_interrupted_setup_continues_and_a_new_pool_erases_nothing(self):
         cluster = self.start(3)
         for reached in (lambda pool: pool, lambda pool: pool["spec"]["id"]):
-            with subprocess.Popen([SHOAL, "storage", "enable", "--size", "2Gi", "--name", cluster.name], env=cluster.environment,
-                                  stderr=subprocess.PIPE, text=True) as setup:
+            with subprocess.Popen(
+                [SHOAL, "storage", "enable", "--size", "2Gi", "--name", cluster.name],
+                env=cluster.environment,
+                stderr=subprocess.PIPE,
+                text=True,
+            ) as setup:
                 until("the setup has begun", lambda: cluster.api.get(POOL), reached)
                 setup.send_signal(signal.SIGINT)
                 self.assertIn("repeat the command", setup.communicate(timeout=60)[1])
@@ -79,9 +97,13 @@ class Pool(unittest.TestCase):
         cluster.enable("2Gi", "--new", "--force")
         self.assertNotEqual(cluster.await_health()["id"], old)
         self.assertIn("LOST volumes: 1", cluster.storage("status").stdout)
-        self.assertEqual(len(list(cluster.folder.glob(f"nodes/*/data-volumes/.ceph/{old}/osd/block"))), 3)
+        self.assertEqual(
+            len(list(cluster.folder.glob(f"nodes/*/data-volumes/.ceph/{old}/osd/block"))), 3
+        )
         cluster.claim("new", "64Mi")
-        self.assertEqual(cluster.run_on("new", WRITE, nodeName="n1"), cluster.run_on("new", READ, nodeName="n2"))
+        self.assertEqual(
+            cluster.run_on("new", WRITE, nodeName="n1"), cluster.run_on("new", READ, nodeName="n2")
+        )
 
     def test_nodes_leave_return_and_are_replaced(self):
         cluster = self.start(4)
@@ -93,10 +115,21 @@ class Pool(unittest.TestCase):
 
         cluster.patch(POOL, {"spec": {"excludedNodes": ["n2"]}})
         self.await_nodes("n1", "n3", "n4")
-        until("n2 has left", lambda: not call("wipefs", device) and not {"ceph-mon", "ceph-osd"} & set(cluster.programs("n2").values()), every_s=1)
+        until(
+            "n2 has left",
+            lambda: (
+                not call("wipefs", device)
+                and not {"ceph-mon", "ceph-osd"} & set(cluster.programs("n2").values())
+            ),
+            every_s=1,
+        )
 
         cluster.shoal("kill", "--node", "n3")
-        until("a copy is missing", lambda: cluster.api.get(POOL)["status"]["health"]["copies"] == 2, every_s=0.5)
+        until(
+            "a copy is missing",
+            lambda: cluster.api.get(POOL)["status"]["health"]["copies"] == 2,
+            every_s=0.5,
+        )
         shutil.rmtree(f"{cluster.data_dir('n3')}-volumes")
         cluster.shoal("start", "--node", "n3")
         self.await_nodes("n1", "n3", "n4")
@@ -123,8 +156,13 @@ class Pool(unittest.TestCase):
             cluster.await_health()
             daemons[:] = [cluster.restart_disks_with_same_pid("n1", keeps_environment)]
             restarted = time.time()
-            until(f"the pool has {copies} copies", lambda: cluster.api.get(POOL)["status"]["health"],
-                  lambda health: health["checkedAt"] > restarted and health["copies"] >= copies, timeout_s, every_s=0.3)
+            until(
+                f"the pool has {copies} copies",
+                lambda: cluster.api.get(POOL)["status"]["health"],
+                lambda health: health["checkedAt"] > restarted and health["copies"] >= copies,
+                timeout_s,
+                every_s=0.3,
+            )
 
         restart(keeps_environment=True, copies=3, timeout_s=120)
         # Ceph 16 takes the second run without shoal's environment for the first. Peering is then stuck until shoal restarts it.
@@ -143,10 +181,21 @@ class Pool(unittest.TestCase):
         call("wipefs", "--all", "--force", second)
         for node in ("n1", "n2"):
             cluster.signal(node, signal.SIGKILL, "ceph-osd")
-        until("n2 misses its disk", lambda: "no device has the data" in str(cluster.api.get(POOL)), every_s=0.5)
+        until(
+            "n2 misses its disk",
+            lambda: "no device has the data" in str(cluster.api.get(POOL)),
+            every_s=0.5,
+        )
         cluster.enable("2Gi", "--disk", f"n2={self.device('new')}")
         self.await_nodes("n1", "n2", "n3")
-        self.assertEqual([each["node"] for each in cluster.await_health()["disks"] if each["uuid"] != before[each["node"]]], ["n2"])
+        self.assertEqual(
+            [
+                each["node"]
+                for each in cluster.await_health()["disks"]
+                if each["uuid"] != before[each["node"]]
+            ],
+            ["n2"],
+        )
 
 
 class Images(unittest.TestCase):
@@ -159,40 +208,82 @@ class Images(unittest.TestCase):
 
     @classmethod
     def user(cls, name, secret):
-        key = base64.b64decode(cls.cluster.api.get(f"/api/v1/namespaces/kube-system/secrets/{secret}")["data"]["key"]).decode()
-        return ["--conf", "/dev/null", "-m", f"v2:{cls.cluster.ips['n1']}:3300", "--id", name, "--key", key]
+        key = base64.b64decode(
+            cls.cluster.api.get(f"/api/v1/namespaces/kube-system/secrets/{secret}")["data"]["key"]
+        ).decode()
+        return [
+            "--conf",
+            "/dev/null",
+            "-m",
+            f"v2:{cls.cluster.ips['n1']}:3300",
+            "--id",
+            name,
+            "--key",
+            key,
+        ]
 
     def ceph(self, user, *command, check=True):
         with inside(self.cluster.network("n1")):
-            return subprocess.run([*command, *user], capture_output=True, text=True, timeout=120, check=check)
+            return subprocess.run(
+                [*command, *user], capture_output=True, text=True, timeout=120, check=check
+            )
 
     def volume(self, claim, size="64Mi"):
         self.cluster.claim(claim, size)
         return self.cluster.volume_of(claim)
 
     def hold(self, claim):
-        container = {"name": "main", "image": "none", "command": ["sleep", "3600"], "volumeMounts": [{"name": "data", "mountPath": "/data"}]}
-        self.cluster.create(f"{CORE}/pods", claim, {"nodeName": "n1", "containers": [container],
-                                                    "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": claim}}]})
+        container = {
+            "name": "main",
+            "image": "none",
+            "command": ["sleep", "3600"],
+            "volumeMounts": [{"name": "data", "mountPath": "/data"}],
+        }
+        self.cluster.create(
+            f"{CORE}/pods",
+            claim,
+            {
+                "nodeName": "n1",
+                "containers": [container],
+                "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": claim}}],
+            },
+        )
 
     def await_status(self, volume, text):
-        until(f"{volume} says '{text}'", lambda: str(self.cluster.api.get(f"{REPLICATED}/{volume}")["status"]), lambda status: text in status, every_s=0.2)
+        until(
+            f"{volume} says '{text}'",
+            lambda: str(self.cluster.api.get(f"{REPLICATED}/{volume}")["status"]),
+            lambda status: text in status,
+            every_s=0.2,
+        )
 
     def test_a_key_opens_only_its_volume_and_ends_with_its_epoch(self):
         own, other = self.volume("own"), self.volume("other")
         user = self.user(f"{own}.0", f"shoal-volume-{own}")
         self.ceph(user, "rbd", "info", f"shoal/{own}/image")
         self.ceph(user, "ceph", "osd", "blocklist", "ls")
-        for command in (f"rbd info shoal/{other}/image", "ceph osd blocklist add 192.0.2.1:0/1", "ceph auth ls"):
-            self.assertNotEqual(self.ceph(user, *command.split(), check=False).returncode, 0, command)
+        for command in (
+            f"rbd info shoal/{other}/image",
+            "ceph osd blocklist add 192.0.2.1:0/1",
+            "ceph auth ls",
+        ):
+            self.assertNotEqual(
+                self.ceph(user, *command.split(), check=False).returncode, 0, command
+            )
         self.cluster.run_on("own", "true")
         until("the epoch ends", lambda: self.cluster.writer_of(own)["epoch"] > 0)
-        self.assertNotEqual(self.ceph(user, "rbd", "info", f"shoal/{own}/image", check=False).returncode, 0)
+        self.assertNotEqual(
+            self.ceph(user, "rbd", "info", f"shoal/{own}/image", check=False).returncode, 0
+        )
 
     def test_an_image_with_a_forged_header_is_not_opened(self):
         volume = self.volume("forged")
         rados = [self.admin, "rados", "-p", "shoal", "-N", volume]
-        header, = (each for each in self.ceph(*rados, "ls").stdout.split() if each.startswith("rbd_header."))
+        (header,) = (
+            each
+            for each in self.ceph(*rados, "ls").stdout.split()
+            if each.startswith("rbd_header.")
+        )
         self.ceph(*rados, "setomapval", header, "migration", "forged")
         self.hold("forged")
         self.await_status(volume, "changed the header")
@@ -207,7 +298,11 @@ class Images(unittest.TestCase):
         self.await_status(volume, "deleted")
         self.await_status("newer", "'pool'")
         self.cluster.api.call("DELETE", f"{REPLICATED}/newer")
-        until("its image is gone", lambda: "newer" not in self.ceph(self.admin, "rbd", "namespace", "ls", "shoal").stdout, every_s=1)
+        until(
+            "its image is gone",
+            lambda: "newer" not in self.ceph(self.admin, "rbd", "namespace", "ls", "shoal").stdout,
+            every_s=1,
+        )
 
     def test_a_file_system_with_errors_is_checked_and_repaired(self):
         volume = self.volume("damaged")
@@ -217,22 +312,43 @@ class Images(unittest.TestCase):
         with self.cluster.frozen(volume) as device:
             block = int(call("debugfs", "-R", "bmap lost+found 0", device))
         rados = [self.admin, "rados", "-p", "shoal", "-N", volume]
-        first = min(each for each in self.ceph(*rados, "ls").stdout.split() if each.startswith("rbd_data."))
+        first = min(
+            each for each in self.ceph(*rados, "ls").stdout.split() if each.startswith("rbd_data.")
+        )
         (self.cluster.folder / "garbage").write_bytes(4096 * b"x")
-        self.ceph(*rados, "put", first, self.cluster.folder / "garbage", "--offset", str(4096 * block))
-        pathlib.Path("/sys/fs/ext4", pathlib.Path(device).name, "trigger_fs_error").write_text("a test")
+        self.ceph(
+            *rados, "put", first, self.cluster.folder / "garbage", "--offset", str(4096 * block)
+        )
+        pathlib.Path("/sys/fs/ext4", pathlib.Path(device).name, "trigger_fs_error").write_text(
+            "a test"
+        )
         self.await_status(volume, "shoal.dev/repair=true")
-        self.cluster.patch(f"{REPLICATED}/{volume}", {"metadata": {"annotations": {"shoal.dev/repair": "true"}}})
-        self.assertEqual(self.cluster.run_on("damaged", "touch /data/new; " + READ, nodeName="n1"), written)
+        self.cluster.patch(
+            f"{REPLICATED}/{volume}", {"metadata": {"annotations": {"shoal.dev/repair": "true"}}}
+        )
+        self.assertEqual(
+            self.cluster.run_on("damaged", "touch /data/new; " + READ, nodeName="n1"), written
+        )
 
     def test_a_copy_that_waits_for_space_keeps_its_source(self):
         self.volume("filler", "1500Mi")
         source = self.volume("source", "256Mi")
         written = self.cluster.run_on("source", WRITE)
-        self.cluster.claim("copy", "256Mi", dataSource={"kind": "PersistentVolumeClaim", "name": "source"})
-        until("the copy is ordered", lambda: any(each["spec"].get("source") == source for each in self.cluster.api.get(REPLICATED)["items"]))
+        self.cluster.claim(
+            "copy", "256Mi", dataSource={"kind": "PersistentVolumeClaim", "name": "source"}
+        )
+        until(
+            "the copy is ordered",
+            lambda: any(
+                each["spec"].get("source") == source
+                for each in self.cluster.api.get(REPLICATED)["items"]
+            ),
+        )
         self.cluster.api.call("DELETE", f"{CLAIMS}/source")
-        until("the source is deleted", lambda: self.cluster.api.get(f"{REPLICATED}/{source}")["metadata"]["deletionTimestamp"])
+        until(
+            "the source is deleted",
+            lambda: self.cluster.api.get(f"{REPLICATED}/{source}")["metadata"]["deletionTimestamp"],
+        )
         self.cluster.api.call("DELETE", f"{CLAIMS}/filler")
         self.assertEqual(self.cluster.run_on("copy", READ), written)
 

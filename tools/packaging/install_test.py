@@ -1,4 +1,5 @@
 """install.sh and sign-release, with a server on loopback. Stand-ins note what apt-get and shoal are asked to do."""
+
 import functools
 import http.server
 import shutil
@@ -10,9 +11,11 @@ import unittest
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-REAL_PROGRAMS = "cat chmod curl dpkg-deb grep echo mktemp mv openssl rm sed sha256sum tar timeout xargs".split()
+REAL_PROGRAMS = (
+    "cat chmod curl dpkg-deb grep echo mktemp mv openssl rm sed sha256sum tar timeout xargs".split()
+)
 STAND_INS = {
-    "apt-get": 'for last; do :; done; [ $1 = update ] || echo $1 $(dpkg-deb -f $last Architecture) >> calls; exit ${APT:-0}',
+    "apt-get": "for last; do :; done; [ $1 = update ] || echo $1 $(dpkg-deb -f $last Architecture) >> calls; exit ${APT:-0}",
     "dpkg": '[ $1 = --print-architecture ] || exec /usr/bin/dpkg "$@"; echo ${ARCH:-amd64}',
     "dpkg-query": "echo $PRESENT",
     "getconf": "echo glibc ${GLIBC:-2.35}",
@@ -41,7 +44,10 @@ class Install(unittest.TestCase):
             (self.folder / "bin" / name).write_text(f"#!/bin/sh\n{script}\n")
             (self.folder / "bin" / name).chmod(0o755)
         server = self.enterContext(
-            http.server.ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(Quiet, directory=self.folder)))
+            http.server.ThreadingHTTPServer(
+                ("127.0.0.1", 0), functools.partial(Quiet, directory=self.folder)
+            )
+        )
         threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
         self.addCleanup(server.shutdown)
         self.url = f"http://127.0.0.1:{server.server_port}/release"
@@ -49,16 +55,27 @@ class Install(unittest.TestCase):
         self.script = (self.folder / "release/install.sh").read_text()
 
     def shell(self, script):
-        subprocess.run(["sh", "-ec", script], cwd=self.folder, check=True, stdout=subprocess.DEVNULL)
+        subprocess.run(
+            ["sh", "-ec", script], cwd=self.folder, check=True, stdout=subprocess.DEVNULL
+        )
 
     def sign_with_new_key(self):
-        self.shell(f"openssl genpkey -algorithm ed25519 -out key; '{HERE}/sign-release' release {self.url} key")
+        self.shell(
+            f"openssl genpkey -algorithm ed25519 -out key; '{HERE}/sign-release' release {self.url} key"
+        )
 
     def pipe(self, words, machine):
         (self.folder / "calls").write_text("")
-        ended = subprocess.run(["/bin/sh", "-s", "--", *words.split()], input=self.script, cwd=self.folder, text=True,
-                               env={"PATH": self.folder / "bin", "TMPDIR": self.folder / "tmp", **machine},
-                               capture_output=True, timeout=60, check=False)
+        ended = subprocess.run(
+            ["/bin/sh", "-s", "--", *words.split()],
+            input=self.script,
+            cwd=self.folder,
+            text=True,
+            env={"PATH": self.folder / "bin", "TMPDIR": self.folder / "tmp", **machine},
+            capture_output=True,
+            timeout=60,
+            check=False,
+        )
         self.assertEqual(list(self.folder.glob("tmp/*")), [])
         self.assertNotIn("secret", ended.stdout + ended.stderr)
         return ended, (self.folder / "calls").read_text().splitlines()
@@ -88,7 +105,14 @@ class Install(unittest.TestCase):
         self.assertEqual(self.calls("join a --set x=y --token-file=token"), joined)
         self.assertEqual(self.calls("join a --set x=y", SHOAL_TOKEN="shoal-join-secret"), joined)
         self.assertEqual(self.pipe("join a --token-file token", {"APT": "100"})[1], joined[:1])
-        for words in ("join", "join a", "join a --token secret", "--token=shoal-join-secret", "--url", "--timeout x"):
+        for words in (
+            "join",
+            "join a",
+            "join a --token secret",
+            "--token=shoal-join-secret",
+            "--url",
+            "--timeout x",
+        ):
             self.refuses("--help", words)
 
     def test_a_node_keeps_its_version(self):
@@ -96,7 +120,9 @@ class Install(unittest.TestCase):
         self.assertEqual(self.calls(PRESENT="unpacked 2"), ["install amd64"])
         self.refuses("shoal upgrade apply", PRESENT="installed 1", NODE="yes")
         self.assertEqual(self.calls("download", USER_ID="1000"), [])
-        self.shell("cmp shoal_amd64.deb release/shoal_amd64.deb; cmp shoal_arm64.deb release/shoal_arm64.deb")
+        self.shell(
+            "cmp shoal_amd64.deb release/shoal_amd64.deb; cmp shoal_arm64.deb release/shoal_arm64.deb"
+        )
 
     def test_a_changed_release(self):
         self.shell("cp release/shoal_amd64.deb release/shoal_arm64.deb")
@@ -119,7 +145,9 @@ class Install(unittest.TestCase):
 
     def test_a_server_that_hangs(self):
         with socket.create_server(("127.0.0.1", 0)) as silent:
-            self.refuses("cannot download", f"--timeout 1 --url http://127.0.0.1:{silent.getsockname()[1]}")
+            self.refuses(
+                "cannot download", f"--timeout 1 --url http://127.0.0.1:{silent.getsockname()[1]}"
+            )
 
     def test_an_unfit_machine(self):
         self.refuses("no package for the architecture riscv64", ARCH="riscv64")

@@ -2,13 +2,21 @@
 
 The kustomize controller runs on the leader's node, so another pod has to take over its lease.
 """
+
 from addon_cluster import SLOW_S
 from harness.waiting import until
 from go_modules import Module
 
 # Flux speaks only the smart protocol of Git, which git-http-backend serves as a CGI program.
-GIT_IMAGE = {"packages": ["git", "libpcre2-8-0"], "programs": {"bin/git": "usr/bin/git", "bin/git-http-backend": "usr/lib/git-core/git-http-backend"},
-             "folders": ["www/cgi-bin"], "links": {"www/cgi-bin/git": "/bin/git-http-backend"}}
+GIT_IMAGE = {
+    "packages": ["git", "libpcre2-8-0"],
+    "programs": {
+        "bin/git": "usr/bin/git",
+        "bin/git-http-backend": "usr/lib/git-core/git-http-backend",
+    },
+    "folders": ["www/cgi-bin"],
+    "links": {"www/cgi-bin/git": "/bin/git-http-backend"},
+}
 
 GIT_SERVER = """
 apiVersion: v1
@@ -66,9 +74,17 @@ DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"
 def install_controller(cluster, name, node):
     """Each controller has a namespace of its own, because its manifests grant its roles to the default service account."""
     module = Module(f"github.com/fluxcd/{name}")
-    cluster.add_image(f"fluxcd/{name}", programs=[module.program(name)], tag=module.version, Entrypoint=[name], User="65534:65534")
+    cluster.add_image(
+        f"fluxcd/{name}",
+        programs=[module.program(name)],
+        tag=module.version,
+        Entrypoint=[name],
+        User="65534:65534",
+    )
     cluster.kubectl("create", "namespace", name)
-    manifests = cluster.kustomize(*(module.folder / "config" / part for part in ("crd", "rbac", "manager")), namespace=name)
+    manifests = cluster.kustomize(
+        *(module.folder / "config" / part for part in ("crd", "rbac", "manager")), namespace=name
+    )
     cluster.apply_on(node, manifests, name, f"app={name}")
 
 
@@ -84,12 +100,29 @@ def install(cluster):
 
 
 def check(cluster, word):
-    commit = cluster.kubectl("exec", "-i", "git", "--", "sh", "-c", COMMIT, input=SITE.replace("NAME", word)).strip()
-    until("Flux reports the commit as applied and healthy", lambda: cluster.api.get(KUSTOMIZATION).get("status", {}),
-          lambda status: status["lastAppliedRevision"] == f"main@sha1:{commit}", SLOW_S)
-    until("the site answers", lambda: cluster.kubectl("exec", "git", "--", "sh", "-c", f"timeout 5 wget -q -O - http://{word} || true"),
-          lambda page: page == word)
-    until("Flux has pruned the previous site", lambda: [each["metadata"]["name"] for each in cluster.api.get(DEPLOYMENTS)["items"]],
-          lambda names: names == [word])
+    commit = cluster.kubectl(
+        "exec", "-i", "git", "--", "sh", "-c", COMMIT, input=SITE.replace("NAME", word)
+    ).strip()
+    until(
+        "Flux reports the commit as applied and healthy",
+        lambda: cluster.api.get(KUSTOMIZATION).get("status", {}),
+        lambda status: status["lastAppliedRevision"] == f"main@sha1:{commit}",
+        SLOW_S,
+    )
+    until(
+        "the site answers",
+        lambda: cluster.kubectl(
+            "exec", "git", "--", "sh", "-c", f"timeout 5 wget -q -O - http://{word} || true"
+        ),
+        lambda page: page == word,
+    )
+    until(
+        "Flux has pruned the previous site",
+        lambda: [each["metadata"]["name"] for each in cluster.api.get(DEPLOYMENTS)["items"]],
+        lambda names: names == [word],
+    )
     cluster.kubectl("scale", "deployment", word, "--replicas=1")
-    until("Flux has undone a manual change", lambda: cluster.api.get(f"{DEPLOYMENTS}/{word}")["spec"]["replicas"] == 2)
+    until(
+        "Flux has undone a manual change",
+        lambda: cluster.api.get(f"{DEPLOYMENTS}/{word}")["spec"]["replicas"] == 2,
+    )

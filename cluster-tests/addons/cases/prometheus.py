@@ -2,6 +2,7 @@
 
 kube-state-metrics runs on the leader's node, so Prometheus has to find its replacement.
 """
+
 import json
 from urllib.parse import urlencode
 
@@ -10,21 +11,49 @@ from harness.waiting import until
 from go_modules import Module
 
 ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount"
-WITH_TOKEN = {"scheme": "https", "tls_config": {"ca_file": f"{ACCOUNT}/ca.crt"}, "authorization": {"credentials_file": f"{ACCOUNT}/token"}}
-KUBELET_PATHS = {"kubelet": "/metrics", "cadvisor": "/metrics/cadvisor", "resource": "/metrics/resource", "probes": "/metrics/probes"}
+WITH_TOKEN = {
+    "scheme": "https",
+    "tls_config": {"ca_file": f"{ACCOUNT}/ca.crt"},
+    "authorization": {"credentials_file": f"{ACCOUNT}/token"},
+}
+KUBELET_PATHS = {
+    "kubelet": "/metrics",
+    "cadvisor": "/metrics/cadvisor",
+    "resource": "/metrics/resource",
+    "probes": "/metrics/probes",
+}
 
 
 def job(name, role, keep=None, **fields):
     """`keep` maps labels of the discovery to the values that a target must have."""
-    rules = [{"action": "keep", "source_labels": [f"__meta_kubernetes_{label}"], "regex": value} for label, value in (keep or {}).items()]
-    return {"job_name": name, "kubernetes_sd_configs": [{"role": role}], "relabel_configs": rules, **fields}
+    rules = [
+        {"action": "keep", "source_labels": [f"__meta_kubernetes_{label}"], "regex": value}
+        for label, value in (keep or {}).items()
+    ]
+    return {
+        "job_name": name,
+        "kubernetes_sd_configs": [{"role": role}],
+        "relabel_configs": rules,
+        **fields,
+    }
 
 
-CONFIG = {"global": {"scrape_interval": "10s", "scrape_timeout": "10s"}, "scrape_configs": [
-    job("apiserver", "endpoints", {"service_name": "kubernetes"}, **WITH_TOKEN),
-    *(job(name, "node", metrics_path=path, **WITH_TOKEN) for name, path in KUBELET_PATHS.items()),
-    job("kube-state-metrics", "endpoints", {"service_name": "kube-state-metrics", "endpoint_ready": "true"}),
-    job("pods", "pod", {"pod_annotation_prometheus_io_scrape": "true", "pod_ready": "true"})]}
+CONFIG = {
+    "global": {"scrape_interval": "10s", "scrape_timeout": "10s"},
+    "scrape_configs": [
+        job("apiserver", "endpoints", {"service_name": "kubernetes"}, **WITH_TOKEN),
+        *(
+            job(name, "node", metrics_path=path, **WITH_TOKEN)
+            for name, path in KUBELET_PATHS.items()
+        ),
+        job(
+            "kube-state-metrics",
+            "endpoints",
+            {"service_name": "kube-state-metrics", "endpoint_ready": "true"},
+        ),
+        job("pods", "pod", {"pod_annotation_prometheus_io_scrape": "true", "pod_ready": "true"}),
+    ],
+}
 
 MANIFESTS = """
 {apiVersion: v1, kind: ServiceAccount, metadata: {name: prometheus, namespace: monitoring}}
@@ -82,18 +111,35 @@ QUERY = "/api/v1/namespaces/monitoring/pods/prometheus-0:9090/proxy/api/v1/query
 def install(cluster):
     follower, _, leader = cluster.three_voters()
     module = Module("k8s.io/kube-state-metrics/v2")
-    cluster.add_image("kube-state-metrics/kube-state-metrics", programs=[module.program("kube-state-metrics")], tag=module.version,
-                      Entrypoint=["kube-state-metrics"])
-    cluster.apply_on(leader, cluster.kustomize(module.folder / "examples/standard"), "kube-system", "app.kubernetes.io/name=kube-state-metrics")
+    cluster.add_image(
+        "kube-state-metrics/kube-state-metrics",
+        programs=[module.program("kube-state-metrics")],
+        tag=module.version,
+        Entrypoint=["kube-state-metrics"],
+    )
+    cluster.apply_on(
+        leader,
+        cluster.kustomize(module.folder / "examples/standard"),
+        "kube-system",
+        "app.kubernetes.io/name=kube-state-metrics",
+    )
     cluster.add_image("prometheus", programs=[conda_program("prometheus=2.34.0", "prometheus")])
     cluster.kubectl("create", "namespace", "monitoring")
-    cluster.kubectl("create", "configmap", "-n", "monitoring", "prometheus", f"--from-literal=prometheus.yml={json.dumps(CONFIG)}")
+    cluster.kubectl(
+        "create",
+        "configmap",
+        "-n",
+        "monitoring",
+        "prometheus",
+        f"--from-literal=prometheus.yml={json.dumps(CONFIG)}",
+    )
     cluster.apply_on(follower, MANIFESTS, "monitoring", "app=prometheus")
     cluster.ready_pod("monitoring", "app=prometheus")
 
 
 def expect(cluster, query, label, wanted):
     """Waits until the result of a query, by the values of one label, is as wanted."""
+
     def result():
         series = cluster.api.get(QUERY + urlencode({"query": query}))["data"]["result"]
         return {each["metric"].get(label): float(each["value"][1]) for each in series}
@@ -105,14 +151,53 @@ def check(cluster, word):
     cluster.apply(EXPORTER.replace("NAME", word))
     live, dead = len(cluster.live), set(cluster.nodes) - set(cluster.live)
     exporters = len(cluster.api.get("/apis/apps/v1/namespaces/default/daemonsets")["items"])
-    expect(cluster, "sum by (job) (up)", "job",
-           {"apiserver": live, **dict.fromkeys(KUBELET_PATHS, live), "kube-state-metrics": 2, "pods": exporters * live})
-    expect(cluster, "count by (instance) (up == 0)", "instance", dict.fromkeys(dead, len(KUBELET_PATHS)))
+    expect(
+        cluster,
+        "sum by (job) (up)",
+        "job",
+        {
+            "apiserver": live,
+            **dict.fromkeys(KUBELET_PATHS, live),
+            "kube-state-metrics": 2,
+            "pods": exporters * live,
+        },
+    )
+    expect(
+        cluster,
+        "count by (instance) (up == 0)",
+        "instance",
+        dict.fromkeys(dead, len(KUBELET_PATHS)),
+    )
     expect(cluster, f"sum by (job) (exported_{word})", "job", {"pods": live})
-    expect(cluster, f'count by (job) (container_memory_working_set_bytes{{container="{word}"}} > 0)', "job", {"cadvisor": live, "resource": live})
-    expect(cluster, f'count by (job) (prober_probe_total{{container="{word}", result="successful"}} > 0)', "job", {"probes": live})
-    expect(cluster, f'kube_daemonset_status_number_ready{{daemonset="{word}"}}', "daemonset", {word: live})
-    expect(cluster, 'kube_node_status_condition{condition="Ready", status="true"}', "node", {node: node not in dead for node in cluster.nodes})
+    expect(
+        cluster,
+        f'count by (job) (container_memory_working_set_bytes{{container="{word}"}} > 0)',
+        "job",
+        {"cadvisor": live, "resource": live},
+    )
+    expect(
+        cluster,
+        f'count by (job) (prober_probe_total{{container="{word}", result="successful"}} > 0)',
+        "job",
+        {"probes": live},
+    )
+    expect(
+        cluster,
+        f'kube_daemonset_status_number_ready{{daemonset="{word}"}}',
+        "daemonset",
+        {word: live},
+    )
+    expect(
+        cluster,
+        'kube_node_status_condition{condition="Ready", status="true"}',
+        "node",
+        {node: node not in dead for node in cluster.nodes},
+    )
     # kube-state-metrics can watch every resource that it has asked for.
-    expect(cluster, '{__name__=~"kube_state_metrics_(list|watch)_total"} '
-                    'unless on (resource) kube_state_metrics_watch_total{result="success"}', "resource", {})
+    expect(
+        cluster,
+        '{__name__=~"kube_state_metrics_(list|watch)_total"} '
+        'unless on (resource) kube_state_metrics_watch_total{result="success"}',
+        "resource",
+        {},
+    )

@@ -1,10 +1,17 @@
 """rsyslog collects the logs of all pods, asks the API about each pod, and ships the lines over TCP."""
+
 from harness.containers import DEFAULT, pod
 from harness.waiting import until
 
 MODULES = "imfile", "lmnet", "lmnetstrms", "lmnsd_ptcp", "lmregexp", "lmtcpclt", "mmkubernetes"
-IMAGE = {"packages": ["rsyslog", "rsyslog-kubernetes", "libestr0", "libfastjson4", "liblognorm5"], "folders": ["modules"],
-         "programs": {"bin/rsyslogd": "usr/sbin/rsyslogd", **{f"modules/{name}.so": f"usr/lib/*/rsyslog/{name}.so" for name in MODULES}}}
+IMAGE = {
+    "packages": ["rsyslog", "rsyslog-kubernetes", "libestr0", "libfastjson4", "liblognorm5"],
+    "folders": ["modules"],
+    "programs": {
+        "bin/rsyslogd": "usr/sbin/rsyslogd",
+        **{f"modules/{name}.so": f"usr/lib/*/rsyslog/{name}.so" for name in MODULES},
+    },
+}
 
 # The module finds the pod in the name of the file. Its uid and its labels come from the API.
 MANIFESTS = r"""
@@ -83,23 +90,41 @@ def install(cluster):
 
 def check(cluster, word):
     def shipped():
-        return "".join(cluster.kubectl("exec", "-n", "logging", each["metadata"]["name"], "--", "cat", "/tmp/lines")
-                       for each in cluster.running_pods("logging", "app=archive")).splitlines()
+        return "".join(
+            cluster.kubectl(
+                "exec", "-n", "logging", each["metadata"]["name"], "--", "cat", "/tmp/lines"
+            )
+            for each in cluster.running_pods("logging", "app=archive")
+        ).splitlines()
 
     def log_on(node, name):
         """Starts a pod that writes one line. Returns the fields of that line in the archive."""
         text = f"one line of {name}"
-        until("the pod", lambda: cluster.create(pod(name, f"echo {text}; exec sleep 9999", nodeName=node)))
-        lines = until(f"the line of {name}", lambda: [line for line in shipped() if line.endswith(text)])
+        until(
+            "the pod",
+            lambda: cluster.create(pod(name, f"echo {text}; exec sleep 9999", nodeName=node)),
+        )
+        lines = until(
+            f"the line of {name}", lambda: [line for line in shipped() if line.endswith(text)]
+        )
         return lines[0].split(" ")
 
     for node in cluster.live:
         name = f"{word}-{node}"
         assert (fields := log_on(node, name))[:3] == ["default", name, "app"], fields
     # The module does not repeat a request that has gone to a node which has just died.
-    until("the API has only live endpoints", lambda: cluster.api.get(DEFAULT + "/endpoints/kubernetes")["subsets"][0]["addresses"],
-          lambda addresses: len(addresses) == len(cluster.live))
+    until(
+        "the API has only live endpoints",
+        lambda: cluster.api.get(DEFAULT + "/endpoints/kubernetes")["subsets"][0]["addresses"],
+        lambda addresses: len(addresses) == len(cluster.live),
+    )
     for node in cluster.live:
         name = f"{word}-{node}-labelled"
         fields = log_on(node, name)
-        assert fields[:5] == ["default", name, "app", cluster.wait_ready(name)["metadata"]["uid"], name], fields
+        assert fields[:5] == [
+            "default",
+            name,
+            "app",
+            cluster.wait_ready(name)["metadata"]["uid"],
+            name,
+        ], fields

@@ -1,4 +1,5 @@
 """Traefik serves Ingresses behind a Service of the type LoadBalancer, for a client outside of the nodes."""
+
 import http.client
 
 from addon_cluster import conda_program
@@ -78,9 +79,19 @@ REQUESTS_IN_A_ROW = 30  # enough to reach every Traefik and every pod behind it
 def install(cluster):
     cluster.add_image("traefik", programs=[conda_program("traefik=3.7.1", "traefik")])
     address = cluster.nodes["n1"]["address"].rsplit(".", 1)[0] + ".200"
-    cluster.kubectl("-n", "kube-system", "create", "configmap", "shoal-load-balancers", f"--from-literal=addresses={address}")
+    cluster.kubectl(
+        "-n",
+        "kube-system",
+        "create",
+        "configmap",
+        "shoal-load-balancers",
+        f"--from-literal=addresses={address}",
+    )
     cluster.apply(MANIFESTS)
-    until("Traefik runs on each node", lambda: len(cluster.running_pods("traefik", "app=traefik")) == len(cluster.live))
+    until(
+        "Traefik runs on each node",
+        lambda: len(cluster.running_pods("traefik", "app=traefik")) == len(cluster.live),
+    )
 
 
 def fetch_many(address, host):
@@ -100,10 +111,16 @@ def fetch_many(address, host):
 
 def check(cluster, word):
     cluster.apply(SITE.replace("NAME", word))
-    ingress = until("Traefik has published its address", lambda: cluster.api.get(f"{INGRESSES}/{word}"),
-                    lambda found: found["status"]["loadBalancer"]["ingress"])
+    ingress = until(
+        "Traefik has published its address",
+        lambda: cluster.api.get(f"{INGRESSES}/{word}"),
+        lambda found: found["status"]["loadBalancer"]["ingress"],
+    )
     address = ingress["status"]["loadBalancer"]["ingress"][0]["ip"]
     for each in cluster.api.get(INGRESSES)["items"]:
         name = each["metadata"]["name"]
-        until(f"{name}.test is served", lambda: cluster.in_network(lambda: fetch_many(address, f"{name}.test"), "switch"),
-              lambda answers: answers == {f"{name}\n"})
+        until(
+            f"{name}.test is served",
+            lambda: cluster.in_network(lambda: fetch_many(address, f"{name}.test"), "switch"),
+            lambda answers: answers == {f"{name}\n"},
+        )

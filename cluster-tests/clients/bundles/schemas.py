@@ -2,24 +2,40 @@
 
 Types of Kubernetes, such as PodTemplateSpec, are taken from the OpenAPI document of the server.
 """
+
 import copy
 
 PREFIX = "#/components/schemas/"
-INT_OR_STRING = {"anyOf": [{"type": "integer"}, {"type": "string"}],
-                 "x-kubernetes-int-or-string": True}
+INT_OR_STRING = {
+    "anyOf": [{"type": "integer"}, {"type": "string"}],
+    "x-kubernetes-int-or-string": True,
+}
 # Types that controller-gen does not expand.
 LEAVES = {
     "io.k8s.apimachinery.pkg.api.resource.Quantity": {
-        **INT_OR_STRING, "pattern": r"^[+-]?([0-9]+|[0-9]+\.[0-9]*|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?$"},
+        **INT_OR_STRING,
+        "pattern": r"^[+-]?([0-9]+|[0-9]+\.[0-9]*|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?$",
+    },
     "io.k8s.apimachinery.pkg.util.intstr.IntOrString": INT_OR_STRING,
     "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta": {
-        "type": "object", "properties": {
+        "type": "object",
+        "properties": {
             "name": {"type": "string"},
             "labels": {"type": "object", "additionalProperties": {"type": "string"}},
-            "annotations": {"type": "object", "additionalProperties": {"type": "string"}}}},
+            "annotations": {"type": "object", "additionalProperties": {"type": "string"}},
+        },
+    },
 }
-COPIED = ("type", "format", "enum", "required", "nullable", "x-kubernetes-list-type",
-          "x-kubernetes-list-map-keys", "x-kubernetes-map-type")
+COPIED = (
+    "type",
+    "format",
+    "enum",
+    "required",
+    "nullable",
+    "x-kubernetes-list-type",
+    "x-kubernetes-list-map-keys",
+    "x-kubernetes-map-type",
+)
 
 
 class Types:
@@ -43,12 +59,14 @@ class Types:
         CustomResourceDefinition needs them."""
         references = [part["$ref"] for part in [schema, *schema.get("allOf", ())] if "$ref" in part]
         if references:
-            return described(self.named(references[0].removeprefix(PREFIX)),
-                             schema.get("description"))
+            return described(
+                self.named(references[0].removeprefix(PREFIX)), schema.get("description")
+            )
         result = {key: schema[key] for key in ("description", *COPIED) if key in schema}
         if "properties" in schema:
-            result["properties"] = {name: self.expand(field)
-                                    for name, field in schema["properties"].items()}
+            result["properties"] = {
+                name: self.expand(field) for name, field in schema["properties"].items()
+            }
         for key in ("items", "additionalProperties"):
             if key in schema:
                 result[key] = self.expand(schema[key])
@@ -89,14 +107,21 @@ def boolean(description, **keywords):
 
 def listed(items, description, keys=None, **keywords):
     """A list. With `keys`, its elements are merged by these fields."""
-    kind = ({"x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": list(keys)} if keys
-            else {"x-kubernetes-list-type": "atomic"})
+    kind = (
+        {"x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": list(keys)}
+        if keys
+        else {"x-kubernetes-list-type": "atomic"}
+    )
     return {"type": "array", "description": description, "items": items, **kind, **keywords}
 
 
 def mapping(values, description, **keywords):
-    return {"type": "object", "description": description, "additionalProperties": values,
-            **keywords}
+    return {
+        "type": "object",
+        "description": description,
+        "additionalProperties": values,
+        **keywords,
+    }
 
 
 def struct(description, properties, required=(), **keywords):
@@ -109,41 +134,84 @@ def rule(expression, message, **keywords):
     return {"rule": expression, "message": message, **keywords}
 
 
-CONDITIONS = listed(struct("The state of one aspect of the object.", {
-    "type": text("Name of the condition, in CamelCase.", maxLength=316,
-                 pattern=r"^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?"
-                         r"(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$"),
-    "status": text("True, False or Unknown.", enum=["True", "False", "Unknown"]),
-    "observedGeneration": {"type": "integer", "format": "int64", "minimum": 0,
-                           "description": "The metadata.generation that the condition describes."},
-    "lastTransitionTime": text("When the status last changed.", format="date-time"),
-    "reason": text("Why the status last changed, in CamelCase.", minLength=1, maxLength=1024),
-    "message": text("Explanation for users.", maxLength=32768),
-}, ["type", "status", "lastTransitionTime"]), "State of the object, by aspect.", ["type"])
+CONDITIONS = listed(
+    struct(
+        "The state of one aspect of the object.",
+        {
+            "type": text(
+                "Name of the condition, in CamelCase.",
+                maxLength=316,
+                pattern=r"^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?"
+                r"(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$",
+            ),
+            "status": text("True, False or Unknown.", enum=["True", "False", "Unknown"]),
+            "observedGeneration": {
+                "type": "integer",
+                "format": "int64",
+                "minimum": 0,
+                "description": "The metadata.generation that the condition describes.",
+            },
+            "lastTransitionTime": text("When the status last changed.", format="date-time"),
+            "reason": text(
+                "Why the status last changed, in CamelCase.", minLength=1, maxLength=1024
+            ),
+            "message": text("Explanation for users.", maxLength=32768),
+        },
+        ["type", "status", "lastTransitionTime"],
+    ),
+    "State of the object, by aspect.",
+    ["type"],
+)
 
 
 def definition(group, kind, versions, scope="Namespaced", names=None, **spec):
     """A CustomResourceDefinition. `versions` maps names to version(...); the first one is stored."""
     plural = kind.lower() + "s"
     return {
-        "apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
-        "metadata": {"name": f"{plural}.{group}",
-                     "annotations": {"controller-gen.kubebuilder.io/version": "v0.19.0"}},
-        "spec": {"group": group, "scope": scope, **spec,
-                 "names": {"kind": kind, "listKind": kind + "List", "plural": plural,
-                           "singular": kind.lower(), **(names or {})},
-                 "versions": [{"name": name, "served": True, "storage": index == 0, **content}
-                              for index, (name, content) in enumerate(versions.items())]}}
+        "apiVersion": "apiextensions.k8s.io/v1",
+        "kind": "CustomResourceDefinition",
+        "metadata": {
+            "name": f"{plural}.{group}",
+            "annotations": {"controller-gen.kubebuilder.io/version": "v0.19.0"},
+        },
+        "spec": {
+            "group": group,
+            "scope": scope,
+            **spec,
+            "names": {
+                "kind": kind,
+                "listKind": kind + "List",
+                "plural": plural,
+                "singular": kind.lower(),
+                **(names or {}),
+            },
+            "versions": [
+                {"name": name, "served": True, "storage": index == 0, **content}
+                for index, (name, content) in enumerate(versions.items())
+            ],
+        },
+    }
 
 
 def version(spec, status=None, columns=(), **content):
     """One version. `columns` are tuples of name, type and JSON path."""
     status = struct("The observed state.", {"conditions": CONDITIONS, **(status or {})})
-    schema = struct("An object that an operator reconciles.", {
-        "apiVersion": text("Version of the schema of this object."),
-        "kind": text("Kind of the object."),
-        "metadata": {"type": "object"}, "spec": spec, "status": status}, ["spec"])
-    return {"schema": {"openAPIV3Schema": schema}, "subresources": {"status": {}},
-            "additionalPrinterColumns": [
-                {"name": name, "type": kind, "jsonPath": path} for name, kind, path in columns],
-            **content}
+    schema = struct(
+        "An object that an operator reconciles.",
+        {
+            "apiVersion": text("Version of the schema of this object."),
+            "kind": text("Kind of the object."),
+            "metadata": {"type": "object"},
+            "spec": spec,
+            "status": status,
+        },
+        ["spec"],
+    )
+    return {
+        "schema": {"openAPIV3Schema": schema},
+        "subresources": {"status": {}},
+        "additionalPrinterColumns": [
+            {"name": name, "type": kind, "jsonPath": path} for name, kind, path in columns
+        ],
+        **content,
+    }

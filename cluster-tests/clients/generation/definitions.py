@@ -1,12 +1,21 @@
 """Scenarios for CustomResourceDefinitions: odd schemas, and changes of a definition in use."""
+
 import dataclasses
 import json
 
 from generation import schemas
 from generation.resources import custom_resource, places_of
 from generation.sequences import Sequence
-from generation.steps import (DEFINITIONS, DRY_RUN, MERGE, VARIABLES, numbered, scenario_of, step,
-                              until_served)
+from generation.steps import (
+    DEFINITIONS,
+    DRY_RUN,
+    MERGE,
+    VARIABLES,
+    numbered,
+    scenario_of,
+    step,
+    until_served,
+)
 from recording.scenario import Scenario
 
 REQUESTS = 30  # in one scenario
@@ -22,24 +31,38 @@ def schema_scenario(random):
         field = {key: value for key, value in schemas.FIELDS[name].items() if key != "example"}
         schema = schemas.record(spec={**field, **keyword})
         label = f"create {name} {json.dumps(keyword)}"
-        steps[label] = step(label, "POST", DEFINITIONS, query=DRY_RUN,
-                            body=schemas.definition("${ns}", "things", "Cluster", schema))
+        steps[label] = step(
+            label,
+            "POST",
+            DEFINITIONS,
+            query=DRY_RUN,
+            body=schemas.definition("${ns}", "things", "Cluster", schema),
+        )
     return Scenario(NAME, VARIABLES, [], list(steps.values()))
 
 
 def version_of(fields, random):
     """A definition whose schema has these fields."""
-    more = random.choice([{}, {"subresources": {"status": {}}},
-                          {"subresources": schemas.SUBRESOURCES}])
+    more = random.choice(
+        [{}, {"subresources": {"status": {}}}, {"subresources": schemas.SUBRESOURCES}]
+    )
     spec = schemas.record(replicas=schemas.NUMBER, **fields)
-    return schemas.definition("${ns}", "things", "Namespaced",
-                              schemas.record(spec=spec, status=schemas.STATUS), **more)
+    return schemas.definition(
+        "${ns}", "things", "Namespaced", schemas.record(spec=spec, status=schemas.STATUS), **more
+    )
 
 
 def loose(schema):
     """Accepts what the schema refuses, so that an old object can be invalid later."""
-    kept = ("type", "properties", "items", "additionalProperties", "example", "x-kubernetes-i",
-            "x-kubernetes-p")
+    kept = (
+        "type",
+        "properties",
+        "items",
+        "additionalProperties",
+        "example",
+        "x-kubernetes-i",
+        "x-kubernetes-p",
+    )
     return {key: value for key, value in schema.items() if key.startswith(kept)}
 
 
@@ -54,8 +77,9 @@ def change_scenario(types, random):
     `types` contains the schema of metadata."""
     names = random.sample(sorted(schemas.FIELDS.keys() - {"replicas"}), 3)
     fields = {name: schemas.FIELDS[name] for name in names}
-    before = version_of({name: random.choice([loose(one), one]) for name, one in fields.items()},
-                        random)
+    before = version_of(
+        {name: random.choice([loose(one), one]) for name, one in fields.items()}, random
+    )
     after = version_of(dict(random.sample(sorted(fields.items()), random.randint(2, 3))), random)
     moves = random.random() < 0.5
     old = {**after["spec"]["versions"][0], "storage": not moves}
@@ -63,11 +87,25 @@ def change_scenario(types, random):
     first, second = custom_resource(before, types), custom_resource(after, types)
     added = dataclasses.replace(second, api_version=second.api_version[:-1] + "2")
     path = f"{DEFINITIONS}/{before['metadata']['name']}"
-    steps = [*writes(first, random),
-             step("redefine", "PATCH", path, {"spec": {"versions": [old, new]}}, headers=MERGE),
-             {**until_served(added), "name": "served again"},
-             *writes(random.choice([second, added]), random)]
-    made = scenario_of(first, numbered(steps) + [
-        step("release", "PATCH", first.collection + "/${ns}", {"metadata": {"finalizers": None}},
-             headers=MERGE, mode="status"), step("undefine", "DELETE", path, mode="setup")])
+    steps = [
+        *writes(first, random),
+        step("redefine", "PATCH", path, {"spec": {"versions": [old, new]}}, headers=MERGE),
+        {**until_served(added), "name": "served again"},
+        *writes(random.choice([second, added]), random),
+    ]
+    made = scenario_of(
+        first,
+        numbered(steps)
+        + [
+            step(
+                "release",
+                "PATCH",
+                first.collection + "/${ns}",
+                {"metadata": {"finalizers": None}},
+                headers=MERGE,
+                mode="status",
+            ),
+            step("undefine", "DELETE", path, mode="setup"),
+        ],
+    )
     return dataclasses.replace(made, name=NAME)

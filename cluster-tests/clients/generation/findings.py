@@ -1,4 +1,5 @@
 """Compares the two servers, groups their differences, and shrinks and saves a scenario for each."""
+
 import collections
 import dataclasses
 import hashlib
@@ -16,7 +17,9 @@ from recording.scenario import VARIABLE, Scenario, find
 SETUP = "setup"
 SHRINK_TIME_MAX_S = 20  # no further attempt begins after this time
 SYMPTOMS_MAX = 3  # of the values in one answer
-FIELD_OF_EMPTY_TYPE = re.compile(r"\.scheduling\.\w+\.(all|basic|single)\.\w+: field not declared in schema$")
+FIELD_OF_EMPTY_TYPE = re.compile(
+    r"\.scheduling\.\w+\.(all|basic|single)\.\w+: field not declared in schema$"
+)
 TABLE_TEXT = re.compile(r"(/\d+/object)?/(rows/\d+/cells|columnDefinitions)\b")
 
 
@@ -35,10 +38,12 @@ class Finding:
     def is_wording(self):
         """Whether the status and the stored data are equal, and only a text for people differs:
         the explanation of an error, a warning, or a cell of a table."""
+
         def is_text(path):
             if is_error(recorded_body(self.step)):
                 return path.startswith(("/message", "/details/causes", "/causes"))
             return bool(TABLE_TEXT.match(path))
+
         return all(one.path == "headers/warning" or is_text(one.path) for one in self.differences)
 
     @property
@@ -60,8 +65,9 @@ def short(path):
 
 def general(text):
     """A message without names, kinds, versions and numbers."""
-    return re.sub(r'([\w.${}/]+ )?"(\\.|[^"\\])*"|\$\{\w+\}|\S*\bv\d\w*|\b[A-Z][a-z]\w+|-?\d+',
-                  "*", str(text))[:80]
+    return re.sub(
+        r'([\w.${}/]+ )?"(\\.|[^"\\])*"|\$\{\w+\}|\S*\bv\d\w*|\b[A-Z][a-z]\w+|-?\d+', "*", str(text)
+    )[:80]
 
 
 def causes_of(body):
@@ -77,22 +83,36 @@ def cause_symptoms(step, wanted, found):
     def compared(causes):
         names = ("field",) if step.get("mode") == "reason" else ("field", "message")
         return {json.dumps([cause.get(name) for name in names]) for cause in causes}
+
     if wanted.keys() != found.keys():
-        return ([f"missing cause {cause}" for cause in sorted(wanted.keys() - found.keys())]
-                + [f"extra cause {cause}" for cause in sorted(found.keys() - wanted.keys())])
+        return [f"missing cause {cause}" for cause in sorted(wanted.keys() - found.keys())] + [
+            f"extra cause {cause}" for cause in sorted(found.keys() - wanted.keys())
+        ]
+
     def without_empty(texts):
         return {re.sub(r"\[\]|\{\}", "null", text) for text in texts}
+
     sides = {cause: (compared(wanted[cause]), compared(found[cause])) for cause in wanted}
-    return ["empty value in a cause" if without_empty(one) == without_empty(other)
-            else f"other cause {cause}" for cause, (one, other) in sides.items() if one != other]
+    return [
+        "empty value in a cause"
+        if without_empty(one) == without_empty(other)
+        else f"other cause {cause}"
+        for cause, (one, other) in sides.items()
+        if one != other
+    ]
 
 
 def without_repetitions(events):
     """The events of a watch, except those that show the same object as the one before."""
+
     def shown(event):
         return event["object"].get("rows", event["object"])
-    return [event for before, event in zip([None, *events], events)
-            if not before or event["type"] != "MODIFIED" or shown(event) != shown(before)]
+
+    return [
+        event
+        for before, event in zip([None, *events], events)
+        if not before or event["type"] != "MODIFIED" or shown(event) != shown(before)
+    ]
 
 
 def events_symptom(step, expected, actual):
@@ -104,7 +124,9 @@ def events_symptom(step, expected, actual):
 def puts_field_into_status(step):
     """Whether the step is a JSON patch that replaces the whole status with another field."""
     return isinstance(step.get("body"), list) and any(
-        isinstance(one, dict) and one.get("path") == "/status" and "from" in one for one in step["body"])
+        isinstance(one, dict) and one.get("path") == "/status" and "from" in one
+        for one in step["body"]
+    )
 
 
 def symptoms(step, result):
@@ -123,21 +145,33 @@ def symptoms(step, result):
     if answer.status == 404 and step["status"] in (201, 422) and step["path"].endswith("/status"):
         return [f"creation through the status of {step['path'].split('/')[-3]}"]
     if is_error(answer.body) and FIELD_OF_EMPTY_TYPE.search(answer.body["message"]):
-        return ["refused field in a type that has no fields"]  # in any kind, and whatever else is wrong
-    if puts_field_into_status(step) and all("/managedFields" in one.path for one in result.differences):
+        return [
+            "refused field in a type that has no fields"
+        ]  # in any kind, and whatever else is wrong
+    if puts_field_into_status(step) and all(
+        "/managedFields" in one.path for one in result.differences
+    ):
         return ["managers after a status of the wrong type"]  # whichever fields they own
     wanted, found = causes_of(expected), causes_of(answer.body)
-    if step["status"] < 300 and found and all(
+    if (
+        step["status"] < 300
+        and found
+        and all(
             cause.get("message", "").endswith('must be of type string: "array"')
-            for causes in found.values() for cause in causes):
+            for causes in found.values()
+            for cause in causes
+        )
+    ):
         return ["refused list in place of a string"]  # whichever field and format it is
     if step["status"] != 500 and (of_causes := cause_symptoms(step, wanted, found)):
         statuses = f"status {step['status']}/{answer.status} " * (step["status"] != answer.status)
         return [statuses + each for each in of_causes]
     if step["status"] != answer.status:
         error = next((body for body in (expected, answer.body) if is_error(body)), {})
-        return [f"status {step['status']}/{answer.status} "
-                + general(error.get("message", step["method"]))]
+        return [
+            f"status {step['status']}/{answer.status} "
+            + general(error.get("message", step["method"]))
+        ]
     if sum(map(len, wanted.values())) != sum(map(len, found.values())):
         return ["repeated cause"]
     if any("/details/causes/" in one.path for one in result.differences):
@@ -146,31 +180,49 @@ def symptoms(step, result):
         return [events_symptom(step, expected, answer.body)]
     # The items of lists that have different lengths are not related.
     lists = tuple(one.path + "/" for one in result.differences if one.path)
-    return list(dict.fromkeys(value_symptom(one, expected, answer.body)
-                              for one in result.differences
-                              if not one.path.startswith(lists)))[:SYMPTOMS_MAX]
+    return list(
+        dict.fromkeys(
+            value_symptom(one, expected, answer.body)
+            for one in result.differences
+            if not one.path.startswith(lists)
+        )
+    )[:SYMPTOMS_MAX]
 
 
 def owned_fields(fields, path=""):
     """The ends of the paths in the fieldsV1 of an entry of managedFields."""
-    return {end for name, inner in fields.items()
-            for end in owned_fields(inner, f"{path}.{name[2:]}" if name.startswith("f:") else path)
-            } or {short(path)}
+    return {
+        end
+        for name, inner in fields.items()
+        for end in owned_fields(inner, f"{path}.{name[2:]}" if name.startswith("f:") else path)
+    } or {short(path)}
 
 
 def managers_symptom(expected, actual):
     """Describes the entries of managedFields that only one of the servers has. A missing entry
     also names its fields, so that a known one does not hide all others."""
+
     def key(entry):
         return entry.get("manager"), entry.get("operation"), entry.get("subresource", "object")
+
     def described(entry, how):
         if entry in wanted and entry in found:
             return f"repeated {entry[1]} entry of {entry[2]}"
         fields = [owned_fields(one.get("fieldsV1", {})) for one in expected if key(one) == entry]
-        return f"{how} {entry[1]} entry of {entry[2]}" + "".join(f" for {min(one)}" for one in fields[:1])
+        return f"{how} {entry[1]} entry of {entry[2]}" + "".join(
+            f" for {min(one)}" for one in fields[:1]
+        )
+
     wanted, found = (collections.Counter(map(key, entries)) for entries in (expected, actual))
-    return ", ".join(sorted({described(entry, how) for how, entries in
-                             (("missing", wanted - found), ("extra", found - wanted)) for entry in entries}))
+    return ", ".join(
+        sorted(
+            {
+                described(entry, how)
+                for how, entries in (("missing", wanted - found), ("extra", found - wanted))
+                for entry in entries
+            }
+        )
+    )
 
 
 def value_symptom(difference, expected, actual):
@@ -183,8 +235,12 @@ def value_symptom(difference, expected, actual):
     if is_error(expected):
         return f"other {short(difference.path)} of {general(expected.get('message'))}"
     if difference.path.endswith("/managedFields"):
-        return managers_symptom(*([] if side == ABSENT else find(body, difference.path)
-                                  for side, body in zip(sides, (expected, actual))))
+        return managers_symptom(
+            *(
+                [] if side == ABSENT else find(body, difference.path)
+                for side, body in zip(sides, (expected, actual))
+            )
+        )
     how = "extra" if sides[0] == ABSENT else "missing" if sides[1] == ABSENT else "other"
     if "/k8s/" in difference.path:
         return f"{how} protobuf field {'.'.join(difference.path.split('/')[-3:])}"
@@ -235,8 +291,14 @@ class Judge:
     def repeated(self, finding, steps):
         """The finding with the same symptom in a scenario with these steps, or None."""
         again = self.findings(dataclasses.replace(finding.scenario, steps=steps))
-        same = next((one for one in again
-                     if (one.symptom, one.is_wording) == (finding.symptom, finding.is_wording)), None)
+        same = next(
+            (
+                one
+                for one in again
+                if (one.symptom, one.is_wording) == (finding.symptom, finding.is_wording)
+            ),
+            None,
+        )
         return same and without_needless_steps(same)
 
     def shrunk(self, finding, attempts):
@@ -268,14 +330,21 @@ def without_needless_steps(finding):
         if is_cause or index == finding.index or step.get("mode") == SETUP:
             kept.insert(0, index)
             needed = needed - captured | used_variables(step)
-    scenario = dataclasses.replace(finding.scenario,
-                                   steps=[finding.scenario.steps[index] for index in kept])
+    scenario = dataclasses.replace(
+        finding.scenario, steps=[finding.scenario.steps[index] for index in kept]
+    )
     return dataclasses.replace(finding, scenario=scenario, index=kept.index(finding.index))
 
 
 def requests_of(finding):
-    return [{name: value for name, value in request_of(step).items()
-             if (name, value) != ("mode", "reason")} for step in finding.scenario.steps]
+    return [
+        {
+            name: value
+            for name, value in request_of(step).items()
+            if (name, value) != ("mode", "reason")
+        }
+        for step in finding.scenario.steps
+    ]
 
 
 def smaller_steps(finding):
@@ -283,15 +352,18 @@ def smaller_steps(finding):
     A step stays as it is if the next one waits for its effect."""
     steps = requests_of(finding)
     awaited = {index - 1 for index, step in enumerate(steps) if "poll" in step}
-    own = [index for index, step in enumerate(steps)
-           if step.get("mode") != SETUP and index not in awaited]
+    own = [
+        index
+        for index, step in enumerate(steps)
+        if step.get("mode") != SETUP and index not in awaited
+    ]
     for index in reversed(own[:-1]):
         if "capture" not in steps[index]:
-            yield steps[:index] + steps[index + 1:]
+            yield steps[:index] + steps[index + 1 :]
     for index in reversed(own):
         for body in values.smaller(steps[index].get("body")):
             if identity(body) == identity(steps[index]["body"]):
-                yield [*steps[:index], {**steps[index], "body": body}, *steps[index + 1:]]
+                yield [*steps[:index], {**steps[index], "body": body}, *steps[index + 1 :]]
 
 
 def identity(body):
@@ -310,7 +382,10 @@ def save(finding, folder):
     """Writes the scenario below `folder`, and returns the name of the step that differs. The probes
     of a resource share a file."""
     scenario, steps = finding.scenario, list(map(without_answer, finding.scenario.steps))
-    steps[finding.index] = step = {**finding.step, "name": f"{finding.step['name']} [{finding.tag}]"}
+    steps[finding.index] = step = {
+        **finding.step,
+        "name": f"{finding.step['name']} [{finding.tag}]",
+    }
     setup = [one["name"] for one in steps if one is not step]
     is_shared = is_probe(step) and all(one is step or one.get("mode") == SETUP for one in steps)
     name = f"{scenario.name}-{finding.tag}"
@@ -319,7 +394,7 @@ def save(finding, folder):
         if (folder / f"{name}.jsonl").exists():
             saved = Scenario.read(folder / f"{name}.jsonl").steps
             probes = [one for one in saved if one["name"] not in (*setup, step["name"])]
-            steps[finding.index:finding.index] = probes
+            steps[finding.index : finding.index] = probes
     dataclasses.replace(scenario, name=name, steps=steps).write(folder / f"{name}.jsonl")
     return f"{name}: {step['name']}"
 
@@ -327,7 +402,12 @@ def save(finding, folder):
 def summary(finding, saved_as):
     """A finding as JSON."""
     step = finding.step
-    return {"symptom": finding.symptom, "step": saved_as,
-            "request": f"{step['method']} {step['path']} {json.dumps(step.get('body', ''))}",
-            "differences": [{"path": one.path, "kube-apiserver": one.expected, "shoal": one.actual}
-                            for one in finding.differences[:8]]}
+    return {
+        "symptom": finding.symptom,
+        "step": saved_as,
+        "request": f"{step['method']} {step['path']} {json.dumps(step.get('body', ''))}",
+        "differences": [
+            {"path": one.path, "kube-apiserver": one.expected, "shoal": one.actual}
+            for one in finding.differences[:8]
+        ],
+    }

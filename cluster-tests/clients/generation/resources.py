@@ -1,4 +1,5 @@
 """The resources to test and the fields of their objects, from the reference's own descriptions."""
+
 import collections
 import dataclasses
 
@@ -15,6 +16,7 @@ SERVER_FIELDS = ("uid", "resourceVersion", "selfLink", "managedFields", "creatio
 @dataclasses.dataclass(frozen=True)
 class Node:
     """A schema, with references resolved."""
+
     type_name: str  # "Container"; empty if the schema has no name
     schema: dict
     definitions: dict = dataclasses.field(repr=False)
@@ -33,8 +35,11 @@ class Node:
 
     def child(self, key):
         """The schema of a field, of the items of a list, or of the values of a map."""
-        schema = (self.fields.get(key) or self.schema.get("items")
-                  or self.schema.get("additionalProperties"))
+        schema = (
+            self.fields.get(key)
+            or self.schema.get("items")
+            or self.schema.get("additionalProperties")
+        )
         return Node.of(schema, self.definitions) if isinstance(schema, dict) else None
 
 
@@ -70,6 +75,7 @@ class Resource:
 @dataclasses.dataclass(frozen=True)
 class Place:
     """A field in the objects of a resource."""
+
     resource: Resource
     path: tuple
     owner: str  # identifies the type that has the field
@@ -106,11 +112,21 @@ def resources_of_version(get, path, document):
         if "/" in row["name"] or "create" not in row["verbs"] or row["kind"] in UNORDERED:
             continue
         kind = {"group": group, "version": version, "kind": row["kind"]}
-        name = next(name for name, schema in definitions.items()
-                    if kind in schema.get("x-kubernetes-group-version-kind", []))
+        name = next(
+            name
+            for name, schema in definitions.items()
+            if kind in schema.get("x-kubernetes-group-version-kind", [])
+        )
         parts = [name.partition("/")[2] for name in names if name.startswith(row["name"] + "/")]
-        yield Resource(listed["groupVersion"], row["kind"], row["name"], row["namespaced"],
-                       row["verbs"], parts, Node.of({"$ref": name}, definitions))
+        yield Resource(
+            listed["groupVersion"],
+            row["kind"],
+            row["name"],
+            row["namespaced"],
+            row["verbs"],
+            parts,
+            Node.of({"$ref": name}, definitions),
+        )
 
 
 def custom_resource(definition, definitions):
@@ -119,16 +135,24 @@ def custom_resource(definition, definitions):
     schema = version["schema"]["openAPIV3Schema"]
     metadata = {"$ref": "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta"}
     root = {**schema, "properties": {**schema["properties"], "metadata": metadata}}
-    return Resource(f"{spec['group']}/{version['name']}", spec["names"]["kind"],
-                    spec["names"]["plural"], spec["scope"] == "Namespaced",
-                    ["create", "get", "deletecollection"],
-                    list(version.get("subresources", {})), Node.of(root, definitions), definition)
+    return Resource(
+        f"{spec['group']}/{version['name']}",
+        spec["names"]["kind"],
+        spec["names"]["plural"],
+        spec["scope"] == "Namespaced",
+        ["create", "get", "deletecollection"],
+        list(version.get("subresources", {})),
+        Node.of(root, definitions),
+        definition,
+    )
 
 
 def all_resources(client):
     """Every resource of the server whose objects can be created, and some custom resources."""
+
     def get(path):
         return client.ask(Request("GET", path, {"Accept": "application/json"}, None, "admin")).body
+
     found = []
     for path, entry in sorted(get("/openapi/v3")["paths"].items()):
         if path == "api/v1" or path.startswith("apis/") and path.count("/") == 2:

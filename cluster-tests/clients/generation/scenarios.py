@@ -1,4 +1,5 @@
 """Generates scenarios. All choices come from the random generator, so a seed repeats a run."""
+
 from generation import definitions, queries
 from generation.probes import probe_scenarios
 from generation.resources import places_of
@@ -28,13 +29,19 @@ def generate(resources, types, random):
 
     sources = {
         "probes": in_turns(lambda: probe_scenarios(sum(places.values(), []), random)),
-        "sequences": (Sequence(one, places[one.name], random).scenario()
-                      for one in shuffled(weighted)),
+        "sequences": (
+            Sequence(one, places[one.name], random).scenario() for one in shuffled(weighted)
+        ),
         "lists": (queries.list_scenario(one, random) for one in shuffled(stored)),
         "options": (queries.odd_scenario(one, random) for one in shuffled(stored)),
         "schemas": (definitions.schema_scenario(random) for _ in shuffled(defined)),
-        "versions": (definitions.change_scenario(one.root.definitions, random)
-                     for one in shuffled(defined))}
+        "versions": (
+            definitions.change_scenario(one.root.definitions, random) for one in shuffled(defined)
+        ),
+    }
     turns = [sources[name] for name in types for _ in range(SHARES[name])]
-    return in_turns(lambda: [made for source in random.sample(turns, len(turns))
-                             if (made := next(source, None))])
+    return in_turns(
+        lambda: [
+            made for source in random.sample(turns, len(turns)) if (made := next(source, None))
+        ]
+    )

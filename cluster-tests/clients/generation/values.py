@@ -1,4 +1,5 @@
 """Values for the fields of a schema: ordinary ones that are probably valid, and mutations."""
+
 import copy
 import re
 
@@ -6,10 +7,15 @@ from generation import examples
 from generation.resources import ENTRY, ITEM
 
 REMOVED = object()
-BY_TYPE = {"Quantity": ["2", "1500m", "0", "-1", "0.0001", "1Gi"],
-           "IntOrString": [2, "25%", "http", 0, -1, "120%", "Bad Value!", 70000],
-           "Time": ["2020-01-02T03:04:05Z"], "MicroTime": ["2020-01-02T03:04:05.000006Z"],
-           "Duration": ["90s"], "RawExtension": [{"a": 1}, "text"], "JSON": ["a", 1]}
+BY_TYPE = {
+    "Quantity": ["2", "1500m", "0", "-1", "0.0001", "1Gi"],
+    "IntOrString": [2, "25%", "http", 0, -1, "120%", "Bad Value!", 70000],
+    "Time": ["2020-01-02T03:04:05Z"],
+    "MicroTime": ["2020-01-02T03:04:05.000006Z"],
+    "Duration": ["90s"],
+    "RawExtension": [{"a": 1}, "text"],
+    "JSON": ["a", 1],
+}
 INTEGERS = [2, 0, -1, 1, 70000, 2000000000]
 ODD_TEXTS = ["", "Bad Value!", "a" * 300, "../a", "a.b/c"]
 
@@ -30,8 +36,12 @@ def scalars(node, name):
         return [*schema["enum"], "", "Unknown1"]
     if schema.get("format") == "byte":
         return ["YWJj", ""]
-    return {"string": texts(name) + ODD_TEXTS, "integer": INTEGERS, "number": [1.5, 0, -1],
-            "boolean": [True, False]}.get(schema.get("type"), [{"a": 1}, {}])
+    return {
+        "string": texts(name) + ODD_TEXTS,
+        "integer": INTEGERS,
+        "number": [1.5, 0, -1],
+        "boolean": [True, False],
+    }.get(schema.get("type"), [{"a": 1}, {}])
 
 
 def map_key(node):
@@ -45,8 +55,9 @@ def ordinary(node, name):
     if "example" in node.schema:
         return copy.deepcopy(node.schema["example"][0])
     if node.fields:
-        return {field: ordinary(node.child(field), field)
-                for field in node.schema.get("required", [])}
+        return {
+            field: ordinary(node.child(field), field) for field in node.schema.get("required", [])
+        }
     if node.schema.get("type") == "array":
         return [ordinary(node.child(ITEM), name)]
     if node.child(ENTRY):
@@ -96,11 +107,14 @@ def distinct_items(node, name, count):
     item = ordinary(node.child(ITEM), name)
     if not isinstance(item, dict):
         return [numbered(item, number) for number in range(count)]
-    item = {**{key: ordinary(node.child(ITEM).child(key), key) for key in item_keys(node)[:1]},
-            **item}
+    item = {
+        **{key: ordinary(node.child(ITEM).child(key), key) for key in item_keys(node)[:1]},
+        **item,
+    }
     keys = [key for key in [*item_keys(node), "name"] if key in item]
-    return [{**item, **{key: numbered(item[key], number) for key in keys}}
-            for number in range(count)]
+    return [
+        {**item, **{key: numbered(item[key], number) for key in keys}} for number in range(count)
+    ]
 
 
 def node_at(root, path):

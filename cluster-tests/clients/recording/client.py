@@ -1,4 +1,5 @@
 """An HTTP client that sends the requests of a recording exactly as they were recorded."""
+
 import gzip
 import http.client
 import json
@@ -13,8 +14,10 @@ from recording.comparison import HEADERS
 USER_AGENT = "corpus/1.0"  # kube-apiserver derives the field manager of writes from it
 TOKENS = {"admin": "ADMIN_TOKEN", "limited": "LIMITED_TOKEN", "none": ""}
 # For the server's --token-auth-file. The answers contain the names of users and groups.
-TOKEN_FILE = ('ADMIN_TOKEN,admin,admin-uid,"system:masters"\n'
-              'LIMITED_TOKEN,limited,limited-uid,"corpus-group"\n')
+TOKEN_FILE = (
+    'ADMIN_TOKEN,admin,admin-uid,"system:masters"\n'
+    'LIMITED_TOKEN,limited,limited-uid,"corpus-group"\n'
+)
 
 
 @dataclass(frozen=True)
@@ -67,7 +70,8 @@ class Client:
     def send(self, request):
         if self.connection is None:
             self.connection = http.client.HTTPSConnection(
-                self.address, timeout=self.timeout_s, context=self.tls)
+                self.address, timeout=self.timeout_s, context=self.tls
+            )
         self.connection.putrequest(request.method, request.path, skip_accept_encoding=True)
         headers = {"User-Agent": USER_AGENT, **request.headers}
         token = TOKENS.get(request.user, request.user.removeprefix("token:"))

@@ -7,14 +7,29 @@ shape   everything that was recorded is present and has the same JSON type
 status  only the status code is equal
 setup   the step prepares others: it succeeded, or there was nothing to do (404, 409)
 """
+
 from dataclasses import dataclass
 from typing import Any
 
-HEADERS = ("content-type", "warning", "content-encoding", "location", "etag", "www-authenticate",
-           "allow")
+HEADERS = (
+    "content-type",
+    "warning",
+    "content-encoding",
+    "location",
+    "etag",
+    "www-authenticate",
+    "allow",
+)
 ABSENT = "<absent>"
-JSON_TYPES = {dict: "object", list: "list", str: "string", bool: "bool", int: "number",
-              float: "number", type(None): "null"}
+JSON_TYPES = {
+    dict: "object",
+    list: "list",
+    str: "string",
+    bool: "bool",
+    int: "number",
+    float: "number",
+    type(None): "null",
+}
 
 
 @dataclass(frozen=True)
@@ -90,9 +105,12 @@ def reason(body):
         return body
     details = body.get("details") or {}
     causes = [[cause.get("reason"), cause.get("field")] for cause in details.get("causes") or []]
-    return {"reason": body.get("reason"), "code": body.get("code"),
-            "details": {name: details.get(name) for name in ("kind", "group", "name")},
-            "causes": sorted(causes, key=str)}
+    return {
+        "reason": body.get("reason"),
+        "code": body.get("code"),
+        "details": {name: details.get(name) for name in ("kind", "group", "name")},
+        "causes": sorted(causes, key=str),
+    }
 
 
 def header_differences(expected, actual, mode):

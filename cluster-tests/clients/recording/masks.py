@@ -3,6 +3,7 @@
 The recorded answers were masked by these rules when they were recorded, so a masked answer of
 another server can be compared with them. A changed rule needs a new recording.
 """
+
 import datetime
 import functools
 import json
@@ -16,20 +17,23 @@ DAY_S = 86400
 TIME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d+)?Z")
 NAMESPACES = re.compile(r"/api/v1/namespaces(/[^/?]+(/status|/finalize)?)?(\?.*)?")
 DURATION = re.compile(r"(\d+(\.\d+)?[smhdy])+")
-TEXTS = [(re.compile(pattern), mask) for pattern, mask in (
-    (r"\beyJ[\w-]+\.[\w-]+\.[\w-]+", "<token>"),
-    (r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "<uid>"),
-    (r"kube-api-access-[a-z0-9]{5}\b", "kube-api-access-<suffix>"),
-    (r"\b10\.96\.(?!0\.)\d{1,3}\.\d{1,3}\b", "<clusterIP>"),
-    (r"(ResourceVersion in (?:precondition|object meta): )\d+", r"\1<rv>"),
-    (r"(resource version: )\d+ \(\d+\)", r"\1<rv> (<rv>)"),
-    (r"(current: )\d+", r"\1<rv>"),
-    (r"(ResourceVersion in record )\(\d+\)", r"\1(<rv>)"),
-    (r'(resourceVersion(?:: "|\\*":\\*"))\d+', r"\1<rv>"),
-    (r"RBAC: allowed by .*", "RBAC: allowed by <rule>"),
-    (r"(\d:)(?:30(?:08[6-9]|09\d|[1-9]\d\d)|3[12]\d{3})(/(?:TCP|UDP|SCTP))", r"\1<nodePort>\2"),
-    (r"127\.0\.0\.1:\d+", "<address>"),
-)]
+TEXTS = [
+    (re.compile(pattern), mask)
+    for pattern, mask in (
+        (r"\beyJ[\w-]+\.[\w-]+\.[\w-]+", "<token>"),
+        (r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "<uid>"),
+        (r"kube-api-access-[a-z0-9]{5}\b", "kube-api-access-<suffix>"),
+        (r"\b10\.96\.(?!0\.)\d{1,3}\.\d{1,3}\b", "<clusterIP>"),
+        (r"(ResourceVersion in (?:precondition|object meta): )\d+", r"\1<rv>"),
+        (r"(resource version: )\d+ \(\d+\)", r"\1<rv> (<rv>)"),
+        (r"(current: )\d+", r"\1<rv>"),
+        (r"(ResourceVersion in record )\(\d+\)", r"\1(<rv>)"),
+        (r'(resourceVersion(?:: "|\\*":\\*"))\d+', r"\1<rv>"),
+        (r"RBAC: allowed by .*", "RBAC: allowed by <rule>"),
+        (r"(\d:)(?:30(?:08[6-9]|09\d|[1-9]\d\d)|3[12]\d{3})(/(?:TCP|UDP|SCTP))", r"\1<nodePort>\2"),
+        (r"127\.0\.0\.1:\d+", "<address>"),
+    )
+]
 
 
 @functools.lru_cache(maxsize=1 << 14)
@@ -74,9 +78,11 @@ class Mask:
     """
 
     def __init__(self, variables, path, now):
-        texts = [(value, f"${{{name}}}") for name, value in variables.items()
-                 if isinstance(value, str) and len(value) >= SHORTEST_VARIABLE
-                 and not value.isdigit()]
+        texts = [
+            (value, f"${{{name}}}")
+            for name, value in variables.items()
+            if isinstance(value, str) and len(value) >= SHORTEST_VARIABLE and not value.isdigit()
+        ]
         self.variables = sorted(texts, key=lambda pair: -len(pair[0]))
         self.is_custom_resource = ".example.com" in path
         # The deletion of a namespace puts its finalizers in a random order.

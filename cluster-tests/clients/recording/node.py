@@ -1,4 +1,5 @@
 """An API-only node with the settings of the recorded server."""
+
 import subprocess
 import sys
 
@@ -22,9 +23,16 @@ def start_node(programs, folder, cleanup):
     tokens, key = write_credentials(folder)
     node = Node(folder, "n1", program=f"{programs}/shoald")
     cleanup.callback(node.end)
-    admin = node.start("--init", "--api-only", "--token-auth-file", tokens,
-                       "--service-account-issuer", "https://kubernetes.default.svc",
-                       "--service-account-signing-key-file", key).client()
+    admin = node.start(
+        "--init",
+        "--api-only",
+        "--token-auth-file",
+        tokens,
+        "--service-account-issuer",
+        "https://kubernetes.default.svc",
+        "--service-account-signing-key-file",
+        key,
+    ).client()
     node.until(lambda: admin.get("/api/v1/namespaces/default/services/kubernetes"))
     admin.close()
     client = Client(f"https://{node.host}:{node.api_port}", REQUEST_TIMEOUT_S)
@@ -34,4 +42,6 @@ def start_node(programs, folder, cleanup):
 
 def exit_if_ended(node):
     if node.process.poll() is not None:
-        sys.exit(f"The node ended with code {node.process.returncode}. End of its log:\n{node.log_tail()}")
+        sys.exit(
+            f"The node ended with code {node.process.returncode}. End of its log:\n{node.log_tail()}"
+        )

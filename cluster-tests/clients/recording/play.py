@@ -1,4 +1,5 @@
 """Plays the steps of a scenario against a server and compares each answer with the recorded one."""
+
 import http.client
 import json
 import time
@@ -27,8 +28,9 @@ def is_reached(poll, answer):
     if answer.status != poll["status"]:
         return False
     try:
-        return all(find(answer.body, pointer) == value
-                   for pointer, value in poll.get("match", {}).items())
+        return all(
+            find(answer.body, pointer) == value for pointer, value in poll.get("match", {}).items()
+        )
     except LookupError:
         return False
 
@@ -47,8 +49,10 @@ def ask(client, step, asked, is_known):
 
 
 def masked_headers(headers, mask):
-    masked = {name: sorted(map(mask.text, value)) if isinstance(value, list) else mask.text(value)
-              for name, value in headers.items()}
+    masked = {
+        name: sorted(map(mask.text, value)) if isinstance(value, list) else mask.text(value)
+        for name, value in headers.items()
+    }
     return {**masked, "etag": "<etag>"} if "etag" in masked else masked
 
 

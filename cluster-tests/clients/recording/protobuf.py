@@ -4,6 +4,7 @@ A message is an object whose keys are field numbers; a field that occurs several
 The prefix of Kubernetes' envelope is an object with the key "k8s". Without a schema, text and
 messages look alike: bytes with control characters count as a message if they are one.
 """
+
 import re
 
 MEDIA_TYPE = "application/vnd.kubernetes.protobuf"
@@ -15,7 +16,7 @@ VARINT, DOUBLE, BYTES = 0, 1, 2  # wire types
 def read_varint(data, at):
     number = shift = 0
     while True:
-        number |= (data[at] & 0x7f) << shift
+        number |= (data[at] & 0x7F) << shift
         at, shift = at + 1, shift + 7
         if data[at - 1] < 0x80:
             return number, at
@@ -24,7 +25,7 @@ def read_varint(data, at):
 def varint(number):
     data = bytearray()
     while number >= 0x80:
-        data.append(number & 0x7f | 0x80)
+        data.append(number & 0x7F | 0x80)
         number >>= 7
     return bytes(data) + bytes([number])
 
@@ -41,7 +42,7 @@ def read_message(data):
         elif wire_type not in (DOUBLE, BYTES) or at + size > len(data):
             raise LookupError(key)
         else:
-            part, at = data[at:at + size], at + size
+            part, at = data[at : at + size], at + size
             key, value = (key + "d", part.hex()) if wire_type == DOUBLE else (key, decode(part))
         fields.setdefault(key, []).append(value)
     return {key: found if len(found) > 1 else found[0] for key, found in fields.items()}
@@ -50,7 +51,7 @@ def read_message(data):
 def decode(data):
     try:
         if data.startswith(PREFIX):
-            return {"k8s": read_message(data[len(PREFIX):])}
+            return {"k8s": read_message(data[len(PREFIX) :])}
         if CONTROL.search(data):
             return read_message(data)
     except LookupError:
@@ -92,6 +93,7 @@ def decode_answer(data):
     status = named(value["k8s"]["2"], "metadata", "status", "message", "reason", "details", "code")
     details = named(status.get("details"), "name", "group", "kind", "causes", "retry", "uid")
     if "causes" in details:
-        details["causes"] = [named(cause, "reason", "message", "field")
-                             for cause in each(details["causes"])]
+        details["causes"] = [
+            named(cause, "reason", "message", "field") for cause in each(details["causes"])
+        ]
     return {**status, "kind": "Status", "metadata": {}, "details": details}

@@ -1,4 +1,5 @@
 """Records a scenario: sends its requests to the reference, and adds the answers to its steps."""
+
 import dataclasses
 import http.client
 import re
@@ -12,17 +13,23 @@ ANSWER_FIELDS = ("status", "response_headers", "response", "response_events", "r
 MESSAGE_LENGTH_MAX = 1500
 # Names of Go's types and source files, values that Go prints from its internal structures, and
 # messages of the parser of CEL.
-GO_INTERNALS = re.compile(r'"[A-Z][A-Za-z]+":(null|true|false|[-\d\[{"])|map\[|&\w+\.|Go struct|'
-                          r'Go value|[*(]core\.|\.go:\d|converting \(|@@ -|patch: Invalid value: |'
-                          r'JSON Patch: |Syntax error: |got &|\(\*\w+\.|Key: /(?!registry)')
+GO_INTERNALS = re.compile(
+    r'"[A-Z][A-Za-z]+":(null|true|false|[-\d\[{"])|map\[|&\w+\.|Go struct|'
+    r"Go value|[*(]core\.|\.go:\d|converting \(|@@ -|patch: Invalid value: |"
+    r"JSON Patch: |Syntax error: |got &|\(\*\w+\.|Key: /(?!registry)"
+)
 
 
 def has_stable_message(error):
     """The causes of an invalid custom resource have no fixed order."""
     message, details = error.get("message", ""), error.get("details") or {}
     is_custom = ".example.com" in details.get("group", "")
-    return not (len(message) > MESSAGE_LENGTH_MAX or GO_INTERNALS.search(message)
-                or is_custom and len(details.get("causes", [])) > 1)
+    return not (
+        len(message) > MESSAGE_LENGTH_MAX
+        or GO_INTERNALS.search(message)
+        or is_custom
+        and len(details.get("causes", [])) > 1
+    )
 
 
 def request_of(step):

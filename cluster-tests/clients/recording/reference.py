@@ -2,6 +2,7 @@
 
 Both are built from the Go modules of the conformance suite, once for each content of its go.mod.
 """
+
 import os
 import subprocess
 import sys
@@ -16,8 +17,10 @@ from recording.client import Client
 from recording.node import REQUEST_TIMEOUT_S, write_credentials
 from recording.scenario import Request
 
-PACKAGES = {"kube-apiserver": "k8s.io/kubernetes/cmd/kube-apiserver",
-            "etcd": "go.etcd.io/etcd/server/v3"}
+PACKAGES = {
+    "kube-apiserver": "k8s.io/kubernetes/cmd/kube-apiserver",
+    "etcd": "go.etcd.io/etcd/server/v3",
+}
 GARBAGE_PERCENT = "400"  # Go's default of 100 saves memory, but costs CPU time
 
 
@@ -34,18 +37,30 @@ def build(optimized=False, commands=()):
         for name, package in packages.items():
             if (folder / name).exists():
                 continue
-            print(f"building {name} into {folder}; this takes several minutes, once",
-                  file=sys.stderr)
-            suite.go("build", *([] if optimized else [suite.UNOPTIMIZED]), "-o", folder / f"{name}.part",
-                     "-ldflags", suite.linker_flags(suite.kubernetes_version()), package)
+            print(
+                f"building {name} into {folder}; this takes several minutes, once", file=sys.stderr
+            )
+            suite.go(
+                "build",
+                *([] if optimized else [suite.UNOPTIMIZED]),
+                "-o",
+                folder / f"{name}.part",
+                "-ldflags",
+                suite.linker_flags(suite.kubernetes_version()),
+                package,
+            )
             (folder / f"{name}.part").rename(folder / name)
     return folder
 
 
 def spawn(command, log, cleanup, fast):
     with log.open("w") as output:
-        process = subprocess.Popen(command, stdout=output, stderr=subprocess.STDOUT,
-                                   env=dict(os.environ, GOGC=GARBAGE_PERCENT) if fast else None)
+        process = subprocess.Popen(
+            command,
+            stdout=output,
+            stderr=subprocess.STDOUT,
+            env=dict(os.environ, GOGC=GARBAGE_PERCENT) if fast else None,
+        )
     cleanup.callback(process.wait)
     cleanup.callback(process.kill)
     return process
@@ -53,7 +68,9 @@ def spawn(command, log, cleanup, fast):
 
 def is_ready(server, client, log):
     if server.poll() is not None:
-        sys.exit(f"kube-apiserver ended with code {server.returncode}. End of its log:\n{log.read_text()[-2000:]}")
+        sys.exit(
+            f"kube-apiserver ended with code {server.returncode}. End of its log:\n{log.read_text()[-2000:]}"
+        )
     try:
         return client.ask(Request("GET", "/readyz", {}, None, "admin")).status == 200
     except OSError:
@@ -62,12 +79,21 @@ def is_ready(server, client, log):
 
 
 def server_flags(etcd, port, certificates, tokens, key):
-    return [f"--etcd-servers={etcd}", f"--cert-dir={certificates}",
-            "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", f"--secure-port={port}",
-            "--authorization-mode=RBAC", "--allow-privileged=true", f"--token-auth-file={tokens}",
-            "--service-cluster-ip-range=10.96.0.0/16", "--endpoint-reconciler-type=none",
-            "--service-account-issuer=https://kubernetes.default.svc",
-            f"--service-account-key-file={key}", f"--service-account-signing-key-file={key}"]
+    return [
+        f"--etcd-servers={etcd}",
+        f"--cert-dir={certificates}",
+        "--bind-address=127.0.0.1",
+        "--advertise-address=127.0.0.1",
+        f"--secure-port={port}",
+        "--authorization-mode=RBAC",
+        "--allow-privileged=true",
+        f"--token-auth-file={tokens}",
+        "--service-cluster-ip-range=10.96.0.0/16",
+        "--endpoint-reconciler-type=none",
+        "--service-account-issuer=https://kubernetes.default.svc",
+        f"--service-account-key-file={key}",
+        f"--service-account-signing-key-file={key}",
+    ]
 
 
 def start(programs, folder, cleanup, fast=True):
@@ -77,13 +103,32 @@ def start(programs, folder, cleanup, fast=True):
     tokens, key = write_credentials(folder)
     etcd, port = f"http://127.0.0.1:{free_port()}", free_port()
     store = spawn(
-        [programs / "etcd", "--data-dir", folder / "etcd", f"--unsafe-no-fsync={fast}",
-         "--listen-client-urls", etcd, "--advertise-client-urls", etcd,
-         "--listen-peer-urls", f"http://127.0.0.1:{free_port()}"], folder / "etcd.log", cleanup, fast)
+        [
+            programs / "etcd",
+            "--data-dir",
+            folder / "etcd",
+            f"--unsafe-no-fsync={fast}",
+            "--listen-client-urls",
+            etcd,
+            "--advertise-client-urls",
+            etcd,
+            "--listen-peer-urls",
+            f"http://127.0.0.1:{free_port()}",
+        ],
+        folder / "etcd.log",
+        cleanup,
+        fast,
+    )
     server = spawn(
-        [programs / "kube-apiserver", *server_flags(etcd, port, folder, tokens, key),
-         "--etcd-compaction-interval=0"],  # a compaction would end the watch of a history
-        folder / "log", cleanup, fast)
+        [
+            programs / "kube-apiserver",
+            *server_flags(etcd, port, folder, tokens, key),
+            "--etcd-compaction-interval=0",
+        ],  # a compaction would end the watch of a history
+        folder / "log",
+        cleanup,
+        fast,
+    )
     client = Client(f"https://127.0.0.1:{port}", REQUEST_TIMEOUT_S)
     cleanup.callback(client.close)
     until("kube-apiserver is ready", lambda: is_ready(server, client, folder / "log"), every_s=0.1)

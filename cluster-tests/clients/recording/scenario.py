@@ -21,6 +21,7 @@ status, response_headers       the recorded status code and masked headers
 response                       the recorded body, masked; response_events are those of a watch, and
                                response_text is a body that is not JSON
 """
+
 import copy
 import gzip
 import json
@@ -59,11 +60,17 @@ class Scenario:
         return cls(header["scenario"], header["vars"], header.get("cleanup_namespaces", []), steps)
 
     def write(self, file):
-        header = {"scenario": self.name, "vars": self.variables,
-                  "cleanup_namespaces": self.namespaces}
+        header = {
+            "scenario": self.name,
+            "vars": self.variables,
+            "cleanup_namespaces": self.namespaces,
+        }
         file.parent.mkdir(parents=True, exist_ok=True)
-        file.write_text("".join(json.dumps(line, separators=(",", ":")) + "\n"
-                                for line in [header, *self.steps]))
+        file.write_text(
+            "".join(
+                json.dumps(line, separators=(",", ":")) + "\n" for line in [header, *self.steps]
+            )
+        )
 
     @property
     def topic(self):
@@ -81,10 +88,12 @@ def read_scenarios(folder):
 
 def first_values(variables):
     """The values of a scenario's variables before its first step. Each run has new random names."""
+
     def value(given):
         if not isinstance(given, dict):
             return given
         return given["prefix"] + "".join(random.choices(RANDOM_CHARACTERS, k=RANDOM_LENGTH))
+
     return {name: value(given) for name, given in variables.items()}
 
 

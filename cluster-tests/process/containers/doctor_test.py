@@ -1,4 +1,5 @@
 """Tests the sandbox that `shoal doctor` starts. The registry of the cluster lacks containerd's sandbox image."""
+
 import concurrent.futures
 import json
 import os
@@ -10,8 +11,14 @@ from harness.containers import pod
 
 class Doctor(ContainerTest):
     def finding(self, prefix="", flags=""):
-        report = json.loads(self.cluster.on_node(f"{prefix} {self.cluster.program} doctor -o json {flags} || true"))
-        return "\n".join(f"{each['level']}: {each['message']}" for each in report["findings"] if each["check"] == "containerd")
+        report = json.loads(
+            self.cluster.on_node(f"{prefix} {self.cluster.program} doctor -o json {flags} || true")
+        )
+        return "\n".join(
+            f"{each['level']}: {each['message']}"
+            for each in report["findings"]
+            if each["check"] == "containerd"
+        )
 
     def test_a_machine_without_a_node_keeps_no_image(self):
         settings = self.cluster.folder / "planned.conf"

@@ -1,4 +1,5 @@
 """Deploys pods behind a Service and measures their failover when a node is killed. For tests and benchmarks."""
+
 import time
 
 from harness.api import Api
@@ -10,20 +11,52 @@ SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelec
 
 def serving_nodes(api):
     """Returns the node of each ready endpoint."""
-    return sorted(endpoint["nodeName"] for each in api.get(SLICES)["items"]
-                  for endpoint in each.get("endpoints") or [] if endpoint["conditions"]["ready"])
+    return sorted(
+        endpoint["nodeName"]
+        for each in api.get(SLICES)["items"]
+        for endpoint in each.get("endpoints") or []
+        if endpoint["conditions"]["ready"]
+    )
 
 
 def deploy(cluster):
     """Returns when each node serves one pod, and therefore has the image."""
     labels = {"app": "web"}
-    spread = {"maxSkew": 1, "topologyKey": "kubernetes.io/hostname", "whenUnsatisfiable": "DoNotSchedule",
-              "nodeTaintsPolicy": "Honor", "labelSelector": {"matchLabels": labels}}
-    template = {"metadata": {"labels": labels}, "spec": pod("web", topologySpreadConstraints=[spread])["spec"]}
-    cluster.api.call("POST", "/apis/apps/v1/namespaces/default/deployments", {"metadata": {"name": "web"}, "spec": {
-        "replicas": len(cluster.nodes), "selector": {"matchLabels": labels}, "template": template}})
-    cluster.create({"kind": "Service", "metadata": {"name": "web"}, "spec": {"selector": labels, "ports": [{"port": 80}]}})
-    until("a pod on each node", lambda: serving_nodes(cluster.api), lambda nodes: nodes == sorted(cluster.nodes))
+    spread = {
+        "maxSkew": 1,
+        "topologyKey": "kubernetes.io/hostname",
+        "whenUnsatisfiable": "DoNotSchedule",
+        "nodeTaintsPolicy": "Honor",
+        "labelSelector": {"matchLabels": labels},
+    }
+    template = {
+        "metadata": {"labels": labels},
+        "spec": pod("web", topologySpreadConstraints=[spread])["spec"],
+    }
+    cluster.api.call(
+        "POST",
+        "/apis/apps/v1/namespaces/default/deployments",
+        {
+            "metadata": {"name": "web"},
+            "spec": {
+                "replicas": len(cluster.nodes),
+                "selector": {"matchLabels": labels},
+                "template": template,
+            },
+        },
+    )
+    cluster.create(
+        {
+            "kind": "Service",
+            "metadata": {"name": "web"},
+            "spec": {"selector": labels, "ports": [{"port": 80}]},
+        }
+    )
+    until(
+        "a pod on each node",
+        lambda: serving_nodes(cluster.api),
+        lambda nodes: nodes == sorted(cluster.nodes),
+    )
 
 
 def kill(cluster, victim, observer):
@@ -34,6 +67,13 @@ def kill(cluster, victim, observer):
     cluster.shoal("kill", "--node", victim)
     until("the endpoints gone", lambda: serving_nodes(api), lambda nodes: victim not in nodes)
     gone_s = time.monotonic() - began
-    until("the replacements ready", lambda: serving_nodes(api), lambda nodes: len(nodes) == len(cluster.nodes))
+    until(
+        "the replacements ready",
+        lambda: serving_nodes(api),
+        lambda nodes: len(nodes) == len(cluster.nodes),
+    )
     api.close()
-    return {"endpoints_gone_s": round(gone_s, 1), "replacements_ready_s": round(time.monotonic() - began, 1)}
+    return {
+        "endpoints_gone_s": round(gone_s, 1),
+        "replacements_ready_s": round(time.monotonic() - began, 1),
+    }

@@ -5,6 +5,7 @@
 FOLDER/devices has the health of each device as JSON. Calls are appended to FOLDER/calls. Allocate fails while
 FOLDER/broken exists. With `discovered`, the plugin puts its socket into plugins_registry instead of calling Register.
 """
+
 import json
 import os
 import select
@@ -32,7 +33,11 @@ def note(method, request):
 class Plugin(grpc.GenericRpcHandler):
     def service(self, details):
         name = details.method.split("/")[-1]
-        kind = grpc.unary_stream_rpc_method_handler if name == "ListAndWatch" else grpc.unary_unary_rpc_method_handler
+        kind = (
+            grpc.unary_stream_rpc_method_handler
+            if name == "ListAndWatch"
+            else grpc.unary_unary_rpc_method_handler
+        )
         return kind(getattr(self, name), Message)
 
     def GetInfo(self, request, context):
@@ -49,7 +54,9 @@ class Plugin(grpc.GenericRpcHandler):
         sent = None
         while context.is_active():
             if (devices := json.loads((FOLDER / "devices").read_text())) != sent:
-                yield b"".join(field(1, field(1, name) + field(2, health)) for name, health in devices.items())
+                yield b"".join(
+                    field(1, field(1, name) + field(2, health)) for name, health in devices.items()
+                )
             sent = devices
             time.sleep(0.1)
 
@@ -62,7 +69,10 @@ class Plugin(grpc.GenericRpcHandler):
         ids = note("Allocate", Message(request.get(1)))
         variable = field(1, field(1, "GPUS") + field(2, ",".join(ids)))
         mount = field(2, field(1, "/gpu-tools") + field(2, str(FOLDER)) + field(3, 1))
-        devices = [field(3, field(1, f"/dev/{each}") + field(2, "/dev/zero") + field(3, "rw")) for each in ids]
+        devices = [
+            field(3, field(1, f"/dev/{each}") + field(2, "/dev/zero") + field(3, "rw"))
+            for each in ids
+        ]
         return field(1, variable + mount + b"".join(devices))
 
     def PreStartContainer(self, request, context):
@@ -74,7 +84,11 @@ def register():
     # As in Go, the authority is the path of the socket.
     with grpc.insecure_channel("unix:" + KUBELET, [("grpc.default_authority", KUBELET)]) as channel:
         call = channel.unary_unary("/v1beta1.Registration/Register")
-        call(field(1, "v1beta1") + field(2, "gpu.sock") + field(3, RESOURCE), wait_for_ready=True, timeout=120)
+        call(
+            field(1, "v1beta1") + field(2, "gpu.sock") + field(3, RESOURCE),
+            wait_for_ready=True,
+            timeout=120,
+        )
 
 
 def test_has_ended():

@@ -4,6 +4,7 @@
 
 It appends each call to FOLDER/calls. A method fails while the file FOLDER/METHOD exists, with the gRPC code in that file.
 """
+
 import json
 import os
 import subprocess
@@ -43,7 +44,10 @@ class Driver(grpc.GenericRpcHandler):
     """Each method can add to `call`, and returns the response."""
 
     def __init__(self, kind, name, version):
-        self.name, self.info = name, field(1, kind) + field(2, name) + field(3, ENDPOINT) + field(4, version)
+        self.name, self.info = (
+            name,
+            field(1, kind) + field(2, name) + field(3, ENDPOINT) + field(4, version),
+        )
 
     def service(self, details):
         method = details.method.split("/")[-1]
@@ -70,7 +74,11 @@ class Driver(grpc.GenericRpcHandler):
         call.update(of=self.name, error=request.text(2))
 
     def NodeGetInfo(self, request, call):
-        return field(1, f"id-{NODE}") + field(2, 20) + field(3, field(1, field(1, f"{NAME}/rack") + field(2, NODE)))
+        return (
+            field(1, f"id-{NODE}")
+            + field(2, 20)
+            + field(3, field(1, field(1, f"{NAME}/rack") + field(2, NODE)))
+        )
 
     def NodeGetCapabilities(self, request, call):
         stage, expand = 1, 3
@@ -120,9 +128,12 @@ def serve(path, *identity):
 
 
 REGISTRY = "/var/lib/kubelet/plugins_registry"
-servers = [serve(ENDPOINT, "", "", ""), serve(f"{REGISTRY}/csi.sock", "CSIPlugin", NAME, "1.0.0"),
-           serve(f"{REGISTRY}/dra.sock", "DRAPlugin", NAME, "v1.DRAPlugin"),
-           serve(f"{REGISTRY}/bad/name.sock", "CSIPlugin", "../escape", "1.0.0")]
+servers = [
+    serve(ENDPOINT, "", "", ""),
+    serve(f"{REGISTRY}/csi.sock", "CSIPlugin", NAME, "1.0.0"),
+    serve(f"{REGISTRY}/dra.sock", "DRAPlugin", NAME, "v1.DRAPlugin"),
+    serve(f"{REGISTRY}/bad/name.sock", "CSIPlugin", "../escape", "1.0.0"),
+]
 sys.stdin.read()  # exit when the test closes the pipe
 for each in servers:
     each.stop(0).wait()

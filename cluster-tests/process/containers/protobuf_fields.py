@@ -20,7 +20,9 @@ class Message:
         stream, self.fields = iter(data), {}
         for first in stream:
             tag, value = number(first), number(next(stream))
-            self.fields.setdefault(tag >> 3, []).append(bytes(next(stream) for _ in range(value)) if tag & 7 else value)
+            self.fields.setdefault(tag >> 3, []).append(
+                bytes(next(stream) for _ in range(value)) if tag & 7 else value
+            )
 
     def get(self, number, default=b""):
         return self.fields.get(number, [default])[0]

@@ -1,7 +1,8 @@
 """Runs the tests of one file on one node, and then checks that their pods have left nothing behind.
 
-    python3 fields_test.py PATH_OF_SHOAL [arguments of unittest]
+python3 fields_test.py PATH_OF_SHOAL [arguments of unittest]
 """
+
 import contextlib
 import glob
 import select
@@ -45,7 +46,9 @@ class ContainerTest(unittest.TestCase):
 
     @classmethod
     def remains(cls):
-        return cls.cluster.on_node(REMAINS.format(data=cls.data(), cgroup=cls.cluster.nodes["n1"]["cgroup"])).strip()
+        return cls.cluster.on_node(
+            REMAINS.format(data=cls.data(), cgroup=cls.cluster.nodes["n1"]["cgroup"])
+        ).strip()
 
     @classmethod
     def tearDownClass(cls):
@@ -55,7 +58,10 @@ class ContainerTest(unittest.TestCase):
     def program(self, name, argument):
         """Returns the PID of a program of this cluster and that of its parent."""
         for pid in pids_of(str(argument)):
-            with contextlib.suppress(OSError), open(f"/proc/{pid}/stat") as file:  # a short-lived child may have ended
+            with (
+                contextlib.suppress(OSError),
+                open(f"/proc/{pid}/stat") as file,
+            ):  # a short-lived child may have ended
                 fields = file.read().split()
                 if fields[1] == f"({name})":
                     return pid, int(fields[3])
@@ -66,19 +72,37 @@ class ContainerTest(unittest.TestCase):
 
     def waiting(self, name, reason):
         """Waits until the first container is waiting for this reason, and returns the message."""
-        status = self.cluster.wait_container(name, lambda c: c["state"]["waiting"]["reason"] == reason)
+        status = self.cluster.wait_container(
+            name, lambda c: c["state"]["waiting"]["reason"] == reason
+        )
         return status["state"]["waiting"].get("message")
 
     def terminated(self, name):
-        return self.cluster.wait_container(name, lambda c: c["state"]["terminated"])["state"]["terminated"]
+        return self.cluster.wait_container(name, lambda c: c["state"]["terminated"])["state"][
+            "terminated"
+        ]
 
     def start_kubectl(self, *words, node="n1", **options):
         """Returns a process that is killed after PATIENCE_S, so that no read from its pipes waits longer."""
         cluster = self.cluster
         process = subprocess.Popen(
-            [ROOT / "tools/kubectl", "--kubeconfig", cluster.kubeconfig, "--cache-dir", cluster.folder / "kubectl",
-             "--context", f"{cluster.name}-{node}", *words],
-            **{"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, **options})
+            [
+                ROOT / "tools/kubectl",
+                "--kubeconfig",
+                cluster.kubeconfig,
+                "--cache-dir",
+                cluster.folder / "kubectl",
+                "--context",
+                f"{cluster.name}-{node}",
+                *words,
+            ],
+            **{
+                "stdin": subprocess.PIPE,
+                "stdout": subprocess.PIPE,
+                "stderr": subprocess.PIPE,
+                **options,
+            },
+        )
         self.addCleanup(process.__exit__, None, None, None)
         self.addCleanup(process.kill)
         self.enterContext(killed_if_late(process))
@@ -88,6 +112,7 @@ class ContainerTest(unittest.TestCase):
         """Sends empty lines through kubectl to `cat` until one comes back, and returns the process.
 
         containerd attaches the input of a container before its output, so the first echo may reach only the log."""
+
         def echoes():
             process.stdin.write(b"\n")
             process.stdin.flush()
@@ -107,11 +132,15 @@ class ContainerTest(unittest.TestCase):
 
 
 def main(prefix, flags=(), nodes=1, workers=0, options=()):
-    with ContainerCluster(sys.argv.pop(1), prefix, nodes, flags, workers=workers, options=options) as cluster:
+    with ContainerCluster(
+        sys.argv.pop(1), prefix, nodes, flags, workers=workers, options=options
+    ) as cluster:
         ContainerTest.cluster = cluster
         passed = unittest.main(exit=False).result.wasSuccessful()
         for log in () if passed else ("shoald.log", "containerd.log"):
             print(f"The end of {log}:\n" + (cluster.folder / "nodes/n1" / log).read_text()[-2000:])
-    cgroups = glob.glob(f"/sys/fs/cgroup/*/shoal/{cluster.name}") + glob.glob(f"/sys/fs/cgroup/shoal/{cluster.name}")
+    cgroups = glob.glob(f"/sys/fs/cgroup/*/shoal/{cluster.name}") + glob.glob(
+        f"/sys/fs/cgroup/shoal/{cluster.name}"
+    )
     assert not cgroups, f"shoal down has left {cgroups}"
     sys.exit(not passed)

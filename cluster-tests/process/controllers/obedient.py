@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """A controller for tests, named $NAME. It does what the key "do" of each ConfigMap says."""
+
 import os
 import time
 
@@ -15,7 +16,11 @@ def tickets(order, context):
     issued = len(context.list(kinds.Secret, labels=labels))
     plan = shoal.Plan()
     if issued < int(order["data"]["count"]):
-        metadata = {"generateName": "ticket-", "namespace": NAME, "labels": {**labels, "number": str(issued)}}
+        metadata = {
+            "generateName": "ticket-",
+            "namespace": NAME,
+            "labels": {**labels, "number": str(issued)},
+        }
         plan.unit().create({"apiVersion": "v1", "kind": "Secret", "metadata": metadata})
     return plan
 
@@ -45,4 +50,6 @@ def reconcile(order, context):
     return shoal.Desired([kinds.Secret(name, labels={"value": value})])
 
 
-shoal.Controller(NAME, kinds.ConfigMap, reconcile, children=[kinds.Secret], writes=[kinds.Secret]).run()
+shoal.Controller(
+    NAME, kinds.ConfigMap, reconcile, children=[kinds.Secret], writes=[kinds.Secret]
+).run()

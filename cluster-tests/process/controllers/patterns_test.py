@@ -1,4 +1,5 @@
 """The patterns of real operators: a Job that is replaced, an optional kind, and a reflector."""
+
 import base64
 import re
 
@@ -60,14 +61,20 @@ shoal.Controller("provisioner", kinds.ConfigMap, lambda *_: shoal.Desired(actors
 class Patterns(suite.ControllerCase):
     def start(self, source, prepare=lambda: None):
         program = self.folder / "program.py"
-        program.write_text("#!/usr/bin/env python3\nimport shoal\nfrom shoal import kinds\n" + source)
+        program.write_text(
+            "#!/usr/bin/env python3\nimport shoal\nfrom shoal import kinds\n" + source
+        )
         program.chmod(0o755)
         self.controller = Registered(self.cluster, program, self.folder)
         self.addCleanup(self.controller.close)
         prepare()
         self.controller.start("n1")
-        self.wait_for_status("it runs as described", lambda status: {"Running", "SameKinds"} <= {
-            each["reason"] for each in status["conditions"]})
+        self.wait_for_status(
+            "it runs as described",
+            lambda status: (
+                {"Running", "SameKinds"} <= {each["reason"] for each in status["conditions"]}
+            ),
+        )
 
     def test_a_replaced_job_and_an_optional_kind(self):
         (self.folder / "migration.capnp").write_text(SCHEMA)
@@ -76,7 +83,11 @@ class Patterns(suite.ControllerCase):
 
         def set_image(image, accept):
             self.api.call("PATCH", group + "/migrations/m", {"spec": {"image": image}}, suite.MERGE)
-            until(f"the status follows '{image}'", lambda: self.api.get(group + "/migrations/m")["status"], accept)
+            until(
+                f"the status follows '{image}'",
+                lambda: self.api.get(group + "/migrations/m")["status"],
+                accept,
+            )
             job = self.api.get(f"/apis/batch/v1/namespaces/{self.name}/jobs/job")
             return job["spec"]["template"]["spec"]["containers"][0]["image"]
 
@@ -84,26 +95,72 @@ class Patterns(suite.ControllerCase):
             line = f'controller_migrations{{controller="migrator",monitored="{monitored}"}} 1'
             until(line, lambda: line in self.api.get("/metrics"))
 
-        self.api.call("POST", group + "/migrations", {"apiVersion": "example.test/v1", "kind": "Migration", "metadata": {"name": "m"}})
+        self.api.call(
+            "POST",
+            group + "/migrations",
+            {"apiVersion": "example.test/v1", "kind": "Migration", "metadata": {"name": "m"}},
+        )
         self.assertEqual(set_image("one", {"image": "one"}.__eq__), "one")
-        self.assertEqual(set_image("", lambda status: status["image"] == "one" and "Required" in status["conditions"][0]["message"]), "one")
+        self.assertEqual(
+            set_image(
+                "",
+                lambda status: (
+                    status["image"] == "one" and "Required" in status["conditions"][0]["message"]
+                ),
+            ),
+            "one",
+        )
         self.assertEqual(set_image("two", {"image": "two"}.__eq__), "two")
         expect_metric(False)
-        self.api.call("POST", COLLECTIONS["CustomResourceDefinition"], {"metadata": {"name": "monitors.example.test"}, "spec": {
-            "group": "example.test", "scope": "Namespaced", "names": {"kind": "Monitor", "plural": "monitors"},
-            "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}]}})
+        self.api.call(
+            "POST",
+            COLLECTIONS["CustomResourceDefinition"],
+            {
+                "metadata": {"name": "monitors.example.test"},
+                "spec": {
+                    "group": "example.test",
+                    "scope": "Namespaced",
+                    "names": {"kind": "Monitor", "plural": "monitors"},
+                    "versions": [
+                        {
+                            "name": "v1",
+                            "served": True,
+                            "storage": True,
+                            "schema": {"openAPIV3Schema": {"type": "object"}},
+                        }
+                    ],
+                },
+            },
+        )
         expect_metric(True)
         self.api.get(group + "/monitors/job")
 
     def test_an_old_program_under_the_spec_of_a_new_one(self):
-        self.start('shoal.Controller("old", kinds.ConfigMap, lambda _, c: shoal.Desired(finalizer=c.selected), labels="old").run()')
-        self.api.call("PATCH", COLLECTIONS["Controller"] + "/old", {"spec": {
-            "labelSelector": None, "children": [{"apiVersion": "v1", "kind": "Secret"}]}}, suite.MERGE)
+        self.start(
+            'shoal.Controller("old", kinds.ConfigMap, lambda _, c: shoal.Desired(finalizer=c.selected), labels="old").run()'
+        )
+        self.api.call(
+            "PATCH",
+            COLLECTIONS["Controller"] + "/old",
+            {"spec": {"labelSelector": None, "children": [{"apiVersion": "v1", "kind": "Secret"}]}},
+            suite.MERGE,
+        )
         self.wait_for_status("the spec is in force", lambda status: "ProgramDiffers" in str(status))
-        self.api.call("POST", self.core + "/configmaps", {"metadata": {"name": "kept", "finalizers": ["controllers.shoal.dev/old"]}})
+        self.api.call(
+            "POST",
+            self.core + "/configmaps",
+            {"metadata": {"name": "kept", "finalizers": ["controllers.shoal.dev/old"]}},
+        )
         for name in "new", "old":
-            self.api.call("POST", self.core + "/configmaps", {"metadata": {"name": name, "labels": {name: "yes"}}})
-        until("it works without a permission for Secrets", lambda: self.api.get(self.core + "/configmaps/old")["metadata"]["finalizers"])
+            self.api.call(
+                "POST",
+                self.core + "/configmaps",
+                {"metadata": {"name": name, "labels": {name: "yes"}}},
+            )
+        until(
+            "it works without a permission for Secrets",
+            lambda: self.api.get(self.core + "/configmaps/old")["metadata"]["finalizers"],
+        )
         self.assertNotIn("finalizers", self.api.get(self.core + "/configmaps/new")["metadata"])
         self.assertIn("finalizers", self.api.get(self.core + "/configmaps/kept")["metadata"])
 
@@ -113,12 +170,20 @@ class Patterns(suite.ControllerCase):
         def renew_token(name):
             """The deletion of the Secret revokes the token."""
             self.api.call("POST", system + "/secrets", {"metadata": {"name": name}})
-            request = {"spec": {"boundObjectRef": {"apiVersion": "v1", "kind": "Secret", "name": name}}}
-            issued = self.api.call("POST", system + "/serviceaccounts/provisioner-controller/token", request)
+            request = {
+                "spec": {"boundObjectRef": {"apiVersion": "v1", "kind": "Secret", "name": name}}
+            }
+            issued = self.api.call(
+                "POST", system + "/serviceaccounts/provisioner-controller/token", request
+            )
             (self.folder / "token").write_text(issued["status"]["token"])
 
         for number in range(300):
-            self.api.call("POST", self.core + "/configmaps", {"metadata": {"name": f"b{number}", "labels": {"bucket": ""}}})
+            self.api.call(
+                "POST",
+                self.core + "/configmaps",
+                {"metadata": {"name": f"b{number}", "labels": {"bucket": ""}}},
+            )
         self.start(PROVISIONER, lambda: renew_token("first"))
         replica, epoch = self.controller.replicas[0], self.controller.status()["epoch"]
         renew_token("second")
@@ -132,17 +197,33 @@ class Patterns(suite.ControllerCase):
 
     def test_a_reflector_for_2000_namespaces(self):
         for number in range(2000):
-            self.api.call("POST", "/api/v1/namespaces", {"metadata": {"name": f"target-{number}", "labels": {"target": "yes"}}})
+            self.api.call(
+                "POST",
+                "/api/v1/namespaces",
+                {"metadata": {"name": f"target-{number}", "labels": {"target": "yes"}}},
+            )
 
         def copies():
             return len(self.api.get("/api/v1/secrets?labelSelector=copy")["items"])
 
         self.start(REFLECTOR)
-        self.api.call("POST", self.core + "/secrets", {"metadata": {"name": "tls", "labels": {"reflect": "yes"}},
-                                                       "data": {"chain": base64.b64encode(bytes(4000)).decode()}})
+        self.api.call(
+            "POST",
+            self.core + "/secrets",
+            {
+                "metadata": {"name": "tls", "labels": {"reflect": "yes"}},
+                "data": {"chain": base64.b64encode(bytes(4000)).decode()},
+            },
+        )
         until("each namespace has a copy", copies, lambda count: count == 2000, every_s=1)
-        self.api.call("PATCH", self.core + "/secrets/tls", {"metadata": {"labels": None}}, suite.MERGE)
-        until("the finalizer is removed", lambda: "finalizers" not in self.api.get(self.core + "/secrets/tls")["metadata"], every_s=0.2)
+        self.api.call(
+            "PATCH", self.core + "/secrets/tls", {"metadata": {"labels": None}}, suite.MERGE
+        )
+        until(
+            "the finalizer is removed",
+            lambda: "finalizers" not in self.api.get(self.core + "/secrets/tls")["metadata"],
+            every_s=0.2,
+        )
         self.assertEqual(copies(), 0)
         self.assertLess(self.controller.status()["reconciles"], 20)
 

@@ -1,4 +1,5 @@
 """shoal controller new, run and manifests."""
+
 import os
 import pathlib
 import pty
@@ -14,7 +15,9 @@ from harness.processes import process_runs
 from harness.programs import ROOT
 from harness.waiting import PATIENCE_S, until
 
-BEYOND_DEADLINES_S = 13  # Without a debugger, shoald abandons a reconcile and a silent session after 10 s.
+BEYOND_DEADLINES_S = (
+    13  # Without a debugger, shoald abandons a reconcile and a silent session after 10 s.
+)
 
 
 class Run(suite.ControllerCase):
@@ -30,36 +33,69 @@ class Run(suite.ControllerCase):
         return run(self.cluster.program, "controller", *words, cwd=self.folder)
 
     def kubectl(self, *words, **options):
-        return run(ROOT / "tools/kubectl", "--cache-dir", self.folder / ".kubectl", *words, env=self.environment, **options)
+        return run(
+            ROOT / "tools/kubectl",
+            "--cache-dir",
+            self.folder / ".kubectl",
+            *words,
+            env=self.environment,
+            **options,
+        )
 
     def start(self, *flags):
-        started = Background([self.cluster.program, "controller", "run", f"./{self.name}", *flags],
-                             self.folder / f".run-{next(suite.NUMBERS)}", cwd=self.folder, env=self.environment)
+        started = Background(
+            [self.cluster.program, "controller", "run", f"./{self.name}", *flags],
+            self.folder / f".run-{next(suite.NUMBERS)}",
+            cwd=self.folder,
+            env=self.environment,
+        )
         self.addCleanup(started.end, signal.SIGTERM)
         return started
 
     def start_in_terminal(self, *words):
         """Returns the command, and a function that types a line."""
-        keyboard, terminal = (self.enterContext(open(end, "r+b", buffering=0)) for end in pty.openpty())
-        started = Background(["setsid", "--ctty", self.cluster.program, "controller", "run", *words],
-                             self.folder / ".terminal", stdin=terminal, env=self.environment)
+        keyboard, terminal = (
+            self.enterContext(open(end, "r+b", buffering=0)) for end in pty.openpty()
+        )
+        started = Background(
+            ["setsid", "--ctty", self.cluster.program, "controller", "run", *words],
+            self.folder / ".terminal",
+            stdin=terminal,
+            env=self.environment,
+        )
         self.addCleanup(started.end, signal.SIGTERM)
         return started, lambda line: keyboard.write(line.encode() + b"\n")
 
     def create(self, kind, name):
-        self.api.call("POST", f"/apis/example.com/v1/namespaces/{self.name}/{kind.lower()}s",
-                      {"apiVersion": "example.com/v1", "kind": kind, "metadata": {"name": name}, "spec": {"html": "hello"}})
+        self.api.call(
+            "POST",
+            f"/apis/example.com/v1/namespaces/{self.name}/{kind.lower()}s",
+            {
+                "apiVersion": "example.com/v1",
+                "kind": kind,
+                "metadata": {"name": name},
+                "spec": {"html": "hello"},
+            },
+        )
 
     def edit(self, old, new):
         self.source.write_text(self.source.read_text().replace(old, new))
 
     def expect_page(self, text):
-        until(f"the page is {text}", lambda: self.api.get(self.core + "/configmaps/blog")["data"]["index.html"] == text)
+        until(
+            f"the page is {text}",
+            lambda: self.api.get(self.core + "/configmaps/blog")["data"]["index.html"] == text,
+        )
 
     def test_new_overwrites_nothing(self):
         self.source.write_text("mine")
-        done = subprocess.run([self.cluster.program, "controller", "new", self.name, "--lang", "cpp"], cwd=self.folder,
-                              capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            [self.cluster.program, "controller", "new", self.name, "--lang", "cpp"],
+            cwd=self.folder,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         self.assertEqual((done.returncode, self.source.read_text()), (1, "mine"))
         self.assertEqual(list(self.folder.rglob("*.cpp")), [])
 
@@ -93,32 +129,47 @@ class Run(suite.ControllerCase):
         self.assertFalse(process_runs(pid()) or token.parent.exists())
         for command in re.findall(r"^  kubectl ([^#\n]*)", running.output(), re.MULTILINE):
             self.kubectl(*command.split(), "--wait=false")
-        self.assertNotIn(self.name, self.kubectl("get", "controllers,clusterroles,clusterrolebindings", "-o", "name"))
+        self.assertNotIn(
+            self.name,
+            self.kubectl("get", "controllers,clusterroles,clusterrolebindings", "-o", "name"),
+        )
 
     def test_the_scaffolds_work_with_any_name(self):
         (self.folder / "cpp").mkdir()
         cpp = new_website(self.cluster.program, self.folder / "cpp", "cpp")
-        for kind, program, domain in ((self.kind, self.source, "example.com"), ("Website", cpp, "example.org")):
+        for kind, program, domain in (
+            (self.kind, self.source, "example.com"),
+            ("Website", cpp, "example.org"),
+        ):
             running, _ = self.start_in_terminal(program, "--watch-namespace", self.name)
             running.wait_for("is active on n1")
             for name in (f"blog.{domain}", f".{domain}".rjust(253, "1")):
                 self.create(kind, name)
                 path = f"/apis/example.com/v1/namespaces/{self.name}/{kind.lower()}s/{name}"
-                until(f"{name} is ready", lambda: self.api.get(path).get("status", {}).get("readyReplicas") == 1)
+                until(
+                    f"{name} is ready",
+                    lambda: self.api.get(path).get("status", {}).get("readyReplicas") == 1,
+                )
             running.end(signal.SIGTERM)
 
     def test_a_stored_value_of_an_older_type_fails_only_its_object(self):
         schema = self.source.with_suffix(".capnp")
-        schema.write_text(schema.read_text().replace("  replicas @1", "  rank @3 :Text;\n  replicas @1"))
+        schema.write_text(
+            schema.read_text().replace("  replicas @1", "  rank @3 :Text;\n  replicas @1")
+        )
         running = self.start("--allow-breaking-change")
         running.wait_for("is active on n1")
         self.create(self.kind, "blog")
         self.api.call("PATCH", self.objects + "/blog", {"spec": {"rank": "first"}}, suite.MERGE)
         schema.write_text(schema.read_text().replace("rank @3 :Text", "rank @3 :Int32"))
-        running.wait_for(f"spec.rank of {self.kind} {self.name}/blog must be an integer, but is a text")
+        running.wait_for(
+            f"spec.rank of {self.kind} {self.name}/blog must be an integer, but is a text"
+        )
         self.create(self.kind, "other")
         until("the other object works", lambda: self.api.get(self.core + "/configmaps/other"))
-        self.api.call("PATCH", self.objects + "/blog", {"spec": {"rank": 1, "html": "repaired"}}, suite.MERGE)
+        self.api.call(
+            "PATCH", self.objects + "/blog", {"spec": {"rank": 1, "html": "repaired"}}, suite.MERGE
+        )
         self.expect_page("repaired")
 
     def test_a_reconcile_continues_after_a_breakpoint(self):
@@ -139,7 +190,9 @@ class Run(suite.ControllerCase):
 
     def test_a_reconcile_continues_after_gdb_has_stopped_the_program(self):
         (self.folder / "cpp").mkdir()
-        running, enter = self.start_in_terminal(new_website(self.cluster.program, self.folder / "cpp", "cpp"), "--gdb")
+        running, enter = self.start_in_terminal(
+            new_website(self.cluster.program, self.folder / "cpp", "cpp"), "--gdb"
+        )
         running.wait_for("(gdb)")
         enter("break -qualified reconcile\nrun")
         running.wait_for("is active on n1")
@@ -153,7 +206,12 @@ class Run(suite.ControllerCase):
         self.assertEqual(running.process.wait(PATIENCE_S), 0)
 
     def test_run_respects_a_deployed_controller(self):
-        self.kubectl("apply", "-f", "-", input=self.shoal("manifests", "--image", "example.com/site:1", "-n", self.name))
+        self.kubectl(
+            "apply",
+            "-f",
+            "-",
+            input=self.shoal("manifests", "--image", "example.com/site:1", "-n", self.name),
+        )
         first = self.start()
         first.wait_for("using its objects and its permissions as they are")
         first.wait_for("is active on n1")

@@ -1,4 +1,5 @@
 """The endpoint of sessions, and the active process when real nodes fail. node/api/sessions tests the rules of time."""
+
 import contextlib
 import json
 import signal
@@ -21,7 +22,9 @@ def open_session(node, token, name="maps", headers=UPGRADE):
     tls = api.tls_of(node.data.parent / "n1/admin.kubeconfig", as_admin=False)
     link = tls.wrap_socket(socket.create_connection((node.host, node.api_port), PATIENCE_S))
     credentials = f"Authorization: Bearer {token}\r\n" if token else ""
-    link.sendall(f"GET {CONTROLLERS}/{name}/session HTTP/1.1\r\nHost: a\r\n{credentials}{headers}\r\n".encode())
+    link.sendall(
+        f"GET {CONTROLLERS}/{name}/session HTTP/1.1\r\nHost: a\r\n{credentials}{headers}\r\n".encode()
+    )
     head = b""
     while not head.endswith(b"\r\n\r\n"):
         byte = link.recv(1)
@@ -51,7 +54,15 @@ class Replica(threading.Thread):
             self.epoch = 0
 
     def serve(self):
-        self.link.sendall(encode(hello={"protocol": 1, "replica": self.node.name, "description": {"primary": MAP_KIND}}))
+        self.link.sendall(
+            encode(
+                hello={
+                    "protocol": 1,
+                    "replica": self.node.name,
+                    "description": {"primary": MAP_KIND},
+                }
+            )
+        )
         reader = FrameReader()
         while received := self.link.recv(1 << 16):
             for message in reader.feed(received):
@@ -74,8 +85,17 @@ class Sessions(group.Group):
     def setUp(self):
         super().setUp()
         self.token = self.new_account("robot")
-        self.client.call("POST", CONTROLLERS, {"metadata": {"name": "maps"}, "spec": {
-            "primary": MAP_KIND, "serviceAccount": {"namespace": "default", "name": "robot"}}})
+        self.client.call(
+            "POST",
+            CONTROLLERS,
+            {
+                "metadata": {"name": "maps"},
+                "spec": {
+                    "primary": MAP_KIND,
+                    "serviceAccount": {"namespace": "default", "name": "robot"},
+                },
+            },
+        )
 
     def new_account(self, name):
         self.client.call("POST", ACCOUNTS, {"metadata": {"name": name}})
@@ -92,7 +112,11 @@ class Sessions(group.Group):
 
         def is_active():
             seen[:] = [self.link(name).get(CONTROLLERS + "/maps")["status"]]
-            return seen[0].get("active", {}).get("replica") == name and after < seen[0]["epoch"] == replica.epoch
+            return (
+                seen[0].get("active", {}).get("replica") == name
+                and after < seen[0]["epoch"] == replica.epoch
+            )
+
         self.until(f"the replica of {name} is active", is_active)
         return seen[0]["epoch"]
 
@@ -103,7 +127,9 @@ class Sessions(group.Group):
 
     def test_only_users_who_may_act_as_the_account_get_a_session(self):
         stranger = self.new_account("stranger")
-        self.assertEqual([self.answer_to(token) for token in ("", "wrong", stranger)], [403, 401, 403])
+        self.assertEqual(
+            [self.answer_to(token) for token in ("", "wrong", stranger)], [403, 401, 403]
+        )
         as_robot = "Impersonate-User: system:serviceaccount:default:robot\r\n"
         self.assertEqual(self.answer_to(stranger, headers=UPGRADE + as_robot), 403)
         self.assertEqual(self.answer_to(stranger, "other"), 403)  # as if it existed
@@ -112,15 +138,41 @@ class Sessions(group.Group):
         self.wait_until_active(replica)
         self.client.call("DELETE", ACCOUNTS + "/robot")
         self.until("the session ends", lambda: "Unauthorized" in replica.goodbyes)
-        why = ("why", "controller/maps", "-o", "json", "--kubeconfig", self.nodes["n1"].data / "admin.kubeconfig")
-        self.until("shoal why knows it", lambda: json.loads(group.shoal(*why).stdout)["cause"] == "NoReplica")
+        why = (
+            "why",
+            "controller/maps",
+            "-o",
+            "json",
+            "--kubeconfig",
+            self.nodes["n1"].data / "admin.kubeconfig",
+        )
+        self.until(
+            "shoal why knows it",
+            lambda: json.loads(group.shoal(*why).stdout)["cause"] == "NoReplica",
+        )
 
     def test_an_invalid_controller_is_refused(self):
         with self.assertRaises(api.Refused) as caught:
-            self.client.call("POST", CONTROLLERS, {"metadata": {"name": "deployment"}, "spec": {
-                "primary": {"apiVersion": "a/b/c", "kind": "a b"}, "children": [MAP_KIND] * 2, "namespaces": ["A"]}})
-        for text in ("a built-in controller has this name", "spec.primary.apiVersion", "spec.primary.kind",
-                     "spec.children[1]", "spec.namespaces[0]", "spec.serviceAccount.name"):
+            self.client.call(
+                "POST",
+                CONTROLLERS,
+                {
+                    "metadata": {"name": "deployment"},
+                    "spec": {
+                        "primary": {"apiVersion": "a/b/c", "kind": "a b"},
+                        "children": [MAP_KIND] * 2,
+                        "namespaces": ["A"],
+                    },
+                },
+            )
+        for text in (
+            "a built-in controller has this name",
+            "spec.primary.apiVersion",
+            "spec.primary.kind",
+            "spec.children[1]",
+            "spec.namespaces[0]",
+            "spec.serviceAccount.name",
+        ):
             self.assertIn(text, str(caught.exception))
 
     def test_the_lead_leaves_a_node_that_is_paused_restarted_or_without_a_leader(self):
@@ -140,7 +192,9 @@ class Sessions(group.Group):
         first.goodbyes.clear()
         for name in ("n1", "n3"):
             self.nodes[name].end(signal.SIGKILL)
-        self.until("the node ends the session", lambda: {"NoLeader", "NodeStalled"} & set(first.goodbyes))
+        self.until(
+            "the node ends the session", lambda: {"NoLeader", "NodeStalled"} & set(first.goodbyes)
+        )
 
 
 if __name__ == "__main__":

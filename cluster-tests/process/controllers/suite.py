@@ -1,7 +1,8 @@
 """Runs the tests of one file on one local cluster. Each test has a namespace and a controller of the same name.
 
-    tools/sdk/with_python python3 failover_test.py PATH_OF_SHOAL [arguments of unittest]
+tools/sdk/with_python python3 failover_test.py PATH_OF_SHOAL [arguments of unittest]
 """
+
 import contextlib
 import itertools
 import pathlib
@@ -30,8 +31,14 @@ class ControllerCase(unittest.TestCase):
 
     def register(self):
         """Registers obedient.py for the namespace of this test."""
-        self.controller = Registered(self.cluster, OBEDIENT, self.folder, "--watch-namespace", self.name,
-                                     environment={"NAME": self.name})
+        self.controller = Registered(
+            self.cluster,
+            OBEDIENT,
+            self.folder,
+            "--watch-namespace",
+            self.name,
+            environment={"NAME": self.name},
+        )
         self.addCleanup(self.controller.close)
 
     def order(self, name, do, **data):
@@ -56,6 +63,8 @@ class ControllerCase(unittest.TestCase):
 def main(nodes):
     with LocalCluster(sys.argv.pop(1), "controllers", nodes) as ControllerCase.cluster:
         passed = unittest.main(exit=False).result.wasSuccessful()
-        for log in () if passed else sorted(ControllerCase.cluster.folder.glob("nodes/*/shoald.log")):
+        for log in (
+            () if passed else sorted(ControllerCase.cluster.folder.glob("nodes/*/shoald.log"))
+        ):
             print(f"The end of {log}:\n{log.read_text()[-2000:]}")
     sys.exit(not passed)

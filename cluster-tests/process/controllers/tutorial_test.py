@@ -5,6 +5,7 @@
 It runs each block of the type sh. A comment `<!-- test: WORD -->` before a block changes that: cpp and python restrict
 it to that language, background leaves it running, and interrupt first sends Ctrl-C to the one in the background.
 """
+
 import os
 import pathlib
 import re
@@ -27,11 +28,17 @@ def extract_packages(shoal, scratch):
     main = pathlib.Path(given or scratch / "shoal.deb")
     if not given:
         build = os.path.relpath(pathlib.Path(shoal).resolve().parents[1], ROOT)
-        run(ROOT / "tools/package", main, env={**os.environ, "SHOAL_NO_BUILD": "1", "SHOAL_BUILD_DIR": build})
+        run(
+            ROOT / "tools/package",
+            main,
+            env={**os.environ, "SHOAL_NO_BUILD": "1", "SHOAL_BUILD_DIR": build},
+        )
     for package in main, main.with_name(main.name.replace("shoal", "shoal-dev", 1)):
         run("dpkg-deb", "--extract", package, scratch / "root")
     kubectl = scratch / "root/usr/bin/kubectl"
-    kubectl.write_text(f'#!/bin/sh\nKUBECACHEDIR={scratch}/kubectl exec {ROOT}/tools/kubectl "$@"\n')
+    kubectl.write_text(
+        f'#!/bin/sh\nKUBECACHEDIR={scratch}/kubectl exec {ROOT}/tools/kubectl "$@"\n'
+    )
     kubectl.chmod(0o755)
     return scratch / "root"
 
@@ -46,15 +53,26 @@ def follow(page, language, scratch, root, environment):
                 continue
             print(text, end="", flush=True)
             if word == "background":
-                running = Background(["bash", "-c", f". {variables}\nexec {text}"], scratch / "run.log", **options)
+                running = Background(
+                    ["bash", "-c", f". {variables}\nexec {text}"], scratch / "run.log", **options
+                )
                 running.wait_for("is active on")
                 continue
             if word == "interrupt":
                 assert running.end(signal.SIGINT) == 0
-            script = f". {variables}\n" + text.replace(" /usr/", f" {root}/usr/") + f"export -p >{variables}"
+            script = (
+                f". {variables}\n"
+                + text.replace(" /usr/", f" {root}/usr/")
+                + f"export -p >{variables}"
+            )
             began = time.monotonic()
-            subprocess.run(["bash", "-eo", "pipefail", "-c", script], check=True, stdin=subprocess.DEVNULL,
-                           timeout=4 * PATIENCE_S, **options)
+            subprocess.run(
+                ["bash", "-eo", "pipefail", "-c", script],
+                check=True,
+                stdin=subprocess.DEVNULL,
+                timeout=4 * PATIENCE_S,
+                **options,
+            )
             print(f"---- {time.monotonic() - began:.1f} s", flush=True)
         assert running.process.poll() == 0, "the tutorial has not stopped `shoal controller run`"
     finally:
@@ -68,8 +86,11 @@ def main(shoal, language, page="controller"):
         scratch = pathlib.Path(folder)
         (scratch / "empty").mkdir()
         root = extract_packages(shoal, scratch)
-        environment = {**os.environ, "PATH": f"{root}/usr/bin:{os.environ['PATH']}",
-                       "SHOAL_LOCAL_STATE": str(scratch / "clusters")}
+        environment = {
+            **os.environ,
+            "PATH": f"{root}/usr/bin:{os.environ['PATH']}",
+            "SHOAL_LOCAL_STATE": str(scratch / "clusters"),
+        }
         try:
             follow(page, language, scratch, root, environment)
         finally:

@@ -1,4 +1,5 @@
 """Runs the program modified-peer. Messages are values in the JSON form of Cap'n Proto, which `capnp` converts."""
+
 import functools
 import json
 import pathlib
@@ -19,8 +20,12 @@ class PeerRefused(Exception):
 @functools.cache
 def convert(forms, type_, data):
     file, name = type_.split(":")
-    return subprocess.run(["capnp", "convert", "-I", ROOT, forms, ROOT / f"schema/{file}.capnp", name],
-                          input=data, stdout=subprocess.PIPE, check=True).stdout
+    return subprocess.run(
+        ["capnp", "convert", "-I", ROOT, forms, ROOT / f"schema/{file}.capnp", name],
+        input=data,
+        stdout=subprocess.PIPE,
+        check=True,
+    ).stdout
 
 
 def encode(type_, value):
@@ -35,8 +40,13 @@ def decode(type_, data):
 def every_message(type_):
     """Returns an empty value for each member of a union, also for members that are added later."""
     file, name = type_.split(":")
-    body = re.search(rf"^struct {name}\b.*?^}}", (ROOT / f"schema/{file}.capnp").read_text(), re.M | re.S)[0]
-    return {member: None if of == "Void" else {} for member, of in re.findall(r"^ +(\w+) @\d+ :([\w.]+)", body, re.M)}
+    body = re.search(
+        rf"^struct {name}\b.*?^}}", (ROOT / f"schema/{file}.capnp").read_text(), re.M | re.S
+    )[0]
+    return {
+        member: None if of == "Void" else {}
+        for member, of in re.findall(r"^ +(\w+) @\d+ :([\w.]+)", body, re.M)
+    }
 
 
 class ModifiedPeer:
@@ -45,8 +55,11 @@ class ModifiedPeer:
     def __init__(self, programs, node):
         node.process.kill()
         node.process.wait()
-        self.process = subprocess.Popen([pathlib.Path(programs, "modified-peer"), node.data],
-                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        self.process = subprocess.Popen(
+            [pathlib.Path(programs, "modified-peer"), node.data],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+        )
 
     def close(self):
         self.process.kill()
@@ -63,8 +76,11 @@ class ModifiedPeer:
 
     def send(self, verb, to, target, payload):
         """Returns the answer, or raises PeerRefused. Repeats the request while the receiver is away or busy."""
-        ok, answer = until(f"{to} answers", lambda: self.send_once(verb, to, target, payload),
-                           lambda result: result[0] or not result[1].startswith(TRANSIENT))
+        ok, answer = until(
+            f"{to} answers",
+            lambda: self.send_once(verb, to, target, payload),
+            lambda result: result[0] or not result[1].startswith(TRANSIENT),
+        )
         if not ok:
             raise PeerRefused(answer)
         return answer

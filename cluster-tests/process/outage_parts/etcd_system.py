@@ -1,4 +1,5 @@
 """An etcd cluster with default settings, in network namespaces like those of a shoal cluster."""
+
 import base64
 import http.client
 import json
@@ -28,8 +29,12 @@ class Etcd:
         self.build = first.rsplit(" ", 1)[1]
         self.nodes = [f"e{i + 1}" for i in range(nodes)]
         self.addresses = {node: f"10.78.{number + 1}.{11 + i}" for i, node in enumerate(self.nodes)}
-        self.network = Network(f"{self.name}-switch", {node: f"{self.name}-{node}" for node in self.nodes},
-                               {node: "p" + node[1:] for node in self.nodes}, self.addresses)
+        self.network = Network(
+            f"{self.name}-switch",
+            {node: f"{self.name}-{node}" for node in self.nodes},
+            {node: "p" + node[1:] for node in self.nodes},
+            self.addresses,
+        )
         self.processes, self.folder = {}, None
 
     @property
@@ -46,31 +51,67 @@ class Etcd:
 
     def make_network(self):
         run("ip", "netns", "add", self.network.switch)
-        switch = ["link set lo up", "link add br0 type bridge", f"addr add 10.78.{self.number + 1}.1/24 dev br0",
-                  "link set br0 up"]
+        switch = [
+            "link set lo up",
+            "link add br0 type bridge",
+            f"addr add 10.78.{self.number + 1}.1/24 dev br0",
+            "link set br0 up",
+        ]
         for node in self.nodes:
             run("ip", "netns", "add", self.network.namespaces[node])
-            switch += [f"link add {self.network.ports[node]} type veth peer name eth0 netns "
-                       f"{self.network.namespaces[node]}",
-                       f"link set {self.network.ports[node]} master br0 up"]
-        subprocess.run(["ip", "-n", self.network.switch, "-batch", "-"], input="\n".join(switch), text=True, check=True)
+            switch += [
+                f"link add {self.network.ports[node]} type veth peer name eth0 netns "
+                f"{self.network.namespaces[node]}",
+                f"link set {self.network.ports[node]} master br0 up",
+            ]
+        subprocess.run(
+            ["ip", "-n", self.network.switch, "-batch", "-"],
+            input="\n".join(switch),
+            text=True,
+            check=True,
+        )
         for node in self.nodes:
-            self.network.batch(node, ["link set lo up", f"addr add {self.addresses[node]}/24 dev eth0",
-                                      "link set eth0 up"])
+            self.network.batch(
+                node,
+                [
+                    "link set lo up",
+                    f"addr add {self.addresses[node]}/24 dev eth0",
+                    "link set eth0 up",
+                ],
+            )
 
     def start_again(self, node):
         address = self.addresses[node]
         members = ",".join(f"{name}=http://{at}:{PEER_PORT}" for name, at in self.addresses.items())
         with open(os.path.join(self.folder, node + ".log"), "a", encoding="utf-8") as log:
             self.processes[node] = subprocess.Popen(
-                ["ip", "netns", "exec", self.network.namespaces[node], self.program, "--name", node,
-                 "--data-dir", os.path.join(self.folder, node),
-                 "--listen-client-urls", f"http://{address}:{CLIENT_PORT}",
-                 "--advertise-client-urls", f"http://{address}:{CLIENT_PORT}",
-                 "--listen-peer-urls", f"http://{address}:{PEER_PORT}",
-                 "--initial-advertise-peer-urls", f"http://{address}:{PEER_PORT}",
-                 "--initial-cluster", members, "--initial-cluster-state", "new"],
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                [
+                    "ip",
+                    "netns",
+                    "exec",
+                    self.network.namespaces[node],
+                    self.program,
+                    "--name",
+                    node,
+                    "--data-dir",
+                    os.path.join(self.folder, node),
+                    "--listen-client-urls",
+                    f"http://{address}:{CLIENT_PORT}",
+                    "--advertise-client-urls",
+                    f"http://{address}:{CLIENT_PORT}",
+                    "--listen-peer-urls",
+                    f"http://{address}:{PEER_PORT}",
+                    "--initial-advertise-peer-urls",
+                    f"http://{address}:{PEER_PORT}",
+                    "--initial-cluster",
+                    members,
+                    "--initial-cluster-state",
+                    "new",
+                ],
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+            )
 
     def stop(self):
         for process in self.processes.values():
@@ -120,19 +161,39 @@ class Etcd:
     def writer_words(self, first):
         leader = until("a leader", self.leader, timeout_s=READY_S)
         order = [leader] + [node for node in self.nodes if node != leader]
-        words = [word for node in order for word in ("--target", f"{self.addresses[node]}:{CLIENT_PORT}")]
-        words += ["--method", "POST", "--path", "/v3/kv/put", "--body", '{"key":"%s","value":"%%b"}' % KEY,
-                  "--revision", '"revision":"', "--first", str(first)]
+        words = [
+            word for node in order for word in ("--target", f"{self.addresses[node]}:{CLIENT_PORT}")
+        ]
+        words += [
+            "--method",
+            "POST",
+            "--path",
+            "/v3/kv/put",
+            "--body",
+            '{"key":"%s","value":"%%b"}' % KEY,
+            "--revision",
+            '"revision":"',
+            "--first",
+            str(first),
+        ]
         return leader, words
 
     def revision(self):
-        answer = until("a revision", lambda: self.ask(self.nodes[0], "/v3/kv/range", {"key": KEY}), timeout_s=READY_S)
+        answer = until(
+            "a revision",
+            lambda: self.ask(self.nodes[0], "/v3/kv/range", {"key": KEY}),
+            timeout_s=READY_S,
+        )
         return int(answer["header"]["revision"])
 
     def history(self, node, after, until_revision):
         link = http.client.HTTPConnection(self.addresses[node], CLIENT_PORT, timeout=3)
         link.sock = connect(self.network.switch, self.addresses[node], CLIENT_PORT, 3)
-        link.request("POST", "/v3/watch", json.dumps({"create_request": {"key": KEY, "start_revision": after + 1}}))
+        link.request(
+            "POST",
+            "/v3/watch",
+            json.dumps({"create_request": {"key": KEY, "start_revision": after + 1}}),
+        )
         answer, found = link.getresponse(), []
         while not found or found[-1][1] < until_revision:
             line = answer.readline()

@@ -1,4 +1,5 @@
 """The faults of the outage benchmark. Each one hits the leader, may last for some time, and is then undone."""
+
 import random
 import signal
 import time
@@ -17,6 +18,7 @@ DOWN_S = 30
 class Fault:
     """`nodes` is the size of the cluster, `trials` the number of measurements, and `hold_s` the duration of the
     fault."""
+
     nodes, trials, hold_s = 3, 20, 0
     gate = ""
     flags = ()  # additional flags of shoald
@@ -35,6 +37,7 @@ class Fault:
 
 class KillNode(Fault):
     """Kills all processes of the leader's node with SIGKILL."""
+
     trials, gate = 500, "p50 <= 20 ms, p99 <= 60 ms"
     dead = ()
 
@@ -49,6 +52,7 @@ class KillNode(Fault):
 
 class Silent(Fault):
     """Silently drops all packets from and to the leader's node."""
+
     trials, gate = 100, "p99 <= 500 ms"
     node = None
 
@@ -63,6 +67,7 @@ class Silent(Fault):
 
 class Pause(Fault):
     """Stops all processes of the leader's node for 10 s. The node then resumes and believes that it still leads."""
+
     trials, hold_s, gate = 20, PAUSE_S, "p99 <= 500 ms"
     pids = ()
 
@@ -81,6 +86,7 @@ class Pause(Fault):
 
 class Graceful(Fault):
     """Stops the leader's node with SIGTERM."""
+
     trials, gate = 100, "<= 10 ms"
     node = None
 
@@ -89,12 +95,17 @@ class Graceful(Fault):
         return system.stop_gently(leader)
 
     def end(self, system):
-        until("the end of a node that was asked to stop", lambda: system.is_down(self.node), timeout_s=DOWN_S)
+        until(
+            "the end of a node that was asked to stop",
+            lambda: system.is_down(self.node),
+            timeout_s=DOWN_S,
+        )
         system.start_again(self.node)
 
 
 class Flap(Fault):
     """Takes the leader's link down and up for 3 s, in steps of 30 to 150 ms."""
+
     trials, gate = 100, "a working leader within 2 s"
     node = None
 
@@ -125,6 +136,7 @@ class Partition(Fault):
 
 class BrokenLink(Partition):
     """Cuts the link between the leader and one follower. This must not cause an outage."""
+
     trials, hold_s, gate = 20, PARTITION_S, "nothing"
 
     def begin(self, system, leader):
@@ -135,11 +147,12 @@ class BrokenLink(Partition):
 
 
 def pairs(nodes):
-    return [(one, other) for i, one in enumerate(nodes) for other in nodes[i + 1:]]
+    return [(one, other) for i, one in enumerate(nodes) for other in nodes[i + 1 :]]
 
 
 class QuorumLoss(Partition):
     """Cuts all links except those of one follower."""
+
     nodes, trials, hold_s, gate = 5, 20, PARTITION_S, "a working leader within 2 s"
 
     def begin(self, system, leader):
@@ -151,6 +164,7 @@ class QuorumLoss(Partition):
 
 class Constrained(Partition):
     """The leader is cut off, and the only node that reaches a quorum has an old log."""
+
     nodes, trials, hold_s, gate = 5, 20, PARTITION_S, "a working leader within 2 s"
 
     def begin(self, system, leader):
@@ -167,10 +181,13 @@ class Constrained(Partition):
 
 class Chained(Partition):
     """Connects the nodes only in a line, with the leader at one end."""
+
     nodes, trials, hold_s, gate = 5, 20, PARTITION_S, "a working leader within 2 s"
 
     def begin(self, system, leader):
-        line = [leader] + random.sample([node for node in system.nodes if node != leader], len(system.nodes) - 1)
+        line = [leader] + random.sample(
+            [node for node in system.nodes if node != leader], len(system.nodes) - 1
+        )
         whole = {frozenset(pair) for pair in zip(line, line[1:])}
         at = now_ns()
         system.network.cut([pair for pair in pairs(system.nodes) if frozenset(pair) not in whole])
@@ -179,6 +196,7 @@ class Chained(Partition):
 
 class TwoOfFive(KillNode):
     """Kills the leader and another voter at once, in a cluster of seven nodes with five voters."""
+
     nodes, trials, gate = 7, 20, "a working leader within 2 s"
 
     def begin(self, system, leader):
@@ -193,6 +211,7 @@ class TwoOfFive(KillNode):
 
 class DownToTwo(KillNode):
     """Kills the current leader repeatedly, until two of five nodes are left."""
+
     nodes, trials, gate = 5, 20, "a working leader within 2 s each time"
     apart_s = 4  # time for the cluster to declare a node dead and remove its vote
 
@@ -213,6 +232,7 @@ class DownToTwo(KillNode):
 
 class DiskHang(Fault):
     """Makes all writes to the leader's log hang."""
+
     trials, gate, hold_s = 20, "a new leader within 2 s", 3
     node = None
 
@@ -225,7 +245,16 @@ class DiskHang(Fault):
 
 
 FAULTS = {
-    "kill-node": KillNode, "silent": Silent, "pause": Pause, "disk-hang": DiskHang, "graceful": Graceful,
-    "quorum-loss": QuorumLoss, "constrained": Constrained, "chained": Chained, "flap": Flap,
-    "two-of-five": TwoOfFive, "down-to-two": DownToTwo, "broken-link": BrokenLink,
+    "kill-node": KillNode,
+    "silent": Silent,
+    "pause": Pause,
+    "disk-hang": DiskHang,
+    "graceful": Graceful,
+    "quorum-loss": QuorumLoss,
+    "constrained": Constrained,
+    "chained": Chained,
+    "flap": Flap,
+    "two-of-five": TwoOfFive,
+    "down-to-two": DownToTwo,
+    "broken-link": BrokenLink,
 }

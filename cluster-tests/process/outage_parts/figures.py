@@ -25,8 +25,12 @@ def parts_of(events, since_ns, outage):
         return {}
     campaign, elected = min(inside["campaign"]), max(inside["elected"])
     commit = max(inside["first_commit"])
-    parts = {"detection": campaign - since_ns, "vote": elected - campaign, "first_commit": commit - elected,
-             "client": end - commit}
+    parts = {
+        "detection": campaign - since_ns,
+        "vote": elected - campaign,
+        "first_commit": commit - elected,
+        "client": end - commit,
+    }
     if inside.get("peer_refused"):
         parts["evidence"] = min(inside["peer_refused"]) - since_ns
     parts = {name: round(ns / 1e6, 3) for name, ns in parts.items()}
@@ -74,8 +78,12 @@ def summary(results):
     outages = [result["outage_ms"] for result in results]
     if not outages:
         return None
-    return {"trials": len(outages), "p50_ms": quantile(outages, .5), "p99_ms": quantile(outages, .99),
-            "max_ms": max(outages)}
+    return {
+        "trials": len(outages),
+        "p50_ms": quantile(outages, 0.5),
+        "p99_ms": quantile(outages, 0.99),
+        "max_ms": max(outages),
+    }
 
 
 def parts_summary(results):
@@ -83,6 +91,10 @@ def parts_summary(results):
     for name in PARTS + ("evidence",):
         values = [result["parts"][name] for result in results if name in result.get("parts", {})]
         if values:
-            out[name] = {"n": len(values), "p50_ms": quantile(values, .5), "p99_ms": quantile(values, .99),
-                         "max_ms": max(values)}
+            out[name] = {
+                "n": len(values),
+                "p50_ms": quantile(values, 0.5),
+                "p99_ms": quantile(values, 0.99),
+                "max_ms": max(values),
+            }
     return out

@@ -1,4 +1,5 @@
 """The code that the shoal and etcd clusters share: commands, network namespaces, processes and the writer."""
+
 import contextlib
 import mmap
 import os
@@ -25,7 +26,9 @@ def now_ns():
 
 
 def run(*words, check=True):
-    done = subprocess.run([str(word) for word in words], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+    done = subprocess.run(
+        [str(word) for word in words], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+    )
     if check and done.returncode:
         raise Broken(f"{' '.join(map(str, words))}: {done.stderr.strip()[-500:]}")
     return done.stdout
@@ -46,7 +49,7 @@ class Network:
     """Nodes on one bridge. Each node has a namespace with eth0, and a port in the namespace of the switch."""
 
     def __init__(self, switch, namespaces, ports, addresses):
-        self.switch = switch          # namespace of the bridge br0 and of the writer
+        self.switch = switch  # namespace of the bridge br0 and of the writer
         self.namespaces, self.ports, self.addresses = namespaces, ports, addresses  # by node
 
     def unplug(self, node):
@@ -63,7 +66,9 @@ class Network:
             lines.setdefault(one, []).append(self.addresses[other])
             lines.setdefault(other, []).append(self.addresses[one])
         for node, gone in lines.items():
-            self.batch(node, [f"neigh replace {to} lladdr {NOWHERE} nud permanent dev eth0" for to in gone])
+            self.batch(
+                node, [f"neigh replace {to} lladdr {NOWHERE} nud permanent dev eth0" for to in gone]
+            )
 
     def mend_pair(self, one, other):
         for node, to in ((one, other), (other, one)):
@@ -75,8 +80,13 @@ class Network:
             self.batch(node, [f"neigh del {to} dev eth0" for to in others], check=False)
 
     def batch(self, node, lines, check=True):
-        done = subprocess.run(["ip", "-force", "-n", self.namespaces[node], "-batch", "-"], input="\n".join(lines),
-                              stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        done = subprocess.run(
+            ["ip", "-force", "-n", self.namespaces[node], "-batch", "-"],
+            input="\n".join(lines),
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            text=True,
+        )
         if check and done.returncode:
             raise Broken(f"ip in {node}: {done.stderr.strip()}")
 
@@ -94,7 +104,9 @@ class Writer:
             until("the first writes", lambda: self.acknowledged() >= FIRST_WRITES, timeout_s=15)
 
     def start(self, command):
-        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.process = subprocess.Popen(
+            command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+        )
 
     def acknowledged(self):
         return int.from_bytes(self.count[:8], "little")

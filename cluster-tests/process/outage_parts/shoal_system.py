@@ -1,4 +1,5 @@
 """A local shoal cluster with the interface that the outage benchmark needs."""
+
 import glob
 import hashlib
 import json
@@ -39,16 +40,23 @@ class Shoal:
         cluster = self.cluster.up()
         self.nodes = list(cluster.nodes)
         self.addresses = {name: node["address"] for name, node in cluster.nodes.items()}
-        self.network = Network(os.path.basename(cluster.network("switch")),
-                               {name: os.path.basename(cluster.network(name)) for name in self.nodes},
-                               {name: "p" + name[1:] for name in self.nodes}, self.addresses)
+        self.network = Network(
+            os.path.basename(cluster.network("switch")),
+            {name: os.path.basename(cluster.network(name)) for name in self.nodes},
+            {name: "p" + name[1:] for name in self.nodes},
+            self.addresses,
+        )
         self.write_certificates()
         self.wait_healthy()
-        self.api(self.nodes[0]).call("POST", OBJECTS, {"metadata": {"name": "outage"}, "data": {"n": "0"}})
+        self.api(self.nodes[0]).call(
+            "POST", OBJECTS, {"metadata": {"name": "outage"}, "data": {"n": "0"}}
+        )
 
     def write_certificates(self):
         self.files = tempfile.TemporaryDirectory()  # mode 0700
-        for name, content in zip(("ca", "certificate", "key"), credentials_of(self.cluster.kubeconfig)):
+        for name, content in zip(
+            ("ca", "certificate", "key"), credentials_of(self.cluster.kubeconfig)
+        ):
             with open(os.path.join(self.files.name, name), "wb") as file:
                 file.write(content)
 
@@ -83,9 +91,15 @@ class Shoal:
         """Returns whether all nodes are connected, agree on the term and the leader, and have caught up."""
         for node in self.nodes:
             peers = self.peers(node)
-            if not peers or len(peers) < self.count or not all(p["connected"] for p in peers.values()):
+            if (
+                not peers
+                or len(peers) < self.count
+                or not all(p["connected"] for p in peers.values())
+            ):
                 return False
-            if len({p["term"] for p in peers.values()}) > 1 or any(p["declaredDead"] for p in peers.values()):
+            if len({p["term"] for p in peers.values()}) > 1 or any(
+                p["declaredDead"] for p in peers.values()
+            ):
                 return False
             if sum(p["role"] == "Leader" for p in peers.values()) != 1:
                 return False
@@ -99,23 +113,41 @@ class Shoal:
         """Returns the leader and the arguments of outage-writer. The leader is its first target."""
         leader = until("a leader", self.leader, timeout_s=READY_S)
         order = [leader] + [node for node in self.nodes if node != leader]
-        words = [word for node in order for word in ("--target", f"{self.addresses[node]}:{API_PORT}")]
+        words = [
+            word for node in order for word in ("--target", f"{self.addresses[node]}:{API_PORT}")
+        ]
         for name in ("ca", "certificate", "key"):
             words += ["--" + name, os.path.join(self.files.name, name)]
-        words += ["--method", "PATCH", "--path", OBJECTS + "/outage", "--type", "application/merge-patch+json",
-                  "--body", '{"data":{"n":"%n"}}', "--revision", '"resourceVersion":"', "--first", str(first)]
+        words += [
+            "--method",
+            "PATCH",
+            "--path",
+            OBJECTS + "/outage",
+            "--type",
+            "application/merge-patch+json",
+            "--body",
+            '{"data":{"n":"%n"}}',
+            "--revision",
+            '"resourceVersion":"',
+            "--first",
+            str(first),
+        ]
         return leader, words
 
     def history(self, node, after, until_revision):
         """Returns the changes of the written object between two revisions, as (number, revision)."""
         found = []
         try:
-            for event in self.api(node, 3).watch(f"{OBJECTS}?watch=1&fieldSelector=metadata.name%3Doutage"
-                                                 f"&resourceVersion={after}&timeoutSeconds=10"):
+            for event in self.api(node, 3).watch(
+                f"{OBJECTS}?watch=1&fieldSelector=metadata.name%3Doutage"
+                f"&resourceVersion={after}&timeoutSeconds=10"
+            ):
                 changed = event["object"]
                 if "data" not in changed:
                     raise Broken(f"the history cannot be read: {changed}")
-                found.append((int(changed["data"]["n"]), int(changed["metadata"]["resourceVersion"])))
+                found.append(
+                    (int(changed["data"]["n"]), int(changed["metadata"]["resourceVersion"]))
+                )
                 if found[-1][1] >= until_revision:
                     return found
         except (Refused, Unsure) as error:
@@ -154,8 +186,14 @@ class Shoal:
         api = self.api(node)
         api.get(FAULTS + "?fieldSelector=spec.node=" + node)  # opens the connection
         at = now_ns()
-        api.call("POST", FAULTS, {"metadata": {"generateName": "hang-"},
-                                  "spec": {"type": "HangDisk", "node": node, "duration": "10m"}})
+        api.call(
+            "POST",
+            FAULTS,
+            {
+                "metadata": {"generateName": "hang-"},
+                "spec": {"type": "HangDisk", "node": node, "duration": "10m"},
+            },
+        )
         return at
 
     def release_disk(self, node):

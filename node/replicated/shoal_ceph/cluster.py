@@ -2,6 +2,7 @@
 
 Each request names the pool's `id`, its `monitors` (name and address), and a `key`.
 """
+
 import json
 
 from shoal_ceph.system import Failure
@@ -14,34 +15,73 @@ MONITOR_PORT = 3300  # the ports are also in schema/kinds/replicated/replicated_
 
 SETTINGS = {
     # All connections are authenticated and encrypted.
-    **{f"ms_{each}_mode": "secure" for each in ("cluster", "service", "client", "mon_cluster", "mon_service", "mon_client")},
-    "ms_bind_msgr1": "false", "ms_bind_port_min": 6800, "ms_bind_port_max": 6831,
+    **{
+        f"ms_{each}_mode": "secure"
+        for each in ("cluster", "service", "client", "mon_cluster", "mon_service", "mon_client")
+    },
+    "ms_bind_msgr1": "false",
+    "ms_bind_port_min": 6800,
+    "ms_bind_port_max": 6831,
     "auth_allow_insecure_global_id_reclaim": "false",
     # Failures are noticed within seconds.
-    "mon_lease": 1, "mon_election_timeout": 1, "mon_tick_interval": 1, "paxos_propose_interval": 0.1, "paxos_min_wait": 0.01,
-    "osd_heartbeat_interval": 1, "osd_heartbeat_grace": 3, "osd_mon_report_interval": 1, "osd_mon_heartbeat_interval": 2,
-    "mon_osd_adjust_heartbeat_grace": "false", "osd_max_markdown_count": 100, "ms_max_backoff": 1,
-    "mon_client_ping_interval": 0.5, "mon_client_ping_timeout": 2, "mon_client_hunt_interval": 0.5,
-    "mon_client_hunt_interval_backoff": 1, "mon_client_hunt_parallel": 3,
-    "objecter_timeout": 1, "objecter_tick_interval": 0.5, "osd_client_watch_timeout": 8,
+    "mon_lease": 1,
+    "mon_election_timeout": 1,
+    "mon_tick_interval": 1,
+    "paxos_propose_interval": 0.1,
+    "paxos_min_wait": 0.01,
+    "osd_heartbeat_interval": 1,
+    "osd_heartbeat_grace": 3,
+    "osd_mon_report_interval": 1,
+    "osd_mon_heartbeat_interval": 2,
+    "mon_osd_adjust_heartbeat_grace": "false",
+    "osd_max_markdown_count": 100,
+    "ms_max_backoff": 1,
+    "mon_client_ping_interval": 0.5,
+    "mon_client_ping_timeout": 2,
+    "mon_client_hunt_interval": 0.5,
+    "mon_client_hunt_interval_backoff": 1,
+    "mon_client_hunt_parallel": 3,
+    "objecter_timeout": 1,
+    "objecter_tick_interval": 0.5,
+    "osd_client_watch_timeout": 8,
     # The daemons stay small.
-    "bluestore_cache_autotune": "false", "bluestore_cache_size": 64 << 20, "rbd_cache": "false", "rbd_io_scheduler": "none",
+    "bluestore_cache_autotune": "false",
+    "bluestore_cache_size": 64 << 20,
+    "rbd_cache": "false",
+    "rbd_io_scheduler": "none",
     "bluestore_rocksdb_options_annex": "write_buffer_size=16777216,max_total_wal_size=67108864",
-    "osd_min_pg_log_entries": 250, "osd_max_pg_log_entries": 500, "osd_pg_log_dups_tracked": 1000,
-    "osd_client_message_size_cap": 64 << 20, "mon_memory_autotune": "false", "rocksdb_cache_size": 16 << 20,
+    "osd_min_pg_log_entries": 250,
+    "osd_max_pg_log_entries": 500,
+    "osd_pg_log_dups_tracked": 1000,
+    "osd_client_message_size_cap": 64 << 20,
+    "mon_memory_autotune": "false",
+    "rocksdb_cache_size": 16 << 20,
     # shoal decides where data goes, because Ceph would fill the other disks.
-    "mon_osd_down_out_interval": 0, "osd_crush_update_on_start": "false", "osd_class_update_on_start": "false",
-    "osd_scrub_auto_repair": "true", "mon_data_avail_crit": 1, "mon_clock_drift_allowed": 0.3, "osd_op_queue": "wpq",
+    "mon_osd_down_out_interval": 0,
+    "osd_crush_update_on_start": "false",
+    "osd_class_update_on_start": "false",
+    "osd_scrub_auto_repair": "true",
+    "mon_data_avail_crit": 1,
+    "mon_clock_drift_allowed": 0.3,
+    "osd_op_queue": "wpq",
     # This test of new placement rules may take only as long as mon_lease.
     "mon_osd_crush_smoke_test": "false",
     # Virtual disks often claim to rotate, which would slow down repairs and the removal of snapshots.
-    "osd_recovery_sleep_hdd": 0, "osd_snap_trim_sleep_hdd": 0,
+    "osd_recovery_sleep_hdd": 0,
+    "osd_snap_trim_sleep_hdd": 0,
     # They are not needed, and crash on the default CPU model of QEMU.
     "osd_erasure_code_plugins": "",
     # Only errors are logged, and nothing is written outside the daemon's folder.
-    "log_to_file": "false", "log_to_stderr": "false", "mon_cluster_log_to_file": "false", "admin_socket": "", "crash_dir": "",
+    "log_to_file": "false",
+    "log_to_stderr": "false",
+    "mon_cluster_log_to_file": "false",
+    "admin_socket": "",
+    "crash_dir": "",
     "log_max_recent": 10,
-    **{f"debug_{each}": "0/0" for each in ("osd", "bluestore", "bluefs", "rocksdb", "mon", "paxos", "auth", "optracker")},
+    **{
+        f"debug_{each}": "0/0"
+        for each in ("osd", "bluestore", "bluefs", "rocksdb", "mon", "paxos", "auth", "optracker")
+    },
 }
 
 
@@ -50,11 +90,18 @@ def monitor_address(monitor):
 
 
 def settings_for(request, **more):
-    return {**SETTINGS, "fsid": request.id, "mon_host": ",".join(map(monitor_address, request.monitors)), **more}
+    return {
+        **SETTINGS,
+        "fsid": request.id,
+        "mon_host": ",".join(map(monitor_address, request.monitors)),
+        **more,
+    }
 
 
 def configuration(request, **more):
-    return "[global]\n" + "".join(f'{name} = "{value}"\n' for name, value in settings_for(request, **more).items())
+    return "[global]\n" + "".join(
+        f'{name} = "{value}"\n' for name, value in settings_for(request, **more).items()
+    )
 
 
 def volume_user(volume, epoch):
@@ -66,17 +113,31 @@ class Cluster:
 
     def __init__(self, request, user="client.admin", key=None, timeout_s=10, **more):
         import rados  # the steps that stop things must work without Ceph
-        settings = settings_for(request, key=key or request.key, keyring="/dev/null", client_mount_timeout=5,
-                                rados_mon_op_timeout=timeout_s, rados_osd_op_timeout=timeout_s, **more)
-        self.rados = rados.Rados(name=user, conf={name: str(value) for name, value in settings.items()})
+
+        settings = settings_for(
+            request,
+            key=key or request.key,
+            keyring="/dev/null",
+            client_mount_timeout=5,
+            rados_mon_op_timeout=timeout_s,
+            rados_osd_op_timeout=timeout_s,
+            **more,
+        )
+        self.rados = rados.Rados(
+            name=user, conf={name: str(value) for name, value in settings.items()}
+        )
         try:
             self.rados.connect()
         except rados.TimedOut as error:
-            raise Failure(f"no majority of Ceph's monitors answers at port {MONITOR_PORT}") from error
+            raise Failure(
+                f"no majority of Ceph's monitors answers at port {MONITOR_PORT}"
+            ) from error
 
     def command(self, prefix, data=b"", **arguments):
         """Sends a command to the monitors, and returns its output."""
-        return output_of(prefix, self.rados.mon_command(json.dumps({"prefix": prefix, **arguments}), data))
+        return output_of(
+            prefix, self.rados.mon_command(json.dumps({"prefix": prefix, **arguments}), data)
+        )
 
     def read(self, prefix, **arguments):
         return json.loads(self.command(prefix, format="json", **arguments))
@@ -94,11 +155,14 @@ def image_id(objects):
 def checked(objects):
     """A writer can change the header of its image. With a parent or a migration, librbd would open other images or local files."""
     import rados
+
     with rados.ReadOpCtx() as read:
         values, _ = objects.get_omap_vals_by_keys(read, ("features", "parent", "migration"))
         objects.operate_read_op(read, f"rbd_header.{image_id(objects)}")
         if dict(values) != {"features": FEATURES.to_bytes(8, "little")}:
-            raise Failure("somebody has changed the header of the image; use `shoal volume restore --to`")
+            raise Failure(
+                "somebody has changed the header of the image; use `shoal volume restore --to`"
+            )
     return objects
 
 

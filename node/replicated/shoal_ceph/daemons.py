@@ -3,6 +3,7 @@
 The daemons run as the user ceph, which owns only the folder `data`. It cannot pass the parents of that folder, so it uses
 paths below its working directory.
 """
+
 import base64
 import contextlib
 import glob
@@ -18,8 +19,19 @@ import uuid
 
 from shoal_ceph.cluster import Cluster, configuration, monitor_address
 from shoal_ceph.releases import check_release, first_map_options, first_map_settings, own_release
-from shoal_ceph.system import (Failure, await_daemon, enter, opened, pid_of, read_record, run, start_daemon, stop_daemon,
-                               sync_file_system, write_file)
+from shoal_ceph.system import (
+    Failure,
+    await_daemon,
+    enter,
+    opened,
+    pid_of,
+    read_record,
+    run,
+    start_daemon,
+    stop_daemon,
+    sync_file_system,
+    write_file,
+)
 
 HERE = "/proc/self/cwd"
 OPTIONS = ["--conf", f"{HERE}/ceph.conf", "--setuser", "ceph", "--setgroup", "ceph"]
@@ -28,7 +40,10 @@ CLASSES = f"/usr/lib/{sysconfig.get_config_var('MULTIARCH')}/rados-classes"
 GIB = 1 << 30
 DISK_BYTES_MIN = 2 * GIB
 AVAILABLE_MEMORY_MIN = GIB
-MEMORY_MAX = {"ceph-mon": 3 * GIB // 2, "ceph-osd": 4 * GIB}  # a daemon that needs more ends, and is started again
+MEMORY_MAX = {
+    "ceph-mon": 3 * GIB // 2,
+    "ceph-osd": 4 * GIB,
+}  # a daemon that needs more ends, and is started again
 LABEL = b"bluestore block device\n"  # followed by the disk's UUID
 STARTUP_S = 2  # a daemon that ends sooner is reported as a problem
 MANAGER_LIFETIME_S, MANAGER_MEMORY_MAX = 60, GIB
@@ -40,9 +55,17 @@ def enter_daemon(request, kind):
             stop_daemon(f"{other}/ceph-{kind}")  # its data stays
     enter(f"{request.volumes_dir}/.ceph/{request.id}/{kind}")
     os.chmod(".", 0o755)
-    own = {f"{kind}_data": f"{HERE}/data", "keyring": f"{HERE}/data/keyring", "run_dir": f"{HERE}/data",
-           "admin_socket": f"{HERE}/data/admin"}  # without the socket, a disk answers no commands
-    write_file("ceph.conf", configuration(request, osd_class_dir=CLASSES, **own, **first_map_settings(request)), 0o644)
+    own = {
+        f"{kind}_data": f"{HERE}/data",
+        "keyring": f"{HERE}/data/keyring",
+        "run_dir": f"{HERE}/data",
+        "admin_socket": f"{HERE}/data/admin",
+    }  # without the socket, a disk answers no commands
+    write_file(
+        "ceph.conf",
+        configuration(request, osd_class_dir=CLASSES, **own, **first_map_settings(request)),
+        0o644,
+    )
     return read_record("record.json")
 
 
@@ -53,7 +76,16 @@ def save(record):
 def start(request, program, name, *options):
     if not pid_of(program):
         check_release(request)
-        start_daemon(program, program, "--foreground", "--id", name, *OPTIONS, *options, memory_max=MEMORY_MAX[program])
+        start_daemon(
+            program,
+            program,
+            "--foreground",
+            "--id",
+            name,
+            *OPTIONS,
+            *options,
+            memory_max=MEMORY_MAX[program],
+        )
         settled = time.monotonic() + STARTUP_S
         await_daemon(program, lambda: time.monotonic() > settled, 60)
 
@@ -75,13 +107,23 @@ def new_key():
 
 def unused_keys():
     """The first leader creates these users if they are missing. Ceph 20.2.4 gives them a type of key that crashes older monitors."""
-    return "".join(f'[client.bootstrap-{each}]\nkey = {new_key()}\ncaps mon = "allow profile bootstrap-{each}"\n'
-                   for each in ("mds", "mgr", "osd", "rbd", "rbd-mirror", "rgw"))
+    return "".join(
+        f'[client.bootstrap-{each}]\nkey = {new_key()}\ncaps mon = "allow profile bootstrap-{each}"\n'
+        for each in ("mds", "mgr", "osd", "rbd", "rbd-mirror", "rgw")
+    )
 
 
 def in_store(*words, **options):
     """Reads or changes the database of the monitor, which must not run."""
-    return run("ceph-kvstore-tool", "rocksdb", f"{HERE}/data/store.db", *words, user="ceph", group="ceph", **options)
+    return run(
+        "ceph-kvstore-tool",
+        "rocksdb",
+        f"{HERE}/data/store.db",
+        *words,
+        user="ceph",
+        group="ceph",
+        **options,
+    )
 
 
 def mark_as_joined():
@@ -94,7 +136,9 @@ def mark_as_joined():
 
 def joining_options():
     """A marked monitor that is no member believes that it was removed. Before its first election, that is wrong."""
-    is_new = not pid_of("ceph-mon") and "does not exist" in in_store("exists", "monitor", "election_epoch", accept=(0, 1))
+    is_new = not pid_of("ceph-mon") and "does not exist" in in_store(
+        "exists", "monitor", "election_epoch", accept=(0, 1)
+    )
     return ["--mon-force-quorum-join"] if is_new else []
 
 
@@ -102,16 +146,46 @@ def create_monitor(request):
     if request.formed:  # a second first map would begin an empty cluster with the same id
         cluster = Cluster(request)
         if own_release() < (needed := cluster.read("mon dump")["min_mon_release"]):
-            raise Failure(f"it has Ceph {own_release()}, but the other monitors need Ceph {needed}; upgrade its system, or add a node like theirs")
+            raise Failure(
+                f"it has Ceph {own_release()}, but the other monitors need Ceph {needed}; upgrade its system, or add a node like theirs"
+            )
         write_file("monmap", cluster.command("mon getmap"))
     else:
-        first = [word for each in request.monitors for word in ("--addv", each["name"], monitor_address(each))]
-        run("monmaptool", "--create", "--clobber", "--fsid", request.id, *first_map_options(request), *first, "monmap")
-    write_file("keyring", f'[mon.]\nkey = {request.monitor_key}\ncaps mon = "allow *"\n[client.admin]\nkey = {request.key}\n'
-               + "".join(f'caps {each} = "allow *"\n' for each in ("mon", "osd", "mgr")) + unused_keys())
+        first = [
+            word
+            for each in request.monitors
+            for word in ("--addv", each["name"], monitor_address(each))
+        ]
+        run(
+            "monmaptool",
+            "--create",
+            "--clobber",
+            "--fsid",
+            request.id,
+            *first_map_options(request),
+            *first,
+            "monmap",
+        )
+    write_file(
+        "keyring",
+        f'[mon.]\nkey = {request.monitor_key}\ncaps mon = "allow *"\n[client.admin]\nkey = {request.key}\n'
+        + "".join(f'caps {each} = "allow *"\n' for each in ("mon", "osd", "mgr"))
+        + unused_keys(),
+    )
     empty_data_folder()
     give_to_ceph("monmap", "keyring", "data")
-    run("ceph-mon", "--mkfs", "--admin-socket=", "--id", request.name, *OPTIONS, "--monmap", "monmap", "--keyring", "keyring")
+    run(
+        "ceph-mon",
+        "--mkfs",
+        "--admin-socket=",
+        "--id",
+        request.name,
+        *OPTIONS,
+        "--monmap",
+        "monmap",
+        "--keyring",
+        "keyring",
+    )
     os.remove("keyring")
     mark_as_joined()
     sync_file_system(".")
@@ -146,12 +220,30 @@ def start_manager(request, cluster):
     if pid_of("ceph-mgr"):
         return
     empty_data_folder()
-    write_file("data/keyring", cluster.command("auth get-or-create", entity="mgr.shoal", caps=["mon", "profile mgr"]))
+    write_file(
+        "data/keyring",
+        cluster.command("auth get-or-create", entity="mgr.shoal", caps=["mon", "profile mgr"]),
+    )
     give_to_ceph("data/keyring", "data")
     write_file("ceph-mgr.log", "")
-    address = cluster.rados.get_addrs().split(":")[-2]  # the advertised one; the firewall protects no other
-    start_daemon("ceph-mgr", "ceph-mgr", "--foreground", "--id", "shoal", *OPTIONS, "--no-mon-config", "--mgr-module-path", f"{HERE}/data",
-                 "--public-addr", address, memory_max=MANAGER_MEMORY_MAX, lifetime_s=MANAGER_LIFETIME_S)
+    address = cluster.rados.get_addrs().split(":")[
+        -2
+    ]  # the advertised one; the firewall protects no other
+    start_daemon(
+        "ceph-mgr",
+        "ceph-mgr",
+        "--foreground",
+        "--id",
+        "shoal",
+        *OPTIONS,
+        "--no-mon-config",
+        "--mgr-module-path",
+        f"{HERE}/data",
+        "--public-addr",
+        address,
+        memory_max=MANAGER_MEMORY_MAX,
+        lifetime_s=MANAGER_LIFETIME_S,
+    )
 
 
 def owner_of(device):
@@ -174,19 +266,27 @@ def check_device(device):
     except OSError as error:
         raise Failure(f"{device} is in use: {error.strerror}") from error
     if size < DISK_BYTES_MIN:
-        raise Failure(f"{device} has {size / GIB:.1f} GiB, but a disk needs {DISK_BYTES_MIN // GIB} GiB")
+        raise Failure(
+            f"{device} has {size / GIB:.1f} GiB, but a disk needs {DISK_BYTES_MIN // GIB} GiB"
+        )
 
 
 def check_machine(request):
     check_release(request)
-    memory = dict(line.split()[:2] for line in pathlib.Path("/proc/meminfo").read_text().splitlines())
+    memory = dict(
+        line.split()[:2] for line in pathlib.Path("/proc/meminfo").read_text().splitlines()
+    )
     if (available := int(memory["MemAvailable:"]) << 10) < AVAILABLE_MEMORY_MIN:
-        raise Failure(f"only {available >> 20} MiB of memory are available, but Ceph needs {AVAILABLE_MEMORY_MIN >> 20} MiB")
+        raise Failure(
+            f"only {available >> 20} MiB of memory are available, but Ceph needs {AVAILABLE_MEMORY_MIN >> 20} MiB"
+        )
     if request.device:
         check_device(request.device)
     elif (room := shutil.disk_usage(request.volumes_dir).free - request.free_min) < request.bytes:
-        raise Failure(f"{request.volumes_dir} has room for {max(room, 0) / GIB:.1f} GiB, not for {request.bytes / GIB:.1f} GiB; "
-                      "pass a smaller --size, or --disk")
+        raise Failure(
+            f"{request.volumes_dir} has room for {max(room, 0) / GIB:.1f} GiB, not for {request.bytes / GIB:.1f} GiB; "
+            "pass a smaller --size, or --disk"
+        )
 
 
 def erase_disk(record):
@@ -210,8 +310,17 @@ def create_disk(request, record):
     record["device"] = request.device
     save(record)
     cluster = Cluster(request)
-    number = int(cluster.command("osd new", json.dumps({"cephx_secret": record["key"]}).encode(), uuid=record["uuid"]))
-    cluster.command("osd crush create-or-move", id=number, weight=0.0, args=[f"host=node-{request.node}", "root=default"])
+    number = int(
+        cluster.command(
+            "osd new", json.dumps({"cephx_secret": record["key"]}).encode(), uuid=record["uuid"]
+        )
+    )
+    cluster.command(
+        "osd crush create-or-move",
+        id=number,
+        weight=0.0,
+        args=[f"host=node-{request.node}", "root=default"],
+    )
     if request.device:
         link_device(request.device)
     else:
@@ -220,7 +329,18 @@ def create_disk(request, record):
     os.symlink("../block", "data/block")
     pathlib.Path("data/keyring").write_text(f"[osd.{number}]\nkey = {record['key']}\n")
     give_to_ceph("block", "data/keyring", "data")
-    run("ceph-osd", "--mkfs", "--no-mon-config", "--id", number, "--osd-uuid", record["uuid"], "--bluestore-block-size", 0, *OPTIONS)
+    run(
+        "ceph-osd",
+        "--mkfs",
+        "--no-mon-config",
+        "--id",
+        number,
+        "--osd-uuid",
+        record["uuid"],
+        "--bluestore-block-size",
+        0,
+        *OPTIONS,
+    )
     sync_file_system(".")
     record["number"] = number
     save(record)
@@ -228,10 +348,16 @@ def create_disk(request, record):
 
 def find_device(request, record):
     """Returns the device that has the node's data, or None. Names such as /dev/sdb can change at each start of the machine."""
-    for device in [request.device, record["device"], *(f"/dev/{name}" for name in os.listdir("/sys/class/block"))]:
+    for device in [
+        request.device,
+        record["device"],
+        *(f"/dev/{name}" for name in os.listdir("/sys/class/block")),
+    ]:
         backing = pathlib.Path("/sys/class/block", os.path.basename(device), "loop/backing_file")
         with contextlib.suppress(Failure, OSError):
-            is_volume = device.startswith(("/dev/nbd", "/dev/rbd")) or (backing.exists() and backing.read_text().endswith("/image\n"))
+            is_volume = device.startswith(("/dev/nbd", "/dev/rbd")) or (
+                backing.exists() and backing.read_text().endswith("/image\n")
+            )
             if not is_volume and owner_of(device) == record["uuid"]:  # a volume can hang
                 return device
     return None
@@ -241,20 +367,35 @@ def start_disk(request, record):
     check_release(request)  # this must not lead to the advice to delete the disk
     if record["device"]:
         if not (device := find_device(request, record)):
-            raise Failure(f"no device has the data that was on {record['device']}; if you have replaced the disk, pass the new one to "
-                          "`shoal storage enable --disk` by another name, such as one in /dev/disk/by-id")
+            raise Failure(
+                f"no device has the data that was on {record['device']}; if you have replaced the disk, pass the new one to "
+                "`shoal storage enable --disk` by another name, such as one in /dev/disk/by-id"
+            )
         if device == request.device != record["device"]:
             record["device"] = device
             save(record)
         if not pid_of("ceph-osd"):
             link_device(device)
     try:
-        start(request, "ceph-osd", record["number"], "--no-mon-config", "--public-addr", request.address, "--cluster-addr", request.address)
+        start(
+            request,
+            "ceph-osd",
+            record["number"],
+            "--no-mon-config",
+            "--public-addr",
+            request.address,
+            "--cluster-addr",
+            request.address,
+        )
     except Failure as error:
-        raise Failure(f"if this disk is damaged and the pool has two other copies, delete {os.getcwd()} to get a new one; {error}") from error
+        raise Failure(
+            f"if this disk is damaged and the pool has two other copies, delete {os.getcwd()} to get a new one; {error}"
+        ) from error
     if request.device != record["device"] and request.wanted:
-        raise Failure(f"the node already stores data in {record['device'] or 'a file'}; to change that, first add it to "
-                      "spec.excludedNodes of the StoragePool, and wait until it has no disk")
+        raise Failure(
+            f"the node already stores data in {record['device'] or 'a file'}; to change that, first add it to "
+            "spec.excludedNodes of the StoragePool, and wait until it has no disk"
+        )
 
 
 def run_disk(request):
@@ -264,12 +405,23 @@ def run_disk(request):
         check_machine(request)
         return {"release": own_release()}
     record = enter_daemon(request, "osd")
-    if record and record["uuid"] not in request.known and ("number" in record or not request.wanted):
-        if all(each["uuid"] != record["uuid"] for each in Cluster(request).read("osd dump")["osds"]):
+    if (
+        record
+        and record["uuid"] not in request.known
+        and ("number" in record or not request.wanted)
+    ):
+        if all(
+            each["uuid"] != record["uuid"] for each in Cluster(request).read("osd dump")["osds"]
+        ):
             erase_disk(record)
             os.remove("record.json")
             record = {}
-    if "number" in record and record["device"] and request.device not in ("", record["device"]) and not find_device(request, record):
+    if (
+        "number" in record
+        and record["device"]
+        and request.device not in ("", record["device"])
+        and not find_device(request, record)
+    ):
         check_machine(request)
         stop_daemon("ceph-osd")
         with contextlib.suppress(FileNotFoundError):
@@ -279,7 +431,12 @@ def run_disk(request):
         check_machine(request)
         record = {"uuid": str(uuid.uuid4()), "key": new_key(), "device": request.device}
         save(record)
-    if request.wanted and request.formed and "number" not in record and request.reported == record["uuid"]:
+    if (
+        request.wanted
+        and request.formed
+        and "number" not in record
+        and request.reported == record["uuid"]
+    ):
         create_disk(request, record)
     if "number" in record:
         start_disk(request, record)

@@ -3,6 +3,7 @@
 An image is far larger than its file system, so these steps list the objects that exist, and never walk through the image.
 Root on a worker can forge all objects of its volumes. Only a user who is confined to that volume interprets them.
 """
+
 import collections
 import concurrent.futures
 import contextlib
@@ -12,7 +13,16 @@ import re
 import rados
 import rbd
 
-from shoal_ceph.cluster import FEATURES, IMAGE, IMAGE_BYTES, OBJECT_BYTES, POOL, Cluster, checked, volume_user
+from shoal_ceph.cluster import (
+    FEATURES,
+    IMAGE,
+    IMAGE_BYTES,
+    OBJECT_BYTES,
+    POOL,
+    Cluster,
+    checked,
+    volume_user,
+)
 from shoal_ceph.system import Failure
 
 THREADS = 4
@@ -25,7 +35,9 @@ COPY_STATE, COMPLETE = "copy", "complete"
 def key_of(cluster, volume, epoch):
     """The monitors' profile rbd would allow the user to block other clients."""
     capabilities = ["mon", "allow r", "osd", f"profile rbd pool={POOL} namespace={volume}"]
-    return cluster.read("auth get-or-create", entity=volume_user(volume, epoch), caps=capabilities)[0]["key"]
+    return cluster.read("auth get-or-create", entity=volume_user(volume, epoch), caps=capabilities)[
+        0
+    ]["key"]
 
 
 def block(cluster, address, seconds):
@@ -61,7 +73,9 @@ def for_each(items, work):
 
 def confined_objects(cluster, request, volume):
     user = volume_user(volume, "copy")
-    return checked(Cluster(request, user, key_of(cluster, volume, "copy"), timeout_s=60).objects_of(volume))
+    return checked(
+        Cluster(request, user, key_of(cluster, volume, "copy"), timeout_s=60).objects_of(volume)
+    )
 
 
 def source_objects(cluster, request):
@@ -76,8 +90,12 @@ def remove_backup_snapshots(objects, last_epoch=math.inf):
     """A writer passes its epoch, because it may have been replaced by one that is making a backup."""
     with rbd.Image(objects, IMAGE) as image:
         for each in list(image.list_snaps()):
-            name = each["trash"]["original_name"] if "trash" in each else each["name"]  # an interrupted removal has renamed it
-            if (found := re.fullmatch(backup_snapshot("([0-9]+)"), name)) and int(found[1]) <= last_epoch:
+            name = (
+                each["trash"]["original_name"] if "trash" in each else each["name"]
+            )  # an interrupted removal has renamed it
+            if (found := re.fullmatch(backup_snapshot("([0-9]+)"), name)) and int(
+                found[1]
+            ) <= last_epoch:
                 image.remove_snap_by_id(each["id"])
 
 
@@ -85,14 +103,23 @@ def copy_data(request, source, target):
     """Each attempt reads the same snapshot, so it does not matter how far an earlier one has come."""
     with rbd.Image(source, IMAGE) as image, contextlib.suppress(rbd.ImageExists):
         image.create_snap(request.volume)
-    with rbd.Image(source, IMAGE, snapshot=request.volume, read_only=True) as old, rbd.Image(target, IMAGE) as new:
+    with (
+        rbd.Image(source, IMAGE, snapshot=request.volume, read_only=True) as old,
+        rbd.Image(target, IMAGE) as new,
+    ):
         prefix = old.block_name_prefix() + "."
-        offsets = (int(each.key[len(prefix):], 16) * OBJECT_BYTES for each in source.list_objects() if each.key.startswith(prefix))
+        offsets = (
+            int(each.key[len(prefix) :], 16) * OBJECT_BYTES
+            for each in source.list_objects()
+            if each.key.startswith(prefix)
+        )
 
         def copy_object(offset):
             if data := old.read(offset, OBJECT_BYTES).rstrip(b"\0"):
                 if offset >= request.bytes:
-                    raise Failure("the source has grown beyond the size of its copy; delete the copy, and create it again")
+                    raise Failure(
+                        "the source has grown beyond the size of its copy; delete the copy, and create it again"
+                    )
                 new.write(data, offset)
 
         for_each(offsets, copy_object)
@@ -107,7 +134,10 @@ def end_copy(cluster, request, objects):
         if address not in (COMPLETE, cluster.rados.get_addrs()):
             block(cluster, address, BLOCK_RUNNING_S)
     if rbd.RBD().namespace_exists(objects, request.source):
-        with contextlib.suppress(rbd.ImageNotFound, rados.ObjectNotFound), rbd.Image(source_objects(cluster, request), IMAGE) as image:
+        with (
+            contextlib.suppress(rbd.ImageNotFound, rados.ObjectNotFound),
+            rbd.Image(source_objects(cluster, request), IMAGE) as image,
+        ):
             image.remove_snap(request.volume)
 
 
@@ -156,7 +186,9 @@ def delete(request):
         if each["entity"].startswith(volume_user(request.volume, "")):
             remove_user(cluster, each["entity"])
     remove_object(objects, f"rbd_id.{IMAGE}")
-    for_each((each.key for each in objects.list_objects()), lambda name: remove_object(objects, name))
+    for_each(
+        (each.key for each in objects.list_objects()), lambda name: remove_object(objects, name)
+    )
     with contextlib.suppress(rbd.ImageNotFound):
         rbd.RBD().namespace_remove(cluster.objects_of(""), request.volume)
     remove_object(objects, "rbd_directory")

@@ -2,6 +2,7 @@
 
 shoald reads record.json there. The record need not survive the machine, because the client does not either.
 """
+
 import contextlib
 import errno
 import fcntl
@@ -17,14 +18,31 @@ import subprocess
 import tempfile
 
 from shoal_ceph.cluster import IMAGE, POOL, Cluster, checked, configuration, volume_user
-from shoal_ceph.system import (BLOCK_BYTES, LIBC, Failure, await_daemon, enter, ext4_bytes, opened, pid_of, read_record, run,
-                               start_daemon, stop_daemon, sync_file_system, wait_for, write_file)
+from shoal_ceph.system import (
+    BLOCK_BYTES,
+    LIBC,
+    Failure,
+    await_daemon,
+    enter,
+    ext4_bytes,
+    opened,
+    pid_of,
+    read_record,
+    run,
+    start_daemon,
+    stop_daemon,
+    sync_file_system,
+    wait_for,
+    write_file,
+)
 
 SOCKET = "/proc/self/cwd/socket"  # the real path may be too long for a socket
 SNAPSHOT_LOCK = "snapshot.lock"  # see snapshots.py
 # Every node must be able to check a volume, but newer systems enable features by default that e2fsck 1.46 refuses.
-EXT4_FEATURES = ("none,64bit,dir_index,dir_nlink,ext_attr,extent,extra_isize,filetype,flex_bg,has_journal,huge_file,large_file,"
-                 "metadata_csum,resize_inode,sparse_super")
+EXT4_FEATURES = (
+    "none,64bit,dir_index,dir_nlink,ext_attr,extent,extra_isize,filetype,flex_bg,has_journal,huge_file,large_file,"
+    "metadata_csum,resize_inode,sparse_super"
+)
 # From the kernel's headers.
 LOOP_CTL_GET_FREE, LOOP_CONFIGURE, LO_FLAGS_AUTOCLEAR, LO_FLAGS_DIRECT_IO = 0x4C82, 0x4C0A, 4, 16
 FIFREEZE, FITHAW = 0xC0045877, 0xC0045878
@@ -37,12 +55,21 @@ def folder_of(request):
 
 def mount_table():
     """Returns the device number, the mount point and the source of each mount. Touches no file system, so it cannot hang."""
-    rows = (line.split(" ") for line in os.fsdecode(pathlib.Path("/proc/self/mountinfo").read_bytes()).split("\n") if line)
-    return [(row[2], re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), row[4]), row[-2]) for row in rows]
+    rows = (
+        line.split(" ")
+        for line in os.fsdecode(pathlib.Path("/proc/self/mountinfo").read_bytes()).split("\n")
+        if line
+    )
+    return [
+        (row[2], re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), row[4]), row[-2])
+        for row in rows
+    ]
 
 
 def mounted_device(name):
-    return next((source for _, path, source in mount_table() if path == os.path.abspath(name)), None)
+    return next(
+        (source for _, path, source in mount_table() if path == os.path.abspath(name)), None
+    )
 
 
 def free_nbd_device():
@@ -61,14 +88,28 @@ def free_nbd_device():
 def start_client(request):
     """Returns the NBD device, or None if the image is the file fuse/image."""
     user = volume_user(request.volume, request.epoch).removeprefix("client.")
-    command = ["qemu-nbd", "--cache=none", "--image-opts",
-               f"driver=rbd,pool={POOL},namespace={request.volume},image={IMAGE},user={user},conf=ceph.conf"]
+    command = [
+        "qemu-nbd",
+        "--cache=none",
+        "--image-opts",
+        f"driver=rbd,pool={POOL},namespace={request.volume},image={IMAGE},user={user},conf=ceph.conf",
+    ]
     with opened("/dev") as devices:
         fcntl.flock(devices, fcntl.LOCK_EX)
         if device := free_nbd_device():
             # Without --verbose, it would fork. It connects to its own socket after it has left this folder.
-            start_daemon("qemu-nbd", *command, "--socket", f"/run/shoal-{os.path.basename(device)}.socket", "--verbose", "--connect", device)
-            await_daemon("qemu-nbd", lambda: os.path.exists(f"/sys/block/{os.path.basename(device)}/pid"), 30)
+            start_daemon(
+                "qemu-nbd",
+                *command,
+                "--socket",
+                f"/run/shoal-{os.path.basename(device)}.socket",
+                "--verbose",
+                "--connect",
+                device,
+            )
+            await_daemon(
+                "qemu-nbd", lambda: os.path.exists(f"/sys/block/{os.path.basename(device)}/pid"), 30
+            )
             return device
     start_daemon("qemu-nbd", *command, "--socket", SOCKET, "--pid-file", "pid")
     await_daemon("qemu-nbd", lambda: os.path.exists("pid"), 30)
@@ -81,6 +122,7 @@ def start_client(request):
 def connect(request):
     """Starts a client with the `key` of an `epoch`, and records its address."""
     import rbd
+
     enter(folder_of(request))
     if os.path.exists("record.json"):
         return
@@ -104,15 +146,24 @@ def connect(request):
 
 def attach_loop_device(access=os.O_RDWR):
     """The device exists until this process has ended and its file system is unmounted."""
-    with opened("/dev/loop-control") as control, opened("fuse/image", access | os.O_DIRECT) as image:
+    with (
+        opened("/dev/loop-control") as control,
+        opened("fuse/image", access | os.O_DIRECT) as image,
+    ):
         for _ in range(100):
             name = f"loop{fcntl.ioctl(control, LOOP_CTL_GET_FREE)}"
             if not os.path.exists(f"/dev/{name}"):  # in a container
-                number = os.makedev(*map(int, pathlib.Path(f"/sys/block/{name}/dev").read_text().split(":")))
+                number = os.makedev(
+                    *map(int, pathlib.Path(f"/sys/block/{name}/dev").read_text().split(":"))
+                )
                 os.mknod(f"/dev/{name}", stat.S_IFBLK | 0o600, number)
             device = os.open(f"/dev/{name}", os.O_RDWR)
             try:
-                fcntl.ioctl(device, LOOP_CONFIGURE, struct.pack("II52xI240x", image, 512, LO_FLAGS_AUTOCLEAR | LO_FLAGS_DIRECT_IO))
+                fcntl.ioctl(
+                    device,
+                    LOOP_CONFIGURE,
+                    struct.pack("II52xI240x", image, 512, LO_FLAGS_AUTOCLEAR | LO_FLAGS_DIRECT_IO),
+                )
                 return f"/dev/{name}"
             except OSError as error:
                 os.close(device)
@@ -132,15 +183,33 @@ def grows_while_mounted():
 
 
 def is_too_small(device, request):
-    return file_system_bytes(device) < request.bytes - (4 << 20)  # ext4 drops a last group that has no room for data
+    return file_system_bytes(device) < request.bytes - (
+        4 << 20
+    )  # ext4 drops a last group that has no room for data
 
 
 def make_file_system(device, size):
     """The device must be full of zeros. Before version 1.47, mkfs.ext4 can rely on that only for the journal."""
     version = tuple(map(int, re.search(r"(\d+)\.(\d+)", run("mkfs.ext4", "-V")).groups()))
     zeroed = "assume_storage_prezeroed=1" if version >= (1, 47) else "lazy_journal_init=1"
-    run("mkfs.ext4", "-q", "-b", BLOCK_BYTES, "-m", 0, "-T", "default", "-O", EXT4_FEATURES, "-e", "remount-ro",
-        "-E", f"nodiscard,{zeroed}", device, size // BLOCK_BYTES)
+    run(
+        "mkfs.ext4",
+        "-q",
+        "-b",
+        BLOCK_BYTES,
+        "-m",
+        0,
+        "-T",
+        "default",
+        "-O",
+        EXT4_FEATURES,
+        "-e",
+        "remount-ro",
+        "-E",
+        f"nodiscard,{zeroed}",
+        device,
+        size // BLOCK_BYTES,
+    )
 
 
 def prepare_file_system(device, request):
@@ -154,8 +223,10 @@ def prepare_file_system(device, request):
         run("e2fsck", "-fp" if grow_now else "-p", device, accept=(0, 1))
     except Failure as error:
         if not request.repair:
-            raise Failure(f"{error}; for a repair that can lose files, run `kubectl annotate replicatedvolume {request.volume} "
-                          "shoal.dev/repair=true`") from error
+            raise Failure(
+                f"{error}; for a repair that can lose files, run `kubectl annotate replicatedvolume {request.volume} "
+                "shoal.dev/repair=true`"
+            ) from error
         run("e2fsck", "-fy", device, accept=(0, 1))
     if grow_now:
         run("resize2fs", device, request.bytes // BLOCK_BYTES)
@@ -189,9 +260,13 @@ def mount(request):
         errors = pathlib.Path("/sys/fs/ext4", os.path.basename(device), "errors_count")
         record.update(errors_file=str(errors), errors=errors.read_text())
     if is_too_small(device, request):
-        write_file("record.json", json.dumps({"mounted_bytes": file_system_bytes(device), **record}))
+        write_file(
+            "record.json", json.dumps({"mounted_bytes": file_system_bytes(device), **record})
+        )
         if not grows_while_mounted():
-            raise Failure("the file system grows when all its pods have been stopped, because the node lacks CAP_SYS_RESOURCE")
+            raise Failure(
+                "the file system grows when all its pods have been stopped, because the node lacks CAP_SYS_RESOURCE"
+            )
         run("resize2fs", device, request.bytes // BLOCK_BYTES)
     write_file("record.json", json.dumps({**record, "mounted_bytes": request.bytes}))
 
@@ -226,7 +301,9 @@ def remove_attachment():
     thaw_mount()  # a frozen file system would keep its device and block its pods forever
     for name in ("mount", "fuse"):
         unmount_everywhere(name)
-        if os.path.exists(name) and os.listdir(name):  # a container runtime creates the folders that it misses
+        if os.path.exists(name) and os.listdir(
+            name
+        ):  # a container runtime creates the folders that it misses
             os.rename(name, tempfile.mkdtemp(prefix=".stray-", dir="../.."))
         with contextlib.suppress(FileNotFoundError):
             os.rmdir(name)

@@ -2,6 +2,7 @@
 
 The state comes from the disks themselves, so it does not depend on a manager daemon.
 """
+
 import contextlib
 import datetime
 import json
@@ -13,7 +14,15 @@ import time
 import rados
 import rbd
 
-from shoal_ceph.cluster import IMAGE_BYTES, OBJECT_BYTES, PLACEMENT_GROUPS, POOL, Cluster, image_id, output_of
+from shoal_ceph.cluster import (
+    IMAGE_BYTES,
+    OBJECT_BYTES,
+    PLACEMENT_GROUPS,
+    POOL,
+    Cluster,
+    image_id,
+    output_of,
+)
 from shoal_ceph.daemons import start_manager
 from shoal_ceph.probes import DEADLINE_S, READ_COUNTERS, VERY_SLOW_WRITE_MS, read_errors, time_disks
 from shoal_ceph.system import BLOCK_BYTES, Failure, ext4_bytes, run
@@ -47,7 +56,11 @@ def keep_down(cluster, uuids, osd_map, disks):
         disk = disks[each["osd"]]
         wanted = disk["uuid"] in uuids
         if wanted != ("noup" in each["state"]):
-            cluster.command("osd set-group" if wanted else "osd unset-group", flags="noup", who=[f"osd.{each['osd']}"])
+            cluster.command(
+                "osd set-group" if wanted else "osd unset-group",
+                flags="noup",
+                who=[f"osd.{each['osd']}"],
+            )
         if wanted and disk["up"]:
             cluster.command("osd down", ids=[str(each["osd"])])
             disk["up"] = False
@@ -55,6 +68,7 @@ def keep_down(cluster, uuids, osd_map, disks):
 
 def compare_images(cluster, volumes):
     """`volumes` has the uid of each volume that must have an image, and "" for the others."""
+
     def size_of(name):
         objects = cluster.objects_of(name)
         try:
@@ -64,8 +78,14 @@ def compare_images(cluster, volumes):
         return min(max(size + -size % OBJECT_BYTES, VOLUME_BYTES_MIN), IMAGE_BYTES)
 
     images = set(rbd.RBD().namespace_list(cluster.objects_of("")))
-    return {"missing": [{"name": name, "uid": uid} for name, uid in volumes.items() if uid and name not in images],
-            "unknown": [{"name": name, "bytes": size_of(name)} for name in images - volumes.keys()]}
+    return {
+        "missing": [
+            {"name": name, "uid": uid}
+            for name, uid in volumes.items()
+            if uid and name not in images
+        ],
+        "unknown": [{"name": name, "bytes": size_of(name)} for name in images - volumes.keys()],
+    }
 
 
 def create_pool(cluster):
@@ -77,29 +97,59 @@ def create_pool(cluster):
         cluster.command("osd setcrushmap", rules.read_bytes())
     # The classic strategy elects again and again while two monitors cannot reach each other.
     cluster.command("mon set election_strategy", strategy="connectivity")
-    cluster.command("osd pool create", pool=POOL, pg_num=PLACEMENT_GROUPS, pgp_num=PLACEMENT_GROUPS, size=COPIES, autoscale_mode="off")
+    cluster.command(
+        "osd pool create",
+        pool=POOL,
+        pg_num=PLACEMENT_GROUPS,
+        pgp_num=PLACEMENT_GROUPS,
+        size=COPIES,
+        autoscale_mode="off",
+    )
 
 
 def read_disks(cluster, osd_map):
     tree = cluster.read("osd tree")["nodes"]
-    nodes = {child: each["name"].removeprefix("node-") for each in tree if each["type"] == "host" for child in each["children"]}
+    nodes = {
+        child: each["name"].removeprefix("node-")
+        for each in tree
+        if each["type"] == "host"
+        for child in each["children"]
+    }
     weights = {each["id"]: each.get("crush_weight", 0) for each in tree}
-    return {each["osd"]: {"number": each["osd"], "uuid": each["uuid"], "node": nodes.get(each["osd"], ""), "up": bool(each["up"]),
-                          "draining": not weights.get(each["osd"]), "groups": 0, "dispensable": True} for each in osd_map["osds"]}
+    return {
+        each["osd"]: {
+            "number": each["osd"],
+            "uuid": each["uuid"],
+            "node": nodes.get(each["osd"], ""),
+            "up": bool(each["up"]),
+            "draining": not weights.get(each["osd"]),
+            "groups": 0,
+            "dispensable": True,
+        }
+        for each in osd_map["osds"]
+    }
 
 
 def measure_disk(cluster, disk):
     code, output, _ = cluster.rados.osd_command(disk["number"], json.dumps(READ_COUNTERS), b"")
     if code == 0:
         counters = json.loads(output)
-        disk.update(bytes=counters["osd"]["stat_bytes"], usedBytes=counters["osd"]["stat_bytes_used"], readErrors=read_errors(counters))
+        disk.update(
+            bytes=counters["osd"]["stat_bytes"],
+            usedBytes=counters["osd"]["stat_bytes_used"],
+            readErrors=read_errors(counters),
+        )
     return code == 0
 
 
 def measure_disks(cluster, disks):
     """Returns whether all disks that are up have answered."""
     times = time_disks(cluster, [number for number, disk in disks.items() if disk["up"]])
-    silent = {number for number, seconds in times.items() if seconds >= DEADLINE_S or not measure_disk(cluster, disks[number])}
+    silent = {
+        number
+        for number, seconds in times.items()
+        if seconds >= DEADLINE_S or not measure_disk(cluster, disks[number])
+    }
     for each in cluster.read("osd dump")["osds"] if silent else []:
         if each["osd"] in silent and not each["up"]:  # Ceph has noticed by now that it is dead
             disks[each["osd"]]["up"] = False
@@ -113,7 +163,9 @@ def is_stuck(group):
     """Whether the disks of a placement group have tried for too long to agree on its state."""
     if not {"peering", "activating"} & set(group["state"].split("+")):
         return False
-    began = datetime.datetime.strptime(group["recovery_state"][-1]["enter_time"], "%Y-%m-%dT%H:%M:%S.%f%z")
+    began = datetime.datetime.strptime(
+        group["recovery_state"][-1]["enter_time"], "%Y-%m-%dT%H:%M:%S.%f%z"
+    )
     return time.time() - began.timestamp() > PEERING_S_MAX
 
 
@@ -136,9 +188,13 @@ def read_group(cluster, name, disks):
     for disk in holders:
         disk["dispensable"] &= copies >= COPIES
     objects = stats["stat_sum"]["num_objects_degraded"] + stats["stat_sum"]["num_objects_misplaced"]
-    return {"copies": copies if "active" in states and "laggy" not in states else min(copies, 1), "repair_bytes": objects * OBJECT_BYTES,
-            "settled": copies >= COPIES and "clean" in states and not states & {"remapped", "laggy"}, "damaged": "inconsistent" in states,
-            "stuck_disks": group["acting"] if is_stuck(group) else []}
+    return {
+        "copies": copies if "active" in states and "laggy" not in states else min(copies, 1),
+        "repair_bytes": objects * OBJECT_BYTES,
+        "settled": copies >= COPIES and "clean" in states and not states & {"remapped", "laggy"},
+        "damaged": "inconsistent" in states,
+        "stuck_disks": group["acting"] if is_stuck(group) else [],
+    }
 
 
 def check_groups(cluster, pool, disks):
@@ -154,12 +210,19 @@ def check_groups(cluster, pool, disks):
     finally:
         restart_peering(cluster, groups)
     checks = cluster.read("health")["checks"]
-    problems = ["Ceph reports: " + checks[name]["summary"]["message"] for name in WARNINGS if name in checks]
+    problems = [
+        "Ceph reports: " + checks[name]["summary"]["message"] for name in WARNINGS if name in checks
+    ]
     if any(each["damaged"] for each in groups):
-        problems.append("a disk has returned damaged data; see the kernel logs of the nodes, and replace that disk")
-    return {"copies": min(each["copies"] - each["damaged"] for each in groups),
-            "settled": all(each["settled"] and not each["damaged"] for each in groups),
-            "repairBytes": sum(each["repair_bytes"] for each in groups), "problem": "; ".join(problems)}
+        problems.append(
+            "a disk has returned damaged data; see the kernel logs of the nodes, and replace that disk"
+        )
+    return {
+        "copies": min(each["copies"] - each["damaged"] for each in groups),
+        "settled": all(each["settled"] and not each["damaged"] for each in groups),
+        "repairBytes": sum(each["repair_bytes"] for each in groups),
+        "problem": "; ".join(problems),
+    }
 
 
 def prune_removed_snapshots(request, cluster, osd_map):
@@ -170,8 +233,10 @@ def prune_removed_snapshots(request, cluster, osd_map):
             start_manager(request, cluster)
     if entries < REMOVED_SNAPSHOTS_REPORTED:
         return ""
-    return (f"Ceph still lists {entries} removed snapshots, which costs memory; if the number does not fall, check that the replicas "
-            f"have the package ceph-mgr, and read {request.volumes_dir}/.ceph/{request.id}/mgr/ceph-mgr.log there")
+    return (
+        f"Ceph still lists {entries} removed snapshots, which costs memory; if the number does not fall, check that the replicas "
+        f"have the package ceph-mgr, and read {request.volumes_dir}/.ceph/{request.id}/mgr/ceph-mgr.log there"
+    )
 
 
 def check_pool(request):
@@ -181,7 +246,11 @@ def check_pool(request):
         remove_monitor(cluster, request.remove_monitor)
     for disk in cluster.read("osd dump")["osds"] if request.weights else []:
         if disk["uuid"] in request.weights:
-            cluster.command("osd crush reweight", name=f"osd.{disk['osd']}", weight=request.weights[disk["uuid"]] / (1 << 40))
+            cluster.command(
+                "osd crush reweight",
+                name=f"osd.{disk['osd']}",
+                weight=request.weights[disk["uuid"]] / (1 << 40),
+            )
     osd_map = cluster.read("osd dump")
     disks = read_disks(cluster, osd_map)
     keep_down(cluster, request.keep_down, osd_map, disks)
@@ -192,18 +261,39 @@ def check_pool(request):
     elif sum(not each["draining"] for each in disks.values()) >= COPIES:
         create_pool(cluster)
     for disk in list(disks.values()):
-        if disk["uuid"] == request.purge_disk and health.get("settled") and disk["draining"] and not disk["groups"]:
+        if (
+            disk["uuid"] == request.purge_disk
+            and health.get("settled")
+            and disk["draining"]
+            and not disk["groups"]
+        ):
             purge_disk(cluster, disks.pop(disk["number"])["number"])
     status = cluster.read("quorum_status")
-    monitors = [{"name": each["name"], "node": each["name"].rpartition(".")[0], "address": each["public_addr"].split(":")[0],
-                 "inQuorum": each["name"] in status["quorum_names"]} for each in status["monmap"]["mons"]]
+    monitors = [
+        {
+            "name": each["name"],
+            "node": each["name"].rpartition(".")[0],
+            "address": each["public_addr"].split(":")[0],
+            "inQuorum": each["name"] in status["quorum_names"],
+        }
+        for each in status["monmap"]["mons"]
+    ]
     images = {}
     if health.get("copies", 0) >= 2 and request.volumes is not None:  # None: the list is incomplete
-        with contextlib.suppress(rados.TimedOut, rbd.Timeout):  # a slow disk must not hide the report that names it
+        with contextlib.suppress(
+            rados.TimedOut, rbd.Timeout
+        ):  # a slow disk must not hide the report that names it
             images = compare_images(cluster, request.volumes)
     # The start of a manager writes to this node's disk, which must not hold up the report that it hangs.
-    if health.get("settled") and all(each.get("writeMilliseconds", 0) < VERY_SLOW_WRITE_MS for each in disks.values()):
+    if health.get("settled") and all(
+        each.get("writeMilliseconds", 0) < VERY_SLOW_WRITE_MS for each in disks.values()
+    ):
         problem = prune_removed_snapshots(request, cluster, osd_map)
         health["problem"] = health["problem"] or problem
-    return {"monitors": monitors, "disks": list(disks.values()), "health": health, **images,
-            "shares": {each["uuid"]: each["groups"] / PLACEMENT_GROUPS for each in disks.values()}}
+    return {
+        "monitors": monitors,
+        "disks": list(disks.values()),
+        "health": health,
+        **images,
+        "shares": {each["uuid"]: each["groups"] / PLACEMENT_GROUPS for each in disks.values()},
+    }

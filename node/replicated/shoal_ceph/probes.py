@@ -2,6 +2,7 @@
 
 A process that waits for such a disk cannot be killed. So these steps never write to the node's folders themselves.
 """
+
 import concurrent.futures
 import contextlib
 import fcntl
@@ -25,7 +26,9 @@ SMALL_WRITE, LARGE_WRITE = 64 << 10, 1 << 20
 SLOW_WRITE_MS, VERY_SLOW_WRITE_MS, DEADLINE_S, SLOWER_FACTOR, READ_ERRORS_MAX = 100, 1000, 3, 10, 4
 CONFIRM_S = 2 * DEADLINE_S  # a disk that is slow for a shorter time is not reported
 WATCH_S = 60  # after this time, shoald starts watch_monitor again
-MONITOR_SETTLE_S = 10  # a monitor's disk must be slow for this time to be reported, and fast to count as recovered
+MONITOR_SETTLE_S = (
+    10  # a monitor's disk must be slow for this time to be reported, and fast to count as recovered
+)
 READ_COUNTERS = {"prefix": "perf dump", "format": "json"}
 
 
@@ -36,17 +39,23 @@ def write_command(size):
 
 def read_errors(counters):
     store = counters["bluestore"]
-    return store.get("read_eio", store.get("bluestore_read_eio"))  # the second name is that of Ceph 16
+    return store.get(
+        "read_eio", store.get("bluestore_read_eio")
+    )  # the second name is that of Ceph 16
 
 
 def seems_slow(seconds):
     """Returns whether judge_disks() could find a fault in disks with these times."""
     times = [math.ceil(1000 * each) for each in seconds]
-    return any(each >= min(max(SLOW_WRITE_MS, SLOWER_FACTOR * min(times)), VERY_SLOW_WRITE_MS) for each in times)
+    return any(
+        each >= min(max(SLOW_WRITE_MS, SLOWER_FACTOR * min(times)), VERY_SLOW_WRITE_MS)
+        for each in times
+    )
 
 
 def time_disks(cluster, numbers):
     """Returns the median seconds of a write to each disk, at most DEADLINE_S. Repeats the writes while a disk seems slow."""
+
     def time_write(number):
         began = time.monotonic()
         code, _, _ = cluster.rados.osd_command(number, json.dumps(write_command(SMALL_WRITE)), b"")
@@ -76,6 +85,7 @@ def test_disk(request):
     """Fails unless the disk in `folder` works for `seconds`.
 
     It was taken out when half of its small writes took `crawl_ms`. Now nine in ten must be faster, so it does not come and go."""
+
     def time_write(size):
         began = time.monotonic()
         ask_own_daemon(write_command(size), DEADLINE_S)
@@ -86,7 +96,9 @@ def test_disk(request):
         raise Failure("the disk has returned damaged data")
     slow_writes = 0
     for _ in range(request.seconds):
-        slow_writes += 1000 * time_write(SMALL_WRITE) >= request.crawl_ms or time_write(LARGE_WRITE) >= SLOW_S
+        slow_writes += (
+            1000 * time_write(SMALL_WRITE) >= request.crawl_ms or time_write(LARGE_WRITE) >= SLOW_S
+        )
         if slow_writes > request.seconds // 10:  # a healthy disk has a few
             raise Failure("the disk is slow")
         time.sleep(1)
@@ -96,6 +108,7 @@ def time_folder():
     """Returns the seconds of a synced write in the working directory, or DEADLINE_S if it fails or takes longer.
 
     The writer inherits a lock, so a disk that hangs holds only one process."""
+
     def lock(folder):
         with contextlib.suppress(BlockingIOError):
             fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -103,8 +116,12 @@ def time_folder():
 
     with contextlib.suppress(Failure, subprocess.TimeoutExpired), opened(".") as folder:
         wait_for(lambda: lock(folder), DEADLINE_S, "the previous write has not ended")
-        writer = subprocess.Popen(["dd", "if=/dev/zero", "of=probe", "bs=4096", "count=1", "conv=notrunc,fsync"],
-                                  stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, pass_fds=[folder])
+        writer = subprocess.Popen(
+            ["dd", "if=/dev/zero", "of=probe", "bs=4096", "count=1", "conv=notrunc,fsync"],
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+            pass_fds=[folder],
+        )
         began = time.monotonic()
         if writer.wait(DEADLINE_S) == 0:
             return time.monotonic() - began
@@ -113,21 +130,38 @@ def time_folder():
 
 def time_other_monitors(request):
     """Returns the seconds in which a majority of the monitors, without this one, syncs a write. Infinite if there is none."""
+
     def totals(name):
-        counters = json.loads(output_of("perf dump", cluster.rados.mon_command(json.dumps(READ_COUNTERS), b"", target=name)))
+        counters = json.loads(
+            output_of(
+                "perf dump", cluster.rados.mon_command(json.dumps(READ_COUNTERS), b"", target=name)
+            )
+        )
         return counters["rocksdb"]["submit_sync_latency"]
 
-    others = {each["name"]: monitor_address(each) for each in request.monitors if each["name"] != request.name}
+    others = {
+        each["name"]: monitor_address(each)
+        for each in request.monitors
+        if each["name"] != request.name
+    }
     with contextlib.suppress(Failure, rados.Error):
         cluster = Cluster(request, mon_host_override=",".join(others.values()))
         try:
             before = {name: totals(name) for name in others}
             cluster.command("config-key set", key="shoal/probe", val=request.name)
-            after = {name: totals(name) for name in cluster.read("quorum_status")["quorum_names"] if name in others}
+            after = {
+                name: totals(name)
+                for name in cluster.read("quorum_status")["quorum_names"]
+                if name in others
+            }
         finally:
             cluster.rados.shutdown()
         if 2 * len(after) > len(request.monitors):
-            return max((each["sum"] - before[name]["sum"]) / max(each["avgcount"] - before[name]["avgcount"], 1) for name, each in after.items())
+            return max(
+                (each["sum"] - before[name]["sum"])
+                / max(each["avgcount"] - before[name]["avgcount"], 1)
+                for name, each in after.items()
+            )
     return float("inf")
 
 

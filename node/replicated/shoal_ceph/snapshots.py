@@ -3,6 +3,7 @@
 The file snapshot.lock in the folder of the attachment exists while the image may have such a snapshot, or its file system may be
 frozen. If no process holds the lock, shoald runs drop_snapshot.
 """
+
 import concurrent.futures
 import configparser
 import contextlib
@@ -19,14 +20,31 @@ import rbd
 
 from shoal_ceph.cluster import IMAGE, Cluster, checked, volume_user
 from shoal_ceph.images import THREADS, backup_snapshot, remove_backup_snapshots
-from shoal_ceph.mounts import FIFREEZE, SNAPSHOT_LOCK, attach_loop_device, folder_of, mounted_device, thaw, thaw_mount
+from shoal_ceph.mounts import (
+    FIFREEZE,
+    SNAPSHOT_LOCK,
+    attach_loop_device,
+    folder_of,
+    mounted_device,
+    thaw,
+    thaw_mount,
+)
 from shoal_ceph.system import Failure, enter, opened, read_record, run, sync_file_system, wait_for
 
 FROZEN_MAX_S, CHECK_SPACE_EVERY_S = 10, 1
 CALLER = 1  # the standard output, which is a socket
 # From the specification of NBD. The greeting is that of the "oldstyle" negotiation.
-NBD_GREETING, NBD_REQUEST, NBD_REPLY = struct.Struct(">8sQQI124x"), struct.Struct(">6xHQQI"), struct.Struct(">IIQ")
-NBD_OLDSTYLE_MAGIC, NBD_REPLY_MAGIC, NBD_READ_ONLY_FLAGS, NBD_CMD_READ = 0x420281861253, 0x67446698, 3, 0
+NBD_GREETING, NBD_REQUEST, NBD_REPLY = (
+    struct.Struct(">8sQQI124x"),
+    struct.Struct(">6xHQQI"),
+    struct.Struct(">IIQ"),
+)
+NBD_OLDSTYLE_MAGIC, NBD_REPLY_MAGIC, NBD_READ_ONLY_FLAGS, NBD_CMD_READ = (
+    0x420281861253,
+    0x67446698,
+    3,
+    0,
+)
 
 
 class Attachment:
@@ -43,15 +61,23 @@ class Attachment:
 
     def check_space(self):
         """A snapshot keeps each block that the pods overwrite. No space is reserved for that, and a full disk stops all volumes."""
-        if any({"nearfull", "backfillfull", "full"} & set(each["state"]) for each in self.cluster.read("osd dump")["osds"] if each["up"]):
-            raise Failure("the storage pool has no room for the changes during a backup; see `shoal storage status`")
+        if any(
+            {"nearfull", "backfillfull", "full"} & set(each["state"])
+            for each in self.cluster.read("osd dump")["osds"]
+            if each["up"]
+        ):
+            raise Failure(
+                "the storage pool has no room for the changes during a backup; see `shoal storage status`"
+            )
 
     def create_snapshot(self):
         """Without the freeze, a file could have its new time and its old content, and later backups would skip it as unchanged."""
         remove_backup_snapshots(self.objects, self.epoch)
         sync_file_system("mount")  # shortens the freeze
         with rbd.Image(self.objects, IMAGE) as image, opened("mount") as root:
-            if os.fstat(root).st_dev == os.fstat(self.folder).st_dev:  # this would freeze the disk of the node
+            if (
+                os.fstat(root).st_dev == os.fstat(self.folder).st_dev
+            ):  # this would freeze the disk of the node
                 raise Failure("the volume is not mounted")
             fcntl.ioctl(root, FIFREEZE)
             deadline = threading.Timer(FROZEN_MAX_S, thaw, [root])
@@ -62,7 +88,9 @@ class Attachment:
                 deadline.cancel()
                 was_frozen = thaw(root)
         if not was_frozen:
-            raise Failure(f"Ceph has not made a snapshot within {FROZEN_MAX_S} s; see `shoal storage status`")
+            raise Failure(
+                f"Ceph has not made a snapshot within {FROZEN_MAX_S} s; see `shoal storage status`"
+            )
 
     def remove_snapshot(self):
         remove_backup_snapshots(self.objects, self.epoch)
@@ -76,10 +104,23 @@ class Export:
         self.image, self.sending = image, threading.Lock()
         self.error = None  # of the first read that has failed
         self.socket, theirs = socket.socketpair()
-        self.socket.sendall(NBD_GREETING.pack(b"NBDMAGIC", NBD_OLDSTYLE_MAGIC, image.size(), NBD_READ_ONLY_FLAGS))
+        self.socket.sendall(
+            NBD_GREETING.pack(b"NBDMAGIC", NBD_OLDSTYLE_MAGIC, image.size(), NBD_READ_ONLY_FLAGS)
+        )
         with theirs:
-            self.client = subprocess.Popen(["setpriv", "--pdeathsig=KILL", "nbdfuse", "--readonly", "fuse/image", "--fd", str(theirs.fileno())],
-                                           pass_fds=[theirs.fileno()], stdout=subprocess.DEVNULL)
+            self.client = subprocess.Popen(
+                [
+                    "setpriv",
+                    "--pdeathsig=KILL",
+                    "nbdfuse",
+                    "--readonly",
+                    "fuse/image",
+                    "--fd",
+                    str(theirs.fileno()),
+                ],
+                pass_fds=[theirs.fileno()],
+                stdout=subprocess.DEVNULL,
+            )
         threading.Thread(target=self.serve, daemon=True).start()
 
     def serve(self):
@@ -100,7 +141,9 @@ class Export:
 
     def check(self):
         if self.error or self.client.poll() is not None:
-            raise Failure(f"the snapshot cannot be read: {self.error or 'nbdfuse has ended'}; see `shoal storage status`")
+            raise Failure(
+                f"the snapshot cannot be read: {self.error or 'nbdfuse has ended'}; see `shoal storage status`"
+            )
 
     def close(self):
         """Later reads fail. Those of a removed snapshot would return zeros."""
@@ -120,10 +163,24 @@ def hold_snapshot(request):
         for name in ("fuse", "mount"):
             os.makedirs(f"{request.target}/{name}", exist_ok=True)
         os.chdir(request.target)
-        image = rbd.Image(attachment.objects, IMAGE, snapshot=backup_snapshot(attachment.epoch), read_only=True)
+        image = rbd.Image(
+            attachment.objects, IMAGE, snapshot=backup_snapshot(attachment.epoch), read_only=True
+        )
         with contextlib.closing(Export(image)) as export:
-            wait_for(lambda: mounted_device("fuse"), 30, "nbdfuse does not start; the node needs /dev/fuse")
-            run("mount", "-t", "ext4", "-o", "ro,noload,nodev,nosuid,errors=continue", attach_loop_device(os.O_RDONLY), "mount")
+            wait_for(
+                lambda: mounted_device("fuse"),
+                30,
+                "nbdfuse does not start; the node needs /dev/fuse",
+            )
+            run(
+                "mount",
+                "-t",
+                "ext4",
+                "-o",
+                "ro,noload,nodev,nosuid,errors=continue",
+                attach_loop_device(os.O_RDONLY),
+                "mount",
+            )
             print("{}", flush=True)
             while not select.select([CALLER], [], [], CHECK_SPACE_EVERY_S)[0]:
                 export.check()

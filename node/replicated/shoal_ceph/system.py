@@ -2,6 +2,7 @@
 
 A daemon holds a POSIX lock on the file NAME.lock. So the kernel tells shoald and later steps whether it runs, and its PID.
 """
+
 import contextlib
 import ctypes
 import fcntl
@@ -40,10 +41,14 @@ def check_installation():
     if os.geteuid() != 0:
         raise NotInstalled("replicated volumes need a node that runs as root")
     missing = [each for each in PROGRAMS if not shutil.which(each)]
-    missing += [f"python3-{each}" for each in ("rados", "rbd") if not importlib.util.find_spec(each)]
+    missing += [
+        f"python3-{each}" for each in ("rados", "rbd") if not importlib.util.find_spec(each)
+    ]
     if missing:
-        raise NotInstalled(f"{missing[0]} is missing; on this node, run `apt-get install --no-install-recommends "
-                           "/usr/share/shoal/shoal-storage.deb`")
+        raise NotInstalled(
+            f"{missing[0]} is missing; on this node, run `apt-get install --no-install-recommends "
+            "/usr/share/shoal/shoal-storage.deb`"
+        )
 
 
 def end_of(output):
@@ -52,8 +57,14 @@ def end_of(output):
 
 def run(*command, accept=(0,), **options):
     """Returns the output of a command, whose exit code must be in `accept`."""
-    done = subprocess.run([str(word) for word in command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, check=False, **options)
+    done = subprocess.run(
+        [str(word) for word in command],
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        check=False,
+        **options,
+    )
     if done.returncode not in accept:
         raise Failure(f"{command[0]} has exited with {done.returncode}: {end_of(done.stdout)}")
     return done.stdout.decode(errors="replace")
@@ -80,12 +91,16 @@ def opened(path, flags=os.O_RDONLY):
 def sync_file_system(path):
     with opened(path) as descriptor:
         if LIBC.syncfs(descriptor) != 0:
-            raise Failure(f"cannot flush {os.path.abspath(path)}: {os.strerror(ctypes.get_errno())}")
+            raise Failure(
+                f"cannot flush {os.path.abspath(path)}: {os.strerror(ctypes.get_errno())}"
+            )
 
 
 def ext4_bytes(first_block):
     """Returns the size of the file system that begins with these bytes, or 0 if it is no ext4."""
-    low, magic, high = struct.unpack_from("<4xI48xH278xI", first_block.ljust(BLOCK_BYTES, b"\0"), 1024)
+    low, magic, high = struct.unpack_from(
+        "<4xI48xH278xI", first_block.ljust(BLOCK_BYTES, b"\0"), 1024
+    )
     return (high << 32 | low) * BLOCK_BYTES if magic == EXT4_MAGIC else 0
 
 
@@ -122,7 +137,10 @@ def enter(folder, lock_file="step.lock"):
 def pid_of(name):
     """Returns the process that holds NAME.lock, or None."""
     with contextlib.suppress(FileNotFoundError), opened(f"{name}.lock") as lock:
-        kind, *_, pid = struct.unpack("hhqqi4x", fcntl.fcntl(lock, fcntl.F_GETLK, struct.pack("hhqqi4x", fcntl.F_WRLCK, 0, 0, 0, 0)))
+        kind, *_, pid = struct.unpack(
+            "hhqqi4x",
+            fcntl.fcntl(lock, fcntl.F_GETLK, struct.pack("hhqqi4x", fcntl.F_WRLCK, 0, 0, 0, 0)),
+        )
         return pid if kind != fcntl.F_UNLCK and pid > 0 else None
     return None
 
@@ -137,6 +155,7 @@ def limit_memory(bytes_max):
 def start_daemon(name, *command, memory_max=None, lifetime_s=0, **options):
     """The daemon writes to NAME.log. If it has a `lifetime_s`, the kernel ends it after that time."""
     with opened(f"{name}.lock", os.O_RDWR | os.O_CREAT) as lock, open(f"{name}.log", "ab") as log:
+
         def prepare():
             fcntl.lockf(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             # Its allocations must not wait for the writeback that it serves. This fails in some containers.
@@ -145,13 +164,26 @@ def start_daemon(name, *command, memory_max=None, lifetime_s=0, **options):
                 limit_memory(memory_max)
             signal.alarm(lifetime_s)
 
-        subprocess.Popen([str(word) for word in command], stdin=subprocess.DEVNULL, stdout=log, stderr=log, pass_fds=[lock],
-                         env={each: os.environ[each] for each in INHERITED_VARIABLES if each in os.environ} | CEPH_VARIABLES,
-                         start_new_session=True, preexec_fn=prepare, **options)
+        subprocess.Popen(
+            [str(word) for word in command],
+            stdin=subprocess.DEVNULL,
+            stdout=log,
+            stderr=log,
+            pass_fds=[lock],
+            env={each: os.environ[each] for each in INHERITED_VARIABLES if each in os.environ}
+            | CEPH_VARIABLES,
+            start_new_session=True,
+            preexec_fn=prepare,
+            **options,
+        )
 
 
 def await_daemon(name, is_ready, timeout_s):
-    wait_for(lambda: not pid_of(name) or is_ready(), timeout_s, f"{name} is not ready after {timeout_s} s; see `shoal storage status`")
+    wait_for(
+        lambda: not pid_of(name) or is_ready(),
+        timeout_s,
+        f"{name} is not ready after {timeout_s} s; see `shoal storage status`",
+    )
     if not pid_of(name):
         raise Failure(f"{name} has ended: {end_of(pathlib.Path(f'{name}.log').read_bytes())}")
 

@@ -1,5 +1,6 @@
 """Rule of batches: the sources of one library are compiled together (tools/dev/cmake/shoal.cmake), so a name that
 one of them keeps to itself must not be in the way of its neighbours."""
+
 import re
 from collections import defaultdict
 
@@ -8,7 +9,10 @@ from source_tree import fault
 
 MARK = re.compile(r"[\n{}();]")
 NAMESPACE = re.compile(r"\bnamespace\b\s*(?P<name>[\w:]*)\s*$")
-TYPE = re.compile(r"^(?:template\s*<.*>\s*)?(?:struct|class|union|enum(?:\s+(?:class|struct))?)\s+(?P<name>\w+)\b[^()=]*$", re.DOTALL)
+TYPE = re.compile(
+    r"^(?:template\s*<.*>\s*)?(?:struct|class|union|enum(?:\s+(?:class|struct))?)\s+(?P<name>\w+)\b[^()=]*$",
+    re.DOTALL,
+)
 ALIAS = re.compile(r"^(?:template\s*<.*>\s*)?(?:using|namespace)\s+(?P<name>\w+)\s*=", re.DOTALL)
 FUNCTION = re.compile(r"(?P<name>[\w:~]+)\s*(?P<arguments>\(.*\))[^()]*$", re.DOTALL)
 SUITE = re.compile(r"^TEST(?:_[FP])?\((\w+),", re.MULTILINE)
@@ -17,8 +21,14 @@ VARIABLE = re.compile(r"\b(?P<name>\w+)\s*(?:\[[^\]]*\]\s*)*(?:=.*)?$", re.DOTAL
 
 def library_table(tree):
     """The library of each folder that tools/dev/cmake/libraries.cmake names."""
-    text = "".join(file.text for file in tree.files if file.path == "tools/dev/cmake/libraries.cmake")
-    return {folder: row.split()[0] for row in re.findall(r'^ +"(.*)"', text, re.MULTILINE) for folder in row.split()[1:]}
+    text = "".join(
+        file.text for file in tree.files if file.path == "tools/dev/cmake/libraries.cmake"
+    )
+    return {
+        folder: row.split()[0]
+        for row in re.findall(r'^ +"(.*)"', text, re.MULTILINE)
+        for folder in row.split()[1:]
+    }
 
 
 def library_of(file, table):
@@ -84,11 +94,20 @@ def own_names(file):
             continue
         elif type_:
             yield line, where, type_.group("name"), None
-        elif text and not CONTROL.match(text) and not text.startswith(("using ", "friend ", "extern ")):
+        elif (
+            text
+            and not CONTROL.match(text)
+            and not text.startswith(("using ", "friend ", "extern "))
+        ):
             text = re.split(r" = (?![^()]*\))", text)[0]
             function = FUNCTION.search(text)
             if function:
-                yield line, where, function.group("name") + types_of(function.group("arguments")), None
+                yield (
+                    line,
+                    where,
+                    function.group("name") + types_of(function.group("arguments")),
+                    None,
+                )
             elif len(text.split()) > 1 and (variable := VARIABLE.search(text)):
                 yield line, where, variable.group("name"), None
 
@@ -110,10 +129,15 @@ def types_of(arguments):
 
 def headers_of_batches(tree, table):
     """The paths of the headers that the sources of each batch include, directly or not."""
-    includes = {file.path: re.findall(r'^#include "(.*)"', file.text, re.MULTILINE) for file in tree.cpp()}
+    includes = {
+        file.path: re.findall(r'^#include "(.*)"', file.text, re.MULTILINE) for file in tree.cpp()
+    }
     found = defaultdict(set)
     for file in tree.cpp():
-        seen, waiting = found[batch_of(file, table)], [] if file.is_header else list(includes[file.path])
+        seen, waiting = (
+            found[batch_of(file, table)],
+            [] if file.is_header else list(includes[file.path]),
+        )
         while waiting:
             if (path := waiting.pop()) not in seen:
                 seen.add(path)
@@ -136,7 +160,9 @@ def names_of_headers(tree):
 def declaring_headers(headers, where, name):
     """The headers whose declaration a private name would hide: in its namespace, or in an enclosing one."""
     parts = where.split("::")
-    return set().union(*(headers.get(("::".join(parts[:length]), name), ()) for length in range(len(parts) + 1)))
+    return set().union(
+        *(headers.get(("::".join(parts[:length]), name), ()) for length in range(len(parts) + 1))
+    )
 
 
 def same_variables(tree):
@@ -146,12 +172,18 @@ def same_variables(tree):
             for line, namespaces, text in statements(file.code):
                 declared = re.split(r" = (?![^()]*\))", text)[0]
                 if declared.startswith("inline ") and not FUNCTION.search(declared):
-                    found["::".join(namespaces), VARIABLE.search(declared).group("name")].append((file, line))
+                    found["::".join(namespaces), VARIABLE.search(declared).group("name")].append(
+                        (file, line)
+                    )
     for (_, name), places in sorted(found.items()):
         if len({file.path for file, _ in places}) > 1:
             (first, _), (file, line) = places[0], places[-1]
-            yield fault(file, line, f"{name} is also defined in {first.path}",
-                        "The linker keeps only one of them for the whole program: name it otherwise")
+            yield fault(
+                file,
+                line,
+                f"{name} is also defined in {first.path}",
+                "The linker keeps only one of them for the whole program: name it otherwise",
+            )
 
 
 def clashing_names(tree):
@@ -165,8 +197,12 @@ def clashing_names(tree):
                 plain = name.split("(")[0]
                 hidden = declaring_headers(headers, where, plain) & included[batch_of(file, table)]
                 if alias is None and hidden:
-                    yield fault(file, line, f"{plain} is also declared in {min(hidden)}",
-                                "A neighbour in the same batch may include that header: name it otherwise")
+                    yield fault(
+                        file,
+                        line,
+                        f"{plain} is also declared in {min(hidden)}",
+                        "A neighbour in the same batch may include that header: name it otherwise",
+                    )
     for (batch, where, name), places in sorted(found.items()):
         if "(" in name:  # functions may overload each other, but not a variable or a type
             places = places + found.get((batch, where, name.split("(")[0]), [])
@@ -175,8 +211,12 @@ def clashing_names(tree):
         if len(files) > 1 and not same_alias:
             file, line, _ = places[-1]
             others = ", ".join(sorted(files - {file.path}))
-            yield fault(file, line, f"{name} is also defined in {others}",
-                        "These files are compiled together: share it through a header, or name what differs")
+            yield fault(
+                file,
+                line,
+                f"{name} is also defined in {others}",
+                "These files are compiled together: share it through a header, or name what differs",
+            )
 
 
 def clashing_suites(tree):
@@ -187,6 +227,9 @@ def clashing_suites(tree):
         for match in SUITE.finditer(file.code):
             other = first.setdefault((library_of(file, table), match.group(1)), file)
             if other.folder != file.folder:
-                yield fault(file, file.code.count("\n", 0, match.start()) + 1,
-                            f"the suite {match.group(1)} is also in {other.path}",
-                            "These tests are in one program: name the suite after what it tests")
+                yield fault(
+                    file,
+                    file.code.count("\n", 0, match.start()) + 1,
+                    f"the suite {match.group(1)} is also in {other.path}",
+                    "These tests are in one program: name the suite after what it tests",
+                )

@@ -4,6 +4,7 @@
 
 The unit is the mean CPU time for one fixed source file, so the budget does not depend on the machine's speed.
 """
+
 import re
 import statistics
 import sys
@@ -14,7 +15,9 @@ BASELINE_UNITS = 831
 BUDGET_UNITS = BASELINE_UNITS * 1.15
 SHOWN_MAX = 10
 # Objects that only tests and benchmarks need.
-FOR_TESTS = re.compile(r"^cluster-tests/|/(\w*_tests|test_\w+|lib\w*testing|libgolden|shoal-bench-\w+)\.dir/")
+FOR_TESTS = re.compile(
+    r"^cluster-tests/|/(\w*_tests|test_\w+|lib\w*testing|libgolden|shoal-bench-\w+)\.dir/"
+)
 
 
 def main(path):
@@ -26,10 +29,16 @@ def main(path):
     programs = sum(seconds for seconds, _ in objects) - tests
     for seconds, name in objects[:SHOWN_MAX]:
         print(f"build: {seconds:6.1f} s  {name.rpartition('/')[2].removesuffix('.o')}")
-    print(f"build: {programs:.0f} CPU-seconds for the programs and {tests:.0f} for the tests, in {len(objects)} objects")
-    print(f"build: the programs cost {programs / unit:.0f} units of {unit:.2f} s; the budget is {BUDGET_UNITS:.0f}")
+    print(
+        f"build: {programs:.0f} CPU-seconds for the programs and {tests:.0f} for the tests, in {len(objects)} objects"
+    )
+    print(
+        f"build: the programs cost {programs / unit:.0f} units of {unit:.2f} s; the budget is {BUDGET_UNITS:.0f}"
+    )
     if programs / unit > BUDGET_UNITS:
-        sys.exit("build: the programs exceed their budget. Remove code, or thin the headers that the batches above include")
+        sys.exit(
+            "build: the programs exceed their budget. Remove code, or thin the headers that the batches above include"
+        )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """The budget of the build counts the programs, in units that do not depend on the machine."""
+
 import contextlib
 import io
 import tempfile
@@ -9,8 +10,10 @@ import build_costs
 
 def check(unit, programs):
     with tempfile.NamedTemporaryFile("w") as costs, contextlib.redirect_stdout(io.StringIO()):
-        costs.write(f"{unit}\treference\n{programs * unit}\tnode/CMakeFiles/libnode.dir/libnode_0.cpp.o\n"
-                    "99999\tnode/CMakeFiles/node_tests.dir/node_tests_0.cpp.o\n")
+        costs.write(
+            f"{unit}\treference\n{programs * unit}\tnode/CMakeFiles/libnode.dir/libnode_0.cpp.o\n"
+            "99999\tnode/CMakeFiles/node_tests.dir/node_tests_0.cpp.o\n"
+        )
         costs.flush()
         build_costs.main(costs.name)
 

@@ -1,4 +1,5 @@
 """Rule of actors: in these folders, timers, results and answers are declared messages."""
+
 import re
 
 from includes import is_test
@@ -13,6 +14,9 @@ def own_messages_are_declared(tree):
         if not file.path.startswith(FOLDERS) or is_test(file):
             continue
         for found in CLOSURE.finditer(file.code):
-            yield fault(file, file.code.count("\n", 0, found.start()) + 1,
-                        "a closure, which no trace explains and no fault can name",
-                        "Declare a message, and send it with schema/actor/incarnation_ref.hpp")
+            yield fault(
+                file,
+                file.code.count("\n", 0, found.start()) + 1,
+                "a closure, which no trace explains and no fault can name",
+                "Declare a message, and send it with schema/actor/incarnation_ref.hpp",
+            )

@@ -2,6 +2,7 @@
 
 A page is README.md, CONTRIBUTING.md, SECURITY.md or a file below docs/ other than a decision.
 Blocks of commands and output are not read."""
+
 import fnmatch
 import posixpath
 import re
@@ -32,15 +33,22 @@ def spans(page):
 def is_path(word, folders):
     """Whether a word can only be a path of this tree: node/n1 is also what kubectl calls a node."""
     top, _, rest = word.partition("/")
-    return (PATH.fullmatch(word) is not None and top in folders and rest != ""
-            and not (top == "node" and "/" not in rest))
+    return (
+        PATH.fullmatch(word) is not None
+        and top in folders
+        and rest != ""
+        and not (top == "node" and "/" not in rest)
+    )
 
 
 def exists(word, paths):
     """Whether the tree has this path, or a file whose path ends in it."""
     word = word.rstrip("/")
     if "*" in word:
-        return any(fnmatch.fnmatchcase(path, word) or fnmatch.fnmatchcase(path, "*/" + word) for path in paths)
+        return any(
+            fnmatch.fnmatchcase(path, word) or fnmatch.fnmatchcase(path, "*/" + word)
+            for path in paths
+        )
     return word in paths or any(path.endswith("/" + word) for path in paths)
 
 
@@ -52,18 +60,25 @@ def files_in_pages(tree):
                 for word in text.split():
                     named = SOURCE_NAME.fullmatch(word) or is_path(word, folders)
                     if named and not exists(word, tree.paths):
-                        yield fault(page, line, f"`{word}` does not exist",
-                                    "Name the file that has this part now, or remove the sentence")
+                        yield fault(
+                            page,
+                            line,
+                            f"`{word}` does not exist",
+                            "Name the file that has this part now, or remove the sentence",
+                        )
 
 
 def mentions(file, names):
     """Whether the code of one file has all of these words."""
     return all(name in file.text for name in names) and all(
-        re.search(rf"\b{name}\b", file.code) for name in names)
+        re.search(rf"\b{name}\b", file.code) for name in names
+    )
 
 
 def code_names_in_pages(tree):
-    sources = [file for file in tree.files if file.is_cpp or file.suffix in (".capnp", ".py", ".cmake")]
+    sources = [
+        file for file in tree.files if file.is_cpp or file.suffix in (".capnp", ".py", ".cmake")
+    ]
     known = {}
     for page in tree.files:
         if PAGE.match(page.path):
@@ -75,8 +90,12 @@ def code_names_in_pages(tree):
                 if names not in known:
                     known[names] = any(mentions(file, names) for file in sources)
                 if not known[names]:
-                    yield fault(page, line, f"no source has `{text}`",
-                                "Write the name that the code has now; name functions of others without ()")
+                    yield fault(
+                        page,
+                        line,
+                        f"no source has `{text}`",
+                        "Write the name that the code has now; name functions of others without ()",
+                    )
 
 
 def options_in_pages(tree):
@@ -85,8 +104,12 @@ def options_in_pages(tree):
             for line, text in enumerate(page.lines, 1):
                 for name in OPTION.findall(text):
                     if not any(name in file.text for file in tree.files if file.suffix != ".md"):
-                        yield fault(page, line, f"nothing reads {name}",
-                                    "Write the option that there is now, or remove the sentence")
+                        yield fault(
+                            page,
+                            line,
+                            f"nothing reads {name}",
+                            "Write the option that there is now, or remove the sentence",
+                        )
 
 
 def anchors(page):
@@ -101,10 +124,26 @@ def links_in_pages(tree):
     for page in pages.values():
         for line, text in enumerate(page.lines, 1):
             for link in LINK.finditer(text):
-                target = posixpath.normpath(posixpath.join(page.folder, link["file"])) if link["file"] else page.path
+                target = (
+                    posixpath.normpath(posixpath.join(page.folder, link["file"]))
+                    if link["file"]
+                    else page.path
+                )
                 if target not in tree.paths:
-                    yield fault(page, line, f"the link to {link['file']} leads nowhere",
-                                "Link to a page that exists")
-                elif link["heading"] and target in pages and link["heading"] not in anchors(pages[target]):
-                    yield fault(page, line, f"{target} has no heading #{link['heading']}",
-                                "Link to a heading that the page has now")
+                    yield fault(
+                        page,
+                        line,
+                        f"the link to {link['file']} leads nowhere",
+                        "Link to a page that exists",
+                    )
+                elif (
+                    link["heading"]
+                    and target in pages
+                    and link["heading"] not in anchors(pages[target])
+                ):
+                    yield fault(
+                        page,
+                        line,
+                        f"{target} has no heading #{link['heading']}",
+                        "Link to a heading that the page has now",
+                    )

@@ -1,9 +1,12 @@
 """Rule of errors: no decision depends on their text. It sees only direct matches, not those on a copy of the text."""
+
 import re
 
 from source_tree import fault
 
-MATCH = re.compile(r'(?:\.|->)(?:message(?:\(\))?|what\(\))\s*(?:\.(?:r?find|starts_with|ends_with|contains)\(|[!=]= "[^"])')
+MATCH = re.compile(
+    r'(?:\.|->)(?:message(?:\(\))?|what\(\))\s*(?:\.(?:r?find|starts_with|ends_with|contains)\(|[!=]= "[^"])'
+)
 
 # The files that may match, by reason.
 ALLOWED = {
@@ -35,8 +38,16 @@ ALLOWED = {
 def no_decisions_on_messages(tree):
     allowed = {path for paths in ALLOWED.values() for path in paths}
     for file in tree.cpp():
-        if file.path in allowed or file.stem.endswith("_test") or file.path.startswith("cluster-tests/"):
+        if (
+            file.path in allowed
+            or file.stem.endswith("_test")
+            or file.path.startswith("cluster-tests/")
+        ):
             continue
         for match in MATCH.finditer(file.code):
-            yield fault(file, file.code.count("\n", 0, match.start()) + 1, "a decision depends on the text of a message",
-                        "Use a Code, the reason of a Cause, or a type")
+            yield fault(
+                file,
+                file.code.count("\n", 0, match.start()) + 1,
+                "a decision depends on the text of a message",
+                "Use a Code, the reason of a Cause, or a type",
+            )

@@ -1,4 +1,5 @@
 """Finds C++ functions and their length without a parser: by braces, outside comments and strings."""
+
 import re
 from dataclasses import dataclass
 from functools import lru_cache

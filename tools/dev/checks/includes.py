@@ -1,4 +1,5 @@
 """Rules of direction: who may include what. CMake checks links; this checks every #include line."""
+
 import re
 from collections import defaultdict
 
@@ -32,8 +33,12 @@ def direction(tree):
             if other == "tools" and file.path.startswith("cluster-tests/fuzz/"):
                 continue  # the fuzzers have one table, which includes the parsers of the command-line tool
             if RANK[other] >= RANK[own] and not file.path.startswith("cluster-tests/fuzz/"):
-                yield fault(file, line, f"{own}/ includes {name} of {other}/, which does not stand to its left",
-                            f"The order is {' -> '.join(LAYERS)}: move what is needed to the left")
+                yield fault(
+                    file,
+                    line,
+                    f"{own}/ includes {name} of {other}/, which does not stand to its left",
+                    f"The order is {' -> '.join(LAYERS)}: move what is needed to the left",
+                )
 
 
 def sibling_edges(tree):
@@ -46,8 +51,11 @@ def sibling_edges(tree):
         for line, name in file.includes:
             own, other = file.folder.split("/"), name.strip('<>"').split("/")[:-1]
             if name.startswith('"') and own != other:
-                depth = next(i for i in range(len(own) + 1) if own[i:i + 1] != other[i:i + 1])
-                ends = ["/".join(path[:depth + 1]) + ("/" if len(path) > depth else "/*") for path in (own, other)]
+                depth = next(i for i in range(len(own) + 1) if own[i : i + 1] != other[i : i + 1])
+                ends = [
+                    "/".join(path[: depth + 1]) + ("/" if len(path) > depth else "/*")
+                    for path in (own, other)
+                ]
                 edges.setdefault(tuple(ends), (file, line))
     return edges
 
@@ -64,29 +72,49 @@ def no_cycles(tree):
             reached |= found
             waiting += found
         if source in reached:
-            yield fault(file, line, f"{source} includes {target}, which leads back to it",
-                        "Move the part that both need into a folder of its own, or into one of the two")
+            yield fault(
+                file,
+                line,
+                f"{source} includes {target}, which leads back to it",
+                "Move the part that both need into a folder of its own, or into one of the two",
+            )
 
 
 def caf_only_in_the_runtime(tree):
     for file in tree.cpp():
         for line, name in file.includes:
             if name.startswith(("<caf/", '"caf/')) and not may_use_caf(file):
-                yield fault(file, line, "CAF is included outside actors/runtime",
-                            "Derive the actor from Actor<> in schema/actor/actor.hpp")
+                yield fault(
+                    file,
+                    line,
+                    "CAF is included outside actors/runtime",
+                    "Derive the actor from Actor<> in schema/actor/actor.hpp",
+                )
 
 
 def rocksdb_in_one_file(tree):
-    users = [(file, line) for file in tree.cpp() for line, name in file.includes
-             if name.startswith(("<rocksdb/", '"rocksdb/'))]
+    users = [
+        (file, line)
+        for file in tree.cpp()
+        for line, name in file.includes
+        if name.startswith(("<rocksdb/", '"rocksdb/'))
+    ]
     folders = {file.path for file, _ in users}
     for file, line in users:
         if file.is_header:
-            yield fault(file, line, "RocksDB is included in a header",
-                        "Hide it behind the engine interface; one .cpp includes it")
+            yield fault(
+                file,
+                line,
+                "RocksDB is included in a header",
+                "Hide it behind the engine interface; one .cpp includes it",
+            )
         elif len(folders) > 1:
-            yield fault(file, line, "RocksDB is included in more than one file",
-                        f"Keep one of {', '.join(sorted(folders))}")
+            yield fault(
+                file,
+                line,
+                "RocksDB is included in more than one file",
+                f"Keep one of {', '.join(sorted(folders))}",
+            )
 
 
 def public_headers(tree):
@@ -99,9 +127,14 @@ def public_headers(tree):
     while grew:
         grew = False
         for file in tree.cpp():
-            if file.is_header and file.path not in public and any(
+            if (
+                file.is_header
+                and file.path not in public
+                and any(
                     user.folder != file.folder or user.path in public
-                    for user in includers.get(file.path, [])):
+                    for user in includers.get(file.path, [])
+                )
+            ):
                 public.add(file.path)
                 grew = True
     return public
@@ -114,8 +147,12 @@ def dear_headers(tree):
             continue  # its folder's own business, and its folder's own seconds
         for line, name in file.includes:
             if DEAR.match(name) and not (name[1:].startswith("caf/") and may_use_caf(file)):
-                yield fault(file, line, f"a header includes {name}, and every folder that includes it pays for that",
-                            "Declare the type ahead, or keep a pointer to an implementation in the .cpp")
+                yield fault(
+                    file,
+                    line,
+                    f"a header includes {name}, and every folder that includes it pays for that",
+                    "Declare the type ahead, or keep a pointer to an implementation in the .cpp",
+                )
 
 
 def written_from_the_root(tree):
@@ -124,5 +161,9 @@ def written_from_the_root(tree):
         for line, name in file.includes:
             bare = name.strip('"')
             if name.startswith('"') and (bare.startswith(".") or f"{file.folder}/{bare}" in known):
-                yield fault(file, line, f"{name} is written from the file's own folder",
-                            f'Write it from the root: "{file.folder}/{bare}"')
+                yield fault(
+                    file,
+                    line,
+                    f"{name} is written from the file's own folder",
+                    f'Write it from the root: "{file.folder}/{bare}"',
+                )

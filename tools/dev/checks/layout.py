@@ -1,4 +1,5 @@
 """Rules of the layout: a namespace follows its folder, and a top-level folder is easy to survey."""
+
 import re
 from collections import defaultdict
 
@@ -11,7 +12,10 @@ INNER_NAMESPACES = {"testing", "detail", "sample"}
 # The paths that may also use a namespace that is not named after one of their folders.
 EXCEPTIONS = [
     (r"schema/(base|actor)/|actors/runtime/", r"shoal(::detail)?"),
-    (r"schema/(actor|codec/mail)/bind_", r"shoal::mail::as"),  # the generated code calls these bindings
+    (
+        r"schema/(actor|codec/mail)/bind_",
+        r"shoal::mail::as",
+    ),  # the generated code calls these bindings
     (r"schema/kinds/", r"shoal(::\w+)?"),  # each API group has a generated namespace
     (r"schema/(model|codec|compiler)/", r"shoal::schema(::compiler|::sample)?"),
     (r"node/(base/|[^/]+$)", r"shoal::node"),
@@ -28,8 +32,11 @@ def blocks(code):
         for brace in BRACE.finditer(code, opening.end()):
             depth += 1 if brace.group() == "{" else -1
             if depth == 0:
-                yield (code.count("\n", opening.end(), brace.start()) - 1, opening.group("name"),
-                       code.count("\n", 0, opening.start()) + 1)
+                yield (
+                    code.count("\n", opening.end(), brace.start()) - 1,
+                    opening.group("name"),
+                    code.count("\n", 0, opening.start()) + 1,
+                )
                 break
 
 
@@ -37,7 +44,9 @@ def is_allowed(file, namespace):
     folders, parts = set(file.folder.split("/")[1:]), namespace.split("::")[1:]
     if parts and parts[0] in folders and set(parts) <= folders | INNER_NAMESPACES:
         return True
-    return any(re.match(path, file.path) and re.fullmatch(name, namespace) for path, name in EXCEPTIONS)
+    return any(
+        re.match(path, file.path) and re.fullmatch(name, namespace) for path, name in EXCEPTIONS
+    )
 
 
 def namespaces_follow_folders(tree):
@@ -46,8 +55,12 @@ def namespaces_follow_folders(tree):
         has_own = any(is_allowed(file, name) for _, name, _ in found)
         for length, name, line in found:
             if not is_allowed(file, name) and (length > FOREIGN_LINES_MAX or not has_own):
-                yield fault(file, line, f"the namespace {name} does not follow the folder",
-                            "Name it after a folder of this path, below the top-level folder")
+                yield fault(
+                    file,
+                    line,
+                    f"the namespace {name} does not follow the folder",
+                    "Name it after a folder of this path, below the top-level folder",
+                )
 
 
 def top_level_folders(tree):

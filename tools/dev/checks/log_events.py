@@ -1,4 +1,5 @@
 """Rule of the log: docs/reference/logs.md lists exactly the events that the code logs, with their levels and fields."""
+
 import re
 from collections import defaultdict
 
@@ -9,7 +10,9 @@ PAGE = "docs/reference/logs.md"
 CALL = re.compile(r"\b(?:log_(?P<level>info|warning|error)|SHOAL_LOG_DEBUG)\(")
 EVENT = re.compile(r'\s*"(\w+)"')
 FIELD = re.compile(r'\{\s*"(\w+)"\s*,')
-ROW = re.compile(r"\| `(?P<event>\w+)` \| (?P<level>debug|info|warning|error) \|(?P<fields>[^|]*)\|")
+ROW = re.compile(
+    r"\| `(?P<event>\w+)` \| (?P<level>debug|info|warning|error) \|(?P<fields>[^|]*)\|"
+)
 
 
 def arguments(file, start):
@@ -35,7 +38,12 @@ def events_are_documented(tree):
     for file, line, level, text in calls(tree):
         event = EVENT.match(text)
         if event is None:
-            yield fault(file, line, "the name of a log event is not a literal", "Write one call for each event")
+            yield fault(
+                file,
+                line,
+                "the name of a log event is not a literal",
+                "Write one call for each event",
+            )
             continue
         logged[event[1], level].update(FIELD.findall(text))
         places.setdefault((event[1], level), (file, line))
@@ -45,9 +53,17 @@ def events_are_documented(tree):
             if row := ROW.match(text):
                 documented[row["event"], row["level"]] = set(re.findall(r"`(\w+)`", row["fields"]))
                 if (row["event"], row["level"]) not in logged:
-                    yield fault(page, line, f"no code logs {row['event']} as {row['level']}", "Remove the row")
+                    yield fault(
+                        page,
+                        line,
+                        f"no code logs {row['event']} as {row['level']}",
+                        "Remove the row",
+                    )
     for (event, level), fields in logged.items():
         if documented.get((event, level)) != fields:
             names = ", ".join(f"`{name}`" for name in sorted(fields))
-            yield fault(*places[event, level], f"{PAGE} does not describe this event",
-                        f"Give it the row: | `{event}` | {level} | {names} | MEANING |")
+            yield fault(
+                *places[event, level],
+                f"{PAGE} does not describe this event",
+                f"Give it the row: | `{event}` | {level} | {names} | MEANING |",
+            )

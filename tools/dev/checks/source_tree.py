@@ -1,4 +1,5 @@
 """The files tidy looks at, as values: path, text, and for C++ the text without comments and strings."""
+
 import os
 import pathlib
 import re
@@ -76,14 +77,18 @@ class SourceFile:
     @cached_property
     def includes(self):
         """A list of (line number, what is included)."""
-        return [(self.text.count("\n", 0, match.start("name")) + 1, match.group("name"))
-                for match in INCLUDE.finditer(self.text)]
+        return [
+            (self.text.count("\n", 0, match.start("name")) + 1, match.group("name"))
+            for match in INCLUDE.finditer(self.text)
+        ]
 
 
 @dataclass
 class SourceTree:
     files: list = field(default_factory=list)
-    paths: set = field(default_factory=set)  # of every file and folder, also those that are not read
+    paths: set = field(
+        default_factory=set
+    )  # of every file and folder, also those that are not read
 
     @staticmethod
     def read(root):
@@ -111,11 +116,18 @@ class SourceTree:
 
     def pure_folders(self):
         """Folders whose module is declared PURE. A folder without a CMakeLists.txt belongs to the one above it."""
-        lists = {file.folder: re.sub(r"#[^\n]*", "", file.text) for file in self.files if file.name == "CMakeLists.txt"}
+        lists = {
+            file.folder: re.sub(r"#[^\n]*", "", file.text)
+            for file in self.files
+            if file.name == "CMakeLists.txt"
+        }
         return {
             folder
             for folder in {file.folder for file in self.files}
-            if re.search(r"shoal_module\(\s*\w+\s+PURE\b", lists.get(folder, lists.get(folder.rpartition("/")[0], "")))
+            if re.search(
+                r"shoal_module\(\s*\w+\s+PURE\b",
+                lists.get(folder, lists.get(folder.rpartition("/")[0], "")),
+            )
         }
 
 

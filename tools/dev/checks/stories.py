@@ -3,6 +3,7 @@ of tests and of stories, have no gap.
 
     tools/dev/checks/stories.py ROOT     exit code 1 when a number has no test
 """
+
 import os
 import pathlib
 import re
@@ -26,8 +27,12 @@ def names(root):
 
 def missing(found):
     have = {match.groups() for match in map(NAME.match, found) if match}
-    return [f"{kind}_{number:02}" for kind, last in LAST.items() for number in range(1, last + 1)
-            if (kind, f"{number:02}") not in have]
+    return [
+        f"{kind}_{number:02}"
+        for kind, last in LAST.items()
+        for number in range(1, last + 1)
+        if (kind, f"{number:02}") not in have
+    ]
 
 
 if __name__ == "__main__":

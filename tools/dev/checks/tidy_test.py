@@ -1,4 +1,5 @@
 """Each rule of tidy is tried on a text that breaks it and on one that does not."""
+
 import unittest
 
 import batches
@@ -21,8 +22,10 @@ PURE = SourceFile("storage/raft/CMakeLists.txt", "shoal_module(raft PURE LINKS v
 
 
 def faults(rule, *files):
-    tree = SourceTree([PURE] + [SourceFile(path, text) for path, text in files],
-                      {"storage", "storage/raft", "storage/raft/testdata", *(path for path, _ in files)})
+    tree = SourceTree(
+        [PURE] + [SourceFile(path, text) for path, text in files],
+        {"storage", "storage/raft", "storage/raft/testdata", *(path for path, _ in files)},
+    )
     return list(rule(tree))
 
 
@@ -34,18 +37,36 @@ class Rules(unittest.TestCase):
         self.assertEqual([], faults(rule, (path, text)))
 
     def test_comma_operators_are_refused(self):
-        for body in ("return done_ = true, false;", "if (a < b) a = 1, b = 2;", "f(a, b), g();", "x = c ? (f(), 1) : 2;",
-                     "a[i] = 1, f();",
-                     "if (a) f(); else ++a, ++b;", "switch (a) { case A::b: a = 1, f(); }", "g([&] { *a = 1, b.c(); });"):
+        for body in (
+            "return done_ = true, false;",
+            "if (a < b) a = 1, b = 2;",
+            "f(a, b), g();",
+            "x = c ? (f(), 1) : 2;",
+            "a[i] = 1, f();",
+            "if (a) f(); else ++a, ++b;",
+            "switch (a) { case A::b: a = 1, f(); }",
+            "g([&] { *a = 1, b.c(); });",
+        ):
             self.breaks(commas.comma_operators, "a.cpp", f"void f(int a, int b) {{ {body} }}")
-        for body in ("const int a = 1, b = 2;", "std::map<int, int> a, b;", "return std::pair<int, int>{a, b};",
-                     "for (a = 0, b = 0; a < 1; ++a, ++b) f(a, b);", "(f(values), ...);", "auto [a, b] = f();",
-                     "struct A : B, C { A() : a(1), b(2) {} int a, b; };", "f([a, b](int c, int d) { return c; }, 2);"):
+        for body in (
+            "const int a = 1, b = 2;",
+            "std::map<int, int> a, b;",
+            "return std::pair<int, int>{a, b};",
+            "for (a = 0, b = 0; a < 1; ++a, ++b) f(a, b);",
+            "(f(values), ...);",
+            "auto [a, b] = f();",
+            "struct A : B, C { A() : a(1), b(2) {} int a, b; };",
+            "f([a, b](int c, int d) { return c; }, 2);",
+        ):
             self.keeps(commas.comma_operators, "a.cpp", f"void f(int a, int b) {{ {body} }}")
 
     def test_no_decision_depends_on_a_message(self):
         rule = error_texts.no_decisions_on_messages
-        for text in ('s.message().find("lock")', "cause->message.ends_with(end)", 's.message() == "gone"'):
+        for text in (
+            's.message().find("lock")',
+            "cause->message.ends_with(end)",
+            's.message() == "gone"',
+        ):
             self.breaks(rule, "node/a.cpp", text)
             self.keeps(rule, "node/a_test.cpp", text)
             self.keeps(rule, "node/runtime/cri/images.cpp", text)
@@ -77,11 +98,17 @@ class Rules(unittest.TestCase):
         self.assertEqual(1, len(check(12)))
 
     def test_the_agent_declares_its_own_messages(self):
-        for call in ("context().later(1s, f);", "context.reentry().post(f);", "reply_here<Done>(1s, f);"):
+        for call in (
+            "context().later(1s, f);",
+            "context.reentry().post(f);",
+            "reply_here<Done>(1s, f);",
+        ):
             self.breaks(closures.own_messages_are_declared, "node/agent/pod/a.cpp", call)
             self.breaks(closures.own_messages_are_declared, "node/agent/kubelet/a.cpp", call)
             self.keeps(closures.own_messages_are_declared, "actors/feed/a.cpp", call)
-        self.keeps(closures.own_messages_are_declared, "node/agent/a.cpp", "send_later(1s, Relist{});")
+        self.keeps(
+            closures.own_messages_are_declared, "node/agent/a.cpp", "send_later(1s, Relist{});"
+        )
 
     def test_a_file_may_have_600_lines(self):
         self.keeps(sizes.long_files, "a.cpp", "int x;\n" * 600)
@@ -97,8 +124,10 @@ class Rules(unittest.TestCase):
         self.breaks(sizes.long_functions, "a.py", "def f():\n" + "    g()\n" * 70)
 
     def test_functions_are_found_in_classes_and_lambdas_are_not(self):
-        code = "namespace a {\nclass B {\n  int f() const {\n    auto g = [](int x) { return x; };\n" \
-               "    if (x) {\n    }\n    return 1;\n  }\n};\n}\nint A::h(int b)\n    : c_(b) {\n}\n"
+        code = (
+            "namespace a {\nclass B {\n  int f() const {\n    auto g = [](int x) { return x; };\n"
+            "    if (x) {\n    }\n    return 1;\n  }\n};\n}\nint A::h(int b)\n    : c_(b) {\n}\n"
+        )
         self.assertEqual([("f", 6), ("A::h", 3)], [(f.name, f.length) for f in functions(code)])
 
     def test_strings_and_comments_are_not_code(self):
@@ -112,7 +141,12 @@ class Rules(unittest.TestCase):
 
     def test_co_await_stands_where_the_compiler_handles_it(self):
         self.keeps(words.awaits, "a.cpp", "if (a && b) x = co_await f(y);")
-        for code in ("co_await f({a, b});", "co_await f([a] { g(); });", "if (!co_await f()) g();", "x = a ? co_await f() : b;"):
+        for code in (
+            "co_await f({a, b});",
+            "co_await f([a] { g(); });",
+            "if (!co_await f()) g();",
+            "x = a ? co_await f() : b;",
+        ):
             self.breaks(words.awaits, "a.cpp", code)
 
     def test_includes_go_left(self):
@@ -123,29 +157,44 @@ class Rules(unittest.TestCase):
         self.keeps(includes.direction, "cluster-tests/fuzz/a.cpp", '#include "tools/x.hpp"\n')
 
     def test_caf_stays_in_the_runtime(self):
-        self.keeps(includes.caf_only_in_the_runtime, "actors/runtime/system.cpp", "#include <caf/all.hpp>\n")
-        self.breaks(includes.caf_only_in_the_runtime, "storage/raft_actor.cpp", "#include <caf/all.hpp>\n")
+        self.keeps(
+            includes.caf_only_in_the_runtime,
+            "actors/runtime/system.cpp",
+            "#include <caf/all.hpp>\n",
+        )
+        self.breaks(
+            includes.caf_only_in_the_runtime, "storage/raft_actor.cpp", "#include <caf/all.hpp>\n"
+        )
 
     def test_folders_of_any_level_have_no_cycle(self):
         forward = ("node/a/deep/x.cpp", '#include "node/b/y.hpp"\n')
         for path, count in (("node/b/y.cpp", 2), ("node/b/y_test.cpp", 0), ("node/c/y.cpp", 0)):
-            self.assertEqual(count, len(faults(includes.no_cycles, forward, (path, '#include "node/a/z.hpp"\n'))))
+            self.assertEqual(
+                count, len(faults(includes.no_cycles, forward, (path, '#include "node/a/z.hpp"\n')))
+            )
 
     def test_a_folder_has_no_cycle_with_its_subfolder(self):
-        down, up = ("node/x.cpp", '#include "node/a/y.hpp"\n'), ("node/a/y.hpp", '#include "node/z.hpp"\n')
+        down, up = (
+            ("node/x.cpp", '#include "node/a/y.hpp"\n'),
+            ("node/a/y.hpp", '#include "node/z.hpp"\n'),
+        )
         self.assertEqual(2, len(faults(includes.no_cycles, down, up)))
 
     def test_a_class_is_measured_in_all_its_files(self):
         header = ("node/a.hpp", "class Agent {\n};\n")
         half = "void Agent::act() {\n}\n" * 150
         self.assertEqual(0, len(faults(sizes.long_classes, header, ("node/a.cpp", half))))
-        self.assertEqual(1, len(faults(sizes.long_classes, header, ("node/a.cpp", half), ("node/b.cpp", half))))
+        self.assertEqual(
+            1, len(faults(sizes.long_classes, header, ("node/a.cpp", half), ("node/b.cpp", half)))
+        )
 
     def test_rocksdb_stays_in_one_file(self):
         text = "#include <rocksdb/db.h>\n"
         self.keeps(includes.rocksdb_in_one_file, "storage/engine/rocks.cpp", text)
         self.breaks(includes.rocksdb_in_one_file, "storage/engine/rocks.hpp", text)
-        self.assertEqual(2, len(faults(includes.rocksdb_in_one_file, ("a.cpp", text), ("b.cpp", text))))
+        self.assertEqual(
+            2, len(faults(includes.rocksdb_in_one_file, ("a.cpp", text), ("b.cpp", text)))
+        )
 
     def test_headers_are_thin(self):
         self.keeps(includes.dear_headers, "a.cpp", "#include <boost/asio.hpp>\n")
@@ -158,15 +207,23 @@ class Rules(unittest.TestCase):
 
     def test_sources_of_one_target_share_a_batch(self):
         def clashes(first, second, names=("x/a.cpp", "x/b.cpp")):
-            wrapped = ["namespace s {\nnamespace {\n" + text + "\n}\n}\n" for text in (first, second)]
-            return len(faults(batches.clashing_names, (names[0], wrapped[0]), (names[1], wrapped[1])))
+            wrapped = [
+                "namespace s {\nnamespace {\n" + text + "\n}\n}\n" for text in (first, second)
+            ]
+            return len(
+                faults(batches.clashing_names, (names[0], wrapped[0]), (names[1], wrapped[1]))
+            )
 
         self.assertEqual(1, clashes("constexpr int wait = 1;", "constexpr int wait = 2;"))
         self.assertEqual(1, clashes("constexpr int all = 1;", "int all() { return 2; }"))
         self.assertEqual(1, clashes("struct A { int x; };", "class A {};"))
-        self.assertEqual(1, clashes("int f(int a) { return a; }", "int f(int b = {}) { return 1; }"))
+        self.assertEqual(
+            1, clashes("int f(int a) { return a; }", "int f(int b = {}) { return 1; }")
+        )
         self.assertEqual(0, clashes("int f(int a) { return a; }", "int f(char a) { return a; }"))
-        self.assertEqual(0, clashes("namespace fs = std::filesystem;", "namespace fs = std::filesystem;"))
+        self.assertEqual(
+            0, clashes("namespace fs = std::filesystem;", "namespace fs = std::filesystem;")
+        )
         self.assertEqual(1, clashes("using Ids = std::set<int>;", "using Ids = std::vector<int>;"))
         self.assertEqual(0, clashes("struct A {};", "struct A {};", ("x/a.cpp", "x/b_test.cpp")))
         self.assertEqual(0, clashes("struct A {};", "struct A {};", ("x/a.cpp", "y/b.cpp")))
@@ -177,20 +234,35 @@ class Rules(unittest.TestCase):
         self.assertEqual(0, len(faults(batches.clashing_names, header, own)))
 
     def test_the_folders_of_a_library_share_names(self):
-        table = ("tools/dev/cmake/libraries.cmake", 'set(SHOAL_LIBRARIES\n    "one   x y"\n    "two   y/z")\n')
+        table = (
+            "tools/dev/cmake/libraries.cmake",
+            'set(SHOAL_LIBRARIES\n    "one   x y"\n    "two   y/z")\n',
+        )
         text = "namespace {\nstruct A {};\n}\nTEST(Suite, name) {}\n"
         for rule in (batches.clashing_names, batches.clashing_suites):
-            self.assertEqual(1, len(faults(rule, table, ("x/a_test.cpp", text), ("y/deep/b_test.cpp", text))))
-            self.assertEqual(0, len(faults(rule, table, ("x/a_test.cpp", text), ("y/z/b_test.cpp", text))))
+            self.assertEqual(
+                1, len(faults(rule, table, ("x/a_test.cpp", text), ("y/deep/b_test.cpp", text)))
+            )
+            self.assertEqual(
+                0, len(faults(rule, table, ("x/a_test.cpp", text), ("y/z/b_test.cpp", text)))
+            )
 
     def test_variables_of_headers_have_one_definition(self):
         def clashes(first, second):
             wrapped = ["namespace s {\n" + text + "\n}\n" for text in (first, second)]
-            return len(faults(batches.same_variables, ("x/a.hpp", wrapped[0]), ("y/b.hpp", wrapped[1])))
+            return len(
+                faults(batches.same_variables, ("x/a.hpp", wrapped[0]), ("y/b.hpp", wrapped[1]))
+            )
 
-        self.assertEqual(1, clashes("inline constexpr int wait = 1;", "inline constexpr int wait = f(2);"))
-        self.assertEqual(0, clashes("inline constexpr int wait = 1;", "inline constexpr int pause = 1;"))
-        self.assertEqual(0, clashes("inline int f(int a) { return a; }", "inline int f(char a) { return a; }"))
+        self.assertEqual(
+            1, clashes("inline constexpr int wait = 1;", "inline constexpr int wait = f(2);")
+        )
+        self.assertEqual(
+            0, clashes("inline constexpr int wait = 1;", "inline constexpr int pause = 1;")
+        )
+        self.assertEqual(
+            0, clashes("inline int f(int a) { return a; }", "inline int f(char a) { return a; }")
+        )
 
     def test_decisions_have_no_effects(self):
         text = "auto t = std::chrono::steady_clock::now();\n"
@@ -199,76 +271,160 @@ class Rules(unittest.TestCase):
         self.keeps(purity.no_effects_in_decisions, "storage/log/a.cpp", text)
         self.breaks(purity.no_effects_in_decisions, "storage/raft/a.cpp", "int f = ::open(path);\n")
         self.breaks(purity.no_effects_in_decisions, "storage/raft/a.cpp", "x = getenv(name);\n")
-        self.keeps(purity.no_effects_in_decisions, "storage/raft/a.cpp", "void Log::open(Path p) {\n")
+        self.keeps(
+            purity.no_effects_in_decisions, "storage/raft/a.cpp", "void Log::open(Path p) {\n"
+        )
 
     def test_decisions_do_not_iterate_unordered(self):
         declared = "std::unordered_map<int, std::vector<int>> votes;\n"
-        self.keeps(purity.no_unordered_iteration, "storage/raft/a.cpp", declared + "votes.find(1);\n")
-        self.breaks(purity.no_unordered_iteration, "storage/raft/a.cpp",
-                    declared + "for (auto& v : votes) {}\n")
-        self.breaks(purity.no_unordered_iteration, "storage/raft/a.cpp", declared + "f(votes.begin());\n")
+        self.keeps(
+            purity.no_unordered_iteration, "storage/raft/a.cpp", declared + "votes.find(1);\n"
+        )
+        self.breaks(
+            purity.no_unordered_iteration,
+            "storage/raft/a.cpp",
+            declared + "for (auto& v : votes) {}\n",
+        )
+        self.breaks(
+            purity.no_unordered_iteration, "storage/raft/a.cpp", declared + "f(votes.begin());\n"
+        )
 
     def test_words(self):
         self.breaks(words.names_of_files, "storage/RaftLog.cpp", "")
         self.breaks(words.names_of_types, "a.cpp", "class PodManager {};\n")
         self.keeps(words.names_of_types, "a.cpp", "class PodLedger {};\n")
-        self.breaks(words.names_of_actors, "node/pod_log_actor.cpp", "class PodLogActor;\nclass LogActor {};\n")
-        self.keeps(words.names_of_actors, "node/pod_log_actor.cpp", "class PodLogActor final : public A {};\n")
-        self.breaks(words.debt, "a.cpp", "// TO" "DO: later\n")
-        self.breaks(words.machine_names, "tools/a.py", "cd /wor" "k/main\n")
+        self.breaks(
+            words.names_of_actors,
+            "node/pod_log_actor.cpp",
+            "class PodLogActor;\nclass LogActor {};\n",
+        )
+        self.keeps(
+            words.names_of_actors,
+            "node/pod_log_actor.cpp",
+            "class PodLogActor final : public A {};\n",
+        )
+        self.breaks(words.debt, "a.cpp", "// TODO: later\n")
+        self.breaks(words.machine_names, "tools/a.py", "cd /work/main\n")
         self.breaks(words.pragma_once, "a.hpp", "int x;\n")
 
     def test_controllers_enqueue_objects(self):
-        for text in ("wakes_.clear();", "note_next_wake();", "struct LastWake;", "// It is woken by a pod."):
+        for text in (
+            "wakes_.clear();",
+            "note_next_wake();",
+            "struct LastWake;",
+            "// It is woken by a pod.",
+        ):
             self.breaks(words.enqueue_not_wake, "actors/controllers/a.cpp", text)
-        self.keeps(words.enqueue_not_wake, "actors/controllers/a.cpp", "// The process wakes up once.")
+        self.keeps(
+            words.enqueue_not_wake, "actors/controllers/a.cpp", "// The process wakes up once."
+        )
         self.keeps(words.enqueue_not_wake, "actors/net/a.cpp", "wake();")
 
     def test_pages_name_files_that_exist(self):
         source = ("storage/raft/log.cpp", "")
-        for text in ("`log.cpp`", "`raft/log.cpp`", "`storage/raft/`", "`storage/raft/*.cpp` `raft.md`",
-                     "`cat storage/raft/log.cpp`", "`node/n1`", "`/var/lib/log/`", "gone.cpp", "`x.cpp.o`",
-                     "```\ncat `storage/gone`\n```", "`<name>.cpp`", "`storage/raft/testdata/`"):
-            self.assertEqual([], faults(doc_names.files_in_pages, source, ("docs/a.md", text)), text)
-        for text in ("`gone.cpp`", "`og.cpp`", "`storage/gone/`", "`storage/log`", "`cat storage/log.cpp`",
-                     "`*_test.cpp`"):
-            self.assertEqual(1, len(faults(doc_names.files_in_pages, source, ("docs/a.md", text))), text)
-        self.assertEqual([], faults(doc_names.files_in_pages, source, ("docs/decisions/a.md", "`gone.cpp`")))
+        for text in (
+            "`log.cpp`",
+            "`raft/log.cpp`",
+            "`storage/raft/`",
+            "`storage/raft/*.cpp` `raft.md`",
+            "`cat storage/raft/log.cpp`",
+            "`node/n1`",
+            "`/var/lib/log/`",
+            "gone.cpp",
+            "`x.cpp.o`",
+            "```\ncat `storage/gone`\n```",
+            "`<name>.cpp`",
+            "`storage/raft/testdata/`",
+        ):
+            self.assertEqual(
+                [], faults(doc_names.files_in_pages, source, ("docs/a.md", text)), text
+            )
+        for text in (
+            "`gone.cpp`",
+            "`og.cpp`",
+            "`storage/gone/`",
+            "`storage/log`",
+            "`cat storage/log.cpp`",
+            "`*_test.cpp`",
+        ):
+            self.assertEqual(
+                1, len(faults(doc_names.files_in_pages, source, ("docs/a.md", text))), text
+            )
+        self.assertEqual(
+            [], faults(doc_names.files_in_pages, source, ("docs/decisions/a.md", "`gone.cpp`"))
+        )
 
     def test_pages_name_code_that_exists(self):
         source = ("a.cpp", "void Raft::step(int x) { tick(); }  // gone\n")
-        for text in ("`step()`", "`Raft::step`", "`raft::Raft::step(m)`", "`tick`", "`gone`", "`f(x) = 1`"):
-            self.assertEqual([], faults(doc_names.code_names_in_pages, source, ("README.md", text)), text)
+        for text in (
+            "`step()`",
+            "`Raft::step`",
+            "`raft::Raft::step(m)`",
+            "`tick`",
+            "`gone`",
+            "`f(x) = 1`",
+        ):
+            self.assertEqual(
+                [], faults(doc_names.code_names_in_pages, source, ("README.md", text)), text
+            )
         for text in ("`gone()`", "`Raft::gone`", "`Gone::step()`", "a\n`ste(1,\n2)`"):
-            self.assertEqual(1, len(faults(doc_names.code_names_in_pages, source, ("README.md", text))), text)
+            self.assertEqual(
+                1, len(faults(doc_names.code_names_in_pages, source, ("README.md", text))), text
+            )
         option = ("CMakeLists.txt", "option(SHOAL_FAST)")
-        self.assertEqual([], faults(doc_names.options_in_pages, option, ("docs/a.md", "-DSHOAL_FAST=ON")))
-        self.assertEqual(1, len(faults(doc_names.options_in_pages, option, ("docs/a.md", "-DSHOAL_SLOW=ON"))))
+        self.assertEqual(
+            [], faults(doc_names.options_in_pages, option, ("docs/a.md", "-DSHOAL_FAST=ON"))
+        )
+        self.assertEqual(
+            1, len(faults(doc_names.options_in_pages, option, ("docs/a.md", "-DSHOAL_SLOW=ON")))
+        )
 
     def test_links_lead_somewhere(self):
         other = ("docs/b.md", "# What a `disk` does, and why?\n```\n# no heading\n```\n")
-        for text in ("[b](b.md)", "[b](b.md#what-a-disk-does-and-why)", "[a](../docs/b.md)", "# Top\n[t](#top)",
-                     "[x](https://example.org/a#b)"):
+        for text in (
+            "[b](b.md)",
+            "[b](b.md#what-a-disk-does-and-why)",
+            "[a](../docs/b.md)",
+            "# Top\n[t](#top)",
+            "[x](https://example.org/a#b)",
+        ):
             self.assertEqual([], faults(doc_names.links_in_pages, other, ("docs/a.md", text)), text)
         for text in ("[c](c.md)", "[b](b.md#what)", "[b](b.md#no-heading)", "[t](#top)"):
-            self.assertEqual(1, len(faults(doc_names.links_in_pages, other, ("docs/a.md", text))), text)
+            self.assertEqual(
+                1, len(faults(doc_names.links_in_pages, other, ("docs/a.md", text))), text
+            )
 
     def test_the_reference_lists_the_events_of_the_log(self):
         rule = log_events.events_are_documented
-        code = ("node/a.cpp", 'log_info("up", {{"node", name(")")},\n {"port", 1}}); f({"other", 2});')
-        self.assertEqual([], faults(rule, code, (log_events.PAGE, "| `up` | info | `port`, `node` | It runs. |")))
-        for text, count in (("", 1), ("| `up` | info | `node` | |", 1), ("| `up` | error | `node`, `port` | |", 2),
-                            ("| `up` | info | `node`, `port` | |\n| `gone` | info | | |", 1)):
+        code = (
+            "node/a.cpp",
+            'log_info("up", {{"node", name(")")},\n {"port", 1}}); f({"other", 2});',
+        )
+        self.assertEqual(
+            [], faults(rule, code, (log_events.PAGE, "| `up` | info | `port`, `node` | It runs. |"))
+        )
+        for text, count in (
+            ("", 1),
+            ("| `up` | info | `node` | |", 1),
+            ("| `up` | error | `node`, `port` | |", 2),
+            ("| `up` | info | `node`, `port` | |\n| `gone` | info | | |", 1),
+        ):
             self.assertEqual(count, len(faults(rule, code, (log_events.PAGE, text))), text)
         self.breaks(rule, "node/a.cpp", "log_error(name);")
         self.breaks(purity.no_effects_in_decisions, "storage/raft/a.cpp", 'log_info("up");')
-        self.breaks(purity.no_effects_in_decisions, "storage/raft/a.cpp", '#include "schema/base/files.hpp"')
+        self.breaks(
+            purity.no_effects_in_decisions, "storage/raft/a.cpp", '#include "schema/base/files.hpp"'
+        )
 
     def test_texts_that_may_be_secret_are_marked(self):
         rule, path = secrets_in_messages.suspect_texts_are_marked, "schema/messages/a.capnp"
         self.breaks(rule, path, "struct A {\n  bearerToken @0 :Text;  # A secret.\n}")
         self.breaks(rule, path, "struct A {\n  env @0 :List(Mail.Entry(Text, Text));\n}")
-        self.keeps(rule, path, "struct A {\n  token @0 :Text $Mail.secret;\n  tokenId @1 :Text;\n  body @2 :Data;\n}")
+        self.keeps(
+            rule,
+            path,
+            "struct A {\n  token @0 :Text $Mail.secret;\n  tokenId @1 :Text;\n  body @2 :Data;\n}",
+        )
 
     def test_stories_have_no_gap(self):
         self.assertEqual(61, len(stories.missing([])))

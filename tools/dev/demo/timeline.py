@@ -1,4 +1,5 @@
 """Records when writes are acknowledged, a dead node is detected and its pods are replaced."""
+
 import contextlib
 import threading
 import time
@@ -23,8 +24,9 @@ def is_lost(node):
     """Whether the cluster has declared this node dead."""
     conditions = node.get("status", {}).get("conditions", [])
     taints = node.get("spec", {}).get("taints", [])
-    return (any(c["type"] == "Ready" and c["status"] != "True" for c in conditions)
-            or any(t["key"] == "node.kubernetes.io/unreachable" for t in taints))
+    return any(c["type"] == "Ready" and c["status"] != "True" for c in conditions) or any(
+        t["key"] == "node.kubernetes.io/unreachable" for t in taints
+    )
 
 
 class Writer(threading.Thread):
@@ -42,7 +44,12 @@ class Writer(threading.Thread):
         while not self.ended.is_set():
             number += 1
             with contextlib.suppress(*NO_ANSWER):
-                self.api.call("PATCH", MARKER, {"data": {"number": str(number)}}, "application/merge-patch+json")
+                self.api.call(
+                    "PATCH",
+                    MARKER,
+                    {"data": {"number": str(number)}},
+                    "application/merge-patch+json",
+                )
                 self.acknowledged.append(time.monotonic())
             time.sleep(WRITE_PAUSE_S)
         self.api.close()
@@ -57,8 +64,11 @@ class Writer(threading.Thread):
 
         The gap may start shortly after the kill, because an answer can still be on its way. A missing time is None."""
         at = [moment - killed_at for moment in self.acknowledged]
-        gaps = [(later - earlier, earlier, later) for earlier, later in zip(at, at[1:])
-                if later > 0 and earlier < OUTAGE_STARTS_WITHIN_S]
+        gaps = [
+            (later - earlier, earlier, later)
+            for earlier, later in zip(at, at[1:])
+            if later > 0 and earlier < OUTAGE_STARTS_WITHIN_S
+        ]
         return max(gaps)[1:] if gaps else (at[-1] if at else None, None)
 
 
@@ -80,13 +90,17 @@ class Watcher(threading.Thread):
         self.api.close()
 
     def _poll(self):
-        if "declared_dead" not in self.seen and is_lost(self.api.get(f"/api/v1/nodes/{self.dead_node}")):
+        if "declared_dead" not in self.seen and is_lost(
+            self.api.get(f"/api/v1/nodes/{self.dead_node}")
+        ):
             self._note("declared_dead")
         pods = self.api.get(PODS)["items"]
         new = [pod for pod in pods if pod["metadata"]["uid"] not in self.known_uids]
         if any(pod.get("spec", {}).get("nodeName") for pod in new):
             self._note("replacement_bound")
-        ready = [pod for pod in pods if is_ready(pod) and pod["spec"].get("nodeName") != self.dead_node]
+        ready = [
+            pod for pod in pods if is_ready(pod) and pod["spec"].get("nodeName") != self.dead_node
+        ]
         if len(ready) >= self.replicas:
             self._note("all_ready")
 

@@ -1,4 +1,5 @@
 """The package that judges test."""
+
 import dataclasses
 import hashlib
 import pathlib
@@ -26,16 +27,28 @@ class Package:
     def read(root, file):
         """Raises BadPackage unless the file is shoal's package of a commit that the repository `root` has."""
         file = pathlib.Path(file).resolve()
-        shown = subprocess.run(["dpkg-deb", "--show", file], capture_output=True, text=True, check=False)
+        shown = subprocess.run(
+            ["dpkg-deb", "--show", file], capture_output=True, text=True, check=False
+        )
         name, _, version = shown.stdout.strip().partition("\t")
         if name != "shoal":
-            raise BadPackage(f"{file} is not the package shoal; tools/package --optimize builds it. {shown.stderr}".strip())
+            raise BadPackage(
+                f"{file} is not the package shoal; tools/package --optimize builds it. {shown.stderr}".strip()
+            )
         if not (named := re.search(r"\.g([0-9a-f]{12})$", version)):
-            raise BadPackage(f"{file} has the version {version}, which is not that of a commit; commit your changes and build it again")
-        found = subprocess.run(["git", "-C", root, "rev-parse", "--verify", "--quiet", named[1] + "^{commit}"],
-                               capture_output=True, text=True, check=False)
+            raise BadPackage(
+                f"{file} has the version {version}, which is not that of a commit; commit your changes and build it again"
+            )
+        found = subprocess.run(
+            ["git", "-C", root, "rev-parse", "--verify", "--quiet", named[1] + "^{commit}"],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         if found.returncode != 0:
-            raise BadPackage(f"{file} was built from the commit {named[1]}, which this clone lacks; fetch it")
+            raise BadPackage(
+                f"{file} was built from the commit {named[1]}, which this clone lacks; fetch it"
+            )
         return Package(file, checksum_of(file), found.stdout.strip())
 
     def is_unchanged(self):

@@ -1,4 +1,5 @@
 """Generates the page about the results. It depends only on the table of judges, on their results, and on a commit."""
+
 import collections
 import html
 
@@ -59,7 +60,10 @@ def gate_results(root, judges):
     results = [read_result(root, judge.name) for judge in judges]
     packages = collections.Counter((each.commit_count, each.package) for each in results if each)
     _, checksum = max(packages, key=lambda each: (each[0], packages[each]), default=(0, None))
-    return [None if state_of(judge, result, checksum) == "missing" else result for judge, result in zip(judges, results)]
+    return [
+        None if state_of(judge, result, checksum) == "missing" else result
+        for judge, result in zip(judges, results)
+    ]
 
 
 def verdict_of(results):
@@ -77,23 +81,56 @@ def outcome_of(result):
     outcome = f"{'passed' if result.passed else '**failed**'}: {detail}"
     if result.earlier_failures:
         outcome += f" (earlier failures on this code: {result.earlier_failures})"
-    return "; ".join([outcome, *(f"repeat with `{each['command']}`" for each in result.failed_inputs if each["open"])])
+    return "; ".join(
+        [
+            outcome,
+            *(f"repeat with `{each['command']}`" for each in result.failed_inputs if each["open"]),
+        ]
+    )
 
 
 def rows_of(judges, results, *columns):
     """Each column is a function of a result."""
+
     def row_of(judge, result):
-        cells = [str(column(result)) if result else "" for column in (*columns, lambda each: each.date)]
-        return "| " + " | ".join([f"`{judge.name}`", judge.about, outcome_of(result) if result else "not run", *cells]) + " |"
+        cells = [
+            str(column(result)) if result else "" for column in (*columns, lambda each: each.date)
+        ]
+        return (
+            "| "
+            + " | ".join(
+                [
+                    f"`{judge.name}`",
+                    judge.about,
+                    outcome_of(result) if result else "not run",
+                    *cells,
+                ]
+            )
+            + " |"
+        )
 
     return "\n".join(map(row_of, judges, results))
 
 
 def render_page(root, judges, head, commits):
     """The ages count back from the commit `head`. With its ancestors, it has `commits` commits."""
-    gate, scheduled = ([judge for judge in judges if judge.in_gate == wanted] for wanted in (True, False))
-    of_gate, of_scheduled = gate_results(root, gate), [read_result(root, judge.name) for judge in scheduled]
+    gate, scheduled = (
+        [judge for judge in judges if judge.in_gate == wanted] for wanted in (True, False)
+    )
+    of_gate, of_scheduled = (
+        gate_results(root, gate),
+        [read_result(root, judge.name) for judge in scheduled],
+    )
     return TEXT.format(
-        verdict=verdict_of(of_gate), head=head[:8], commits=commits, summary=summary_of(of_scheduled),
+        verdict=verdict_of(of_gate),
+        head=head[:8],
+        commits=commits,
+        summary=summary_of(of_scheduled),
         gate=rows_of(gate, of_gate, lambda each: round(each.seconds / 60)),
-        scheduled=rows_of(scheduled, of_scheduled, lambda each: each.commit[:8], lambda each: max(0, commits - each.commit_count)))
+        scheduled=rows_of(
+            scheduled,
+            of_scheduled,
+            lambda each: each.commit[:8],
+            lambda each: max(0, commits - each.commit_count),
+        ),
+    )

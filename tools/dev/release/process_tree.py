@@ -1,4 +1,5 @@
 """Runs a command, and ends every process that it has started, also those that have become daemons."""
+
 import contextlib
 import ctypes
 import os
@@ -31,7 +32,9 @@ class ProcessTree:
     def __init__(self, command, **options):
         if ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, *map(ctypes.c_ulong, (1, 0, 0, 0))) != 0:
             raise OSError("cannot adopt the orphans of a judge")
-        self._first = subprocess.Popen(command, stdin=subprocess.DEVNULL, start_new_session=True, **options)
+        self._first = subprocess.Popen(
+            command, stdin=subprocess.DEVNULL, start_new_session=True, **options
+        )
 
     def poll(self):
         """Waits for a moment. Returns the exit code of the command, or None while it runs."""

@@ -1,4 +1,5 @@
 """Tests the runner with fake judges in a repository of its own, and the real table and page."""
+
 import hashlib
 import json
 import os
@@ -40,7 +41,10 @@ class Repository(unittest.TestCase):
         self.commit("code.cpp")
 
     def git(self, *words):
-        subprocess.run(["git", "-C", self.root, "-c", "user.name=a", "-c", "user.email=a@example.com", *words], check=True)
+        subprocess.run(
+            ["git", "-C", self.root, "-c", "user.name=a", "-c", "user.email=a@example.com", *words],
+            check=True,
+        )
 
     def commit(self, path, text="text"):
         (self.root / path).parent.mkdir(parents=True, exist_ok=True)
@@ -50,9 +54,16 @@ class Repository(unittest.TestCase):
 
     def start(self, *words):
         table = json.dumps([(name, self.minutes, command) for name, command in self.table.items()])
-        process = self.enterContext(subprocess.Popen(
-            [sys.executable, "-B", "-c", DRIVER, table, self.root, *words], cwd=HERE, text=True,
-            env={**os.environ, "REWRITE": "1", "SHOAL_BUILD_DIR": "other"}, stdout=subprocess.PIPE, stderr=subprocess.PIPE))
+        process = self.enterContext(
+            subprocess.Popen(
+                [sys.executable, "-B", "-c", DRIVER, table, self.root, *words],
+                cwd=HERE,
+                text=True,
+                env={**os.environ, "REWRITE": "1", "SHOAL_BUILD_DIR": "other"},
+                stdout=subprocess.PIPE,
+                stderr=subprocess.PIPE,
+            )
+        )
         self.addCleanup(process.terminate)
         return process
 
@@ -99,7 +110,9 @@ class FakeJudges(Repository):
         self.assertIn("1 passed, 2 failed, and 0 did not run", (self.root / PAGE).read_text())
         self.table["a-one"] = GOOD
         self.check(0, "a-one")
-        self.assertIn("passed: 3 tests (earlier failures on this code: 1)", (self.root / PAGE).read_text())
+        self.assertIn(
+            "passed: 3 tests (earlier failures on this code: 1)", (self.root / PAGE).read_text()
+        )
 
     def test_variables_of_the_user_do_not_change_a_judge(self):
         self.table = {"a": 'test -z "${REWRITE:-}${SHOAL_BUILD_DIR:-}"; echo 1 tests'}
@@ -114,12 +127,19 @@ class FakeJudges(Repository):
         self.assertRegex((self.root / PAGE).read_text(), r"`a-two`.* \| 2 \| .*\n.*`b`.* \| 0 \| ")
 
     def test_a_failure_keeps_the_names_of_the_tests_and_the_end_of_the_log(self):
-        self.table = {"a": r"echo '[  FAILED  ] Raft.votes (3 ms)'; seq 99; printf '\t 12 - raft_test (Failed)\n%s/x\n' $PWD; exit 8",
-                      "b": "echo 'no | space'; exit 3"}
+        self.table = {
+            "a": r"echo '[  FAILED  ] Raft.votes (3 ms)'; seq 99; printf '\t 12 - raft_test (Failed)\n%s/x\n' $PWD; exit 8",
+            "b": "echo 'no | space'; exit 3",
+        }
         self.check(1)
         result = read_result(self.root, "a")
-        self.assertEqual((result.failed_tests, result.log_end[-3::2]), (["Raft.votes", "raft_test"], ["99", "x"]))
-        self.assertRegex((self.root / PAGE).read_text(), r": Raft.votes, raft_test \|.*\n.*exit code 3: no / space")
+        self.assertEqual(
+            (result.failed_tests, result.log_end[-3::2]), (["Raft.votes", "raft_test"], ["99", "x"])
+        )
+        self.assertRegex(
+            (self.root / PAGE).read_text(),
+            r": Raft.votes, raft_test \|.*\n.*exit code 3: no / space",
+        )
 
     def test_new_inputs_do_not_hide_one_that_has_failed(self):
         self.commit("cluster-tests/sim", 'echo "again: cluster-tests/sim $1"; [ "$1" != 7 ]')
@@ -129,8 +149,10 @@ class FakeJudges(Repository):
             self.assertIn("repeat with `cluster-tests/sim 7`", (self.root / PAGE).read_text())
         self.commit("cluster-tests/sim", "true")
         self.check(0)
-        self.assertEqual([(each["command"], each["open"]) for each in read_result(self.root, "a").failed_inputs],
-                         [("cluster-tests/sim 7", False)])
+        self.assertEqual(
+            [(each["command"], each["open"]) for each in read_result(self.root, "a").failed_inputs],
+            [("cluster-tests/sim 7", False)],
+        )
 
     def test_uncommitted_code_has_no_results(self):
         self.check(0, "b")
@@ -147,12 +169,18 @@ class FakeJudges(Repository):
     def test_a_damaged_result_is_missing(self):
         self.check(0)
         good = (self.root / FOLDER / "b.json").read_text()
-        for name, text in ("a-one", good[:40]), ("a-two", "[]"), ("b", good.replace("true", '"no"')):
+        for name, text in (
+            ("a-one", good[:40]),
+            ("a-two", "[]"),
+            ("b", good.replace("true", '"no"')),
+        ):
             (self.root / FOLDER / f"{name}.json").write_text(text)
         self.assert_states("missing", "missing", "missing")
 
     def test_an_interrupt_lets_the_judge_clean_up_and_ends_all_its_processes(self):
-        self.table["a-two"] = f"trap 'touch build/cleaned; exit 0' INT; echo 1 tests; {DAEMON}; while :; do sleep 0.01; done"
+        self.table["a-two"] = (
+            f"trap 'touch build/cleaned; exit 0' INT; echo 1 tests; {DAEMON}; while :; do sleep 0.01; done"
+        )
         for number in signal.SIGINT, signal.SIGTERM:
             process = self.start()
             daemon = self.daemon()
@@ -187,7 +215,11 @@ class FakeJudges(Repository):
 class Gate(Repository):
     def setUp(self):
         super().setUp()
-        self.table = {"gate-one": 'echo $OUT >> build/runs; sh "$PROGRAMS/shoal"', "gate-two": 'sh "$PROGRAMS/shoal"', "a": "false"}
+        self.table = {
+            "gate-one": 'echo $OUT >> build/runs; sh "$PROGRAMS/shoal"',
+            "gate-two": 'sh "$PROGRAMS/shoal"',
+            "a": "false",
+        }
         self.file = self.root / "build/shoal.deb"
         self.pack("echo 1 tests")
 
@@ -198,14 +230,18 @@ class Gate(Repository):
         for path, text in ("DEBIAN/control", control), ("usr/bin/shoal", script):
             (folder / path).parent.mkdir(parents=True, exist_ok=True)
             (folder / path).write_text(text)
-        subprocess.run(["dpkg-deb", "--nocheck", "--build", folder, self.file], check=True, capture_output=True)
+        subprocess.run(
+            ["dpkg-deb", "--nocheck", "--build", folder, self.file], check=True, capture_output=True
+        )
 
     def gate(self, code, *words):
         return self.check(code, "--gate", self.file, *words)
 
     def assert_verdict(self, verdict):
         page = (self.root / PAGE).read_text()
-        self.assertRegex(page, rf"^# Assurance\n\n\*\*The gate {verdict} on the commit {self.packed}")
+        self.assertRegex(
+            page, rf"^# Assurance\n\n\*\*The gate {verdict} on the commit {self.packed}"
+        )
 
     def test_it_continues_after_a_change_of_tests_and_records_the_checksum(self):
         self.gate(0, "gate-one")
@@ -215,7 +251,9 @@ class Gate(Repository):
         self.gate(0)
         self.assert_verdict("has passed")
         self.assertEqual(self.runs(), ["gate-one"])
-        self.assertIn(hashlib.sha256(self.file.read_bytes()).hexdigest(), (self.root / PAGE).read_text())
+        self.assertIn(
+            hashlib.sha256(self.file.read_bytes()).hexdigest(), (self.root / PAGE).read_text()
+        )
 
     def test_results_do_not_count_for_other_bytes_of_the_same_commit(self):
         self.gate(0)
@@ -258,7 +296,9 @@ class RealJudges(unittest.TestCase):
     def test_the_page_shows_the_results(self):
         page = (ROOT / PAGE).read_text()
         head, commits = re.search(r"at the commit (\w+), number (\d+)", page).groups()
-        self.assertEqual(page, render_page(ROOT, JUDGES, head, int(commits)), "run tools/release-check --page")
+        self.assertEqual(
+            page, render_page(ROOT, JUDGES, head, int(commits)), "run tools/release-check --page"
+        )
 
     def test_the_gate_tests_the_package_within_five_hours_in_parts_of_one(self):
         self.assertTrue(all(judge.tests_package and judge.minutes <= 60 for judge in GATE))
@@ -266,7 +306,9 @@ class RealJudges(unittest.TestCase):
 
     def test_the_gate_has_each_test_of_three_machines(self):
         words = {word for judge in GATE for word in judge.command.split()}
-        self.assertLessEqual({path.stem for path in ROOT.glob("cluster-tests/machine/fleet_*_test.py")}, words)
+        self.assertLessEqual(
+            {path.stem for path in ROOT.glob("cluster-tests/machine/fleet_*_test.py")}, words
+        )
 
     def test_each_result_belongs_to_one_judge(self):
         names = {judge.name for judge in JUDGES}
@@ -276,11 +318,15 @@ class RealJudges(unittest.TestCase):
     def test_the_scripts_exist(self):
         for judge in JUDGES:
             for path in re.findall(r"\b(?:tools|cluster-tests)/[\w/.-]+", judge.command):
-                self.assertTrue(os.access(ROOT / path, os.R_OK if path.endswith(".py") else os.X_OK), path)
+                self.assertTrue(
+                    os.access(ROOT / path, os.R_OK if path.endswith(".py") else os.X_OK), path
+                )
 
     def test_each_group_leaves_time_for_builds_in_a_job_of_six_hours(self):
         for group in {judge.group for judge in JUDGES}:
-            self.assertLessEqual(sum(judge.minutes for judge in JUDGES if judge.group == group), 180, group)
+            self.assertLessEqual(
+                sum(judge.minutes for judge in JUDGES if judge.group == group), 180, group
+            )
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 
 Each judge has one JSON file with its last result. A result of the gate holds for one package. That of a scheduled judge
 holds until the judge runs again."""
+
 import dataclasses
 import hashlib
 import json
@@ -11,9 +12,13 @@ import subprocess
 
 FOLDER = "tools/dev/release/results"
 # Programs embed the pages of templates, and a slow test runs the commands of the tutorial.
-PAGES_THAT_ARE_CODE = re.compile(r"(.*/)?(template|testdata)/.*|docs/tutorials/(controller|platform)\.md")
-TEST_CODE = re.compile(r"(cluster-tests|tools/dev/release|\.github)/.*|.*/testdata/.*|.*_test\.\w+"
-                       r"|tools/(test|dev/tsan_suppressions|(operations/ui|sdk/python)/tests/.*)")
+PAGES_THAT_ARE_CODE = re.compile(
+    r"(.*/)?(template|testdata)/.*|docs/tutorials/(controller|platform)\.md"
+)
+TEST_CODE = re.compile(
+    r"(cluster-tests|tools/dev/release|\.github)/.*|.*/testdata/.*|.*_test\.\w+"
+    r"|tools/(test|dev/tsan_suppressions|(operations/ui|sdk/python)/tests/.*)"
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,12 +52,16 @@ def read_result(root, name):
         result = Result(**json.loads((root / FOLDER / f"{name}.json").read_text()))
     except (OSError, ValueError, TypeError):
         return None
-    is_intact = all(type(getattr(result, field.name)) is field.type for field in dataclasses.fields(Result))
+    is_intact = all(
+        type(getattr(result, field.name)) is field.type for field in dataclasses.fields(Result)
+    )
     return result if is_intact else None
 
 
 def write_result(root, name, result):
-    write_atomically(root / FOLDER / f"{name}.json", json.dumps(dataclasses.asdict(result), indent=2) + "\n")
+    write_atomically(
+        root / FOLDER / f"{name}.json", json.dumps(dataclasses.asdict(result), indent=2) + "\n"
+    )
 
 
 def write_atomically(path, text):
@@ -82,13 +91,17 @@ def count_commits(root, commit):
 
 def product_changes_since(root, commit):
     """Returns the paths that would make a package of HEAD behave differently from one of that commit."""
-    return [path for path in git(root, "diff", "--name-only", "--no-renames", "-z", commit, "HEAD")
-            if is_code(path) and not TEST_CODE.fullmatch(path)]
+    return [
+        path
+        for path in git(root, "diff", "--name-only", "--no-renames", "-z", commit, "HEAD")
+        if is_code(path) and not TEST_CODE.fullmatch(path)
+    ]
 
 
 @dataclasses.dataclass(frozen=True)
 class Tree:
     """The state of the working tree at one moment."""
+
     commit: str
     code: str  # the digest of the commit's code
     uncommitted: list  # paths of code
@@ -97,15 +110,32 @@ class Tree:
     @staticmethod
     def read(root):
         commit = git(root, "rev-parse", "HEAD")
-        entries = {entry.partition("\t")[2]: entry for entry in git(root, "ls-tree", "-r", "-z", commit)}
+        entries = {
+            entry.partition("\t")[2]: entry for entry in git(root, "ls-tree", "-r", "-z", commit)
+        }
         paths = list(filter(is_code, entries))
-        changed = [line[3:] for line in git(root, "status", "--porcelain", "-z", "--no-renames", "--untracked-files=all")]
-        return Tree(commit=commit,
-                    code=hashlib.sha256("\0".join(entries[path] for path in paths).encode()).hexdigest()[:16],
-                    uncommitted=list(filter(is_code, changed)),
-                    written={path: os.lstat(root / path).st_mtime_ns for path in paths if os.path.lexists(root / path)})
+        changed = [
+            line[3:]
+            for line in git(
+                root, "status", "--porcelain", "-z", "--no-renames", "--untracked-files=all"
+            )
+        ]
+        return Tree(
+            commit=commit,
+            code=hashlib.sha256("\0".join(entries[path] for path in paths).encode()).hexdigest()[
+                :16
+            ],
+            uncommitted=list(filter(is_code, changed)),
+            written={
+                path: os.lstat(root / path).st_mtime_ns
+                for path in paths
+                if os.path.lexists(root / path)
+            },
+        )
 
     def changes_since(self, earlier):
         """Returns the paths of code that have changed since a tree without uncommitted code."""
         touched = {path for path, _ in self.written.items() ^ earlier.written.items()}
-        return sorted(touched.union(self.uncommitted)) or (["HEAD"] if self.code != earlier.code else [])
+        return sorted(touched.union(self.uncommitted)) or (
+            ["HEAD"] if self.code != earlier.code else []
+        )

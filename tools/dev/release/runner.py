@@ -30,6 +30,7 @@ exit codes, also of --list and --json:
   3    the code is not committed, it or the package has changed during the run, or another run is active
   130  interrupted
 """
+
 import argparse
 import collections
 import dataclasses
@@ -48,14 +49,26 @@ from judge_log import failed_tests, last_lines, matches, repeat_commands
 from package import BadPackage, Package
 from page import PAGE, render_page
 from process_tree import ProcessTree
-from results import Result, Tree, count_commits, git, product_changes_since, read_result, state_of, write_atomically, write_result
+from results import (
+    Result,
+    Tree,
+    count_commits,
+    git,
+    product_changes_since,
+    read_result,
+    state_of,
+    write_atomically,
+    write_result,
+)
 
 LOGS = "build/release-check"
 UNPACKED = "build/judged-package"
 PROGRESS_EVERY_S = 60
 FAILURE_LINES = 40
 # These variables would make a judge test other programs, select fewer tests, or rewrite the expected results.
-HIDDEN_VARIABLES = re.compile(r"SHOAL(?!_JOBS$|_MACHINES$).*|GTEST_.*|\w+SAN_OPTIONS|REWRITE|KUBECONFIG")
+HIDDEN_VARIABLES = re.compile(
+    r"SHOAL(?!_JOBS$|_MACHINES$).*|GTEST_.*|\w+SAN_OPTIONS|REWRITE|KUBECONFIG"
+)
 
 
 def say(text):
@@ -78,7 +91,9 @@ def some_of(paths):
 
 
 def clean_environment():
-    return {name: value for name, value in os.environ.items() if not HIDDEN_VARIABLES.fullmatch(name)}
+    return {
+        name: value for name, value in os.environ.items() if not HIDDEN_VARIABLES.fullmatch(name)
+    }
 
 
 def this_system():
@@ -91,10 +106,14 @@ def verdict_of(judge, code, log):
     if code is None:
         return False, f"no end within {duration(judge.timeout_s)}"
     if code != 0:
-        return False, some_of(failed_tests(log)) or ": ".join([f"exit code {code}", *last_lines(log, 1)])
+        return False, some_of(failed_tests(log)) or ": ".join(
+            [f"exit code {code}", *last_lines(log, 1)]
+        )
     # The last match counts, because a script may print the output of other tests before its own summary.
     proofs = matches(log, judge.proof)
-    return (True, proofs[-1]) if proofs else (False, "the log does not show that anything was tested")
+    return (
+        (True, proofs[-1]) if proofs else (False, "the log does not show that anything was tested")
+    )
 
 
 def failed_inputs_after(earlier, passed, commands, commit):
@@ -102,7 +121,14 @@ def failed_inputs_after(earlier, passed, commands, commit):
     if passed:
         return [{**each, "open": False} for each in earlier]
     known = {each["command"] for each in earlier if each["open"]}
-    return [*earlier, *({"command": each, "commit": commit, "open": True} for each in commands if each not in known)]
+    return [
+        *earlier,
+        *(
+            {"command": each, "commit": commit, "open": True}
+            for each in commands
+            if each not in known
+        ),
+    ]
 
 
 class Runner:
@@ -125,35 +151,57 @@ class Runner:
         self.interrupts += 1
 
     def without_paths(self, text):
-        return text.replace(f"{self.root}/", "").replace(os.path.expanduser("~/.cache/"), "~/.cache/")
+        return text.replace(f"{self.root}/", "").replace(
+            os.path.expanduser("~/.cache/"), "~/.cache/"
+        )
 
     def write_page(self):
         head = git(self.root, "rev-parse", "HEAD")
-        write_atomically(self.root / PAGE, render_page(self.root, self.judges, head, count_commits(self.root, head)))
+        write_atomically(
+            self.root / PAGE,
+            render_page(self.root, self.judges, head, count_commits(self.root, head)),
+        )
 
     def run_all(self, selected, again):
         tree = Tree.read(self.root)
         if tree.uncommitted:
-            give_up(f"a result needs a commit; commit or remove your changes of {some_of(tree.uncommitted)}")
+            give_up(
+                f"a result needs a commit; commit or remove your changes of {some_of(tree.uncommitted)}"
+            )
         checksum = self.package and self.package.sha256
-        due = [judge for judge in selected if again or state_of(judge, read_result(self.root, judge.name), checksum) != "passed"]
+        due = [
+            judge
+            for judge in selected
+            if again or state_of(judge, read_result(self.root, judge.name), checksum) != "passed"
+        ]
         if not due:
             say("these judges have passed already; --again runs them once more")
         if not self.package and any(judge.tests_package for judge in due):
             self.package = self.build_package()
         for index, judge in enumerate(due):
             left = duration(60 * sum(each.minutes for each in due[index:]))
-            say(f"[{index + 1}/{len(due)}, about {left} left without builds] {judge.name}: {judge.command}")
+            say(
+                f"[{index + 1}/{len(due)}, about {left} left without builds] {judge.name}: {judge.command}"
+            )
             self.run_one(judge, tree)
 
     def build_package(self):
         if changed := git(self.root, "diff", "--name-only", "-z", "HEAD"):
-            give_up(f"a package needs a commit; commit {some_of(changed)}, or name a file with --package")
+            give_up(
+                f"a package needs a commit; commit {some_of(changed)}, or name a file with --package"
+            )
         say("building the package as a release does; --package names a file instead")
-        built = subprocess.run([self.root / "tools/package", "--optimize", "--no-sdk", self.root / f"{UNPACKED}.deb"],
-                               env=clean_environment(), stdout=subprocess.PIPE, text=True, check=False)
+        built = subprocess.run(
+            [self.root / "tools/package", "--optimize", "--no-sdk", self.root / f"{UNPACKED}.deb"],
+            env=clean_environment(),
+            stdout=subprocess.PIPE,
+            text=True,
+            check=False,
+        )
         if built.returncode != 0 or self.interrupts:
-            give_up("the package was not built; see the messages above", 130 if self.interrupts else 1)
+            give_up(
+                "the package was not built; see the messages above", 130 if self.interrupts else 1
+            )
         return Package.read(self.root, built.stdout.strip())
 
     def run_one(self, judge, tree):
@@ -166,40 +214,85 @@ class Runner:
         log, began = folder / "log", time.monotonic()
         code = self.execute(judge, "; ".join([*repeated, judge.command]), log)
         if self.interrupts:
-            flag = f" with {'--gate' if judge.in_gate else '--package'} {self.package.file}" if self.package else ""
-            give_up(f"interrupted; {judge.name} has no new result. To continue, run this script again{flag}", 130)
+            flag = (
+                f" with {'--gate' if judge.in_gate else '--package'} {self.package.file}"
+                if self.package
+                else ""
+            )
+            give_up(
+                f"interrupted; {judge.name} has no new result. To continue, run this script again{flag}",
+                130,
+            )
         passed, detail = verdict_of(judge, code, log)
         seconds = round(time.monotonic() - began)
         changes = Tree.read(self.root).changes_since(tree)
         if judge.tests_package and not self.package.is_unchanged():
             changes.append(str(self.package.file))
         if changes:
-            give_up(f"{judge.name} has no new result ({detail}), because {some_of(changes)} changed during the run")
-        commit, checksum = (self.package.commit, self.package.sha256) if judge.tests_package else (tree.commit, "")
-        log_end = [] if passed else [self.without_paths(line) for line in last_lines(log, FAILURE_LINES)]
-        write_result(self.root, judge.name, Result(
-            passed=passed, detail=self.without_paths(detail), commit=commit, commit_count=count_commits(self.root, commit),
-            package=checksum, code=tree.code, seconds=seconds, system=this_system(), date=time.strftime("%Y-%m-%d", time.gmtime()),
-            earlier_failures=earlier.earlier_failures + (not earlier.passed) if earlier and earlier.code == tree.code else 0,
-            failed_tests=[] if passed else failed_tests(log), log_end=log_end,
-            failed_inputs=failed_inputs_after(inputs, passed, repeat_commands(log) if judge.repeat else [], commit)))
+            give_up(
+                f"{judge.name} has no new result ({detail}), because {some_of(changes)} changed during the run"
+            )
+        commit, checksum = (
+            (self.package.commit, self.package.sha256) if judge.tests_package else (tree.commit, "")
+        )
+        log_end = (
+            [] if passed else [self.without_paths(line) for line in last_lines(log, FAILURE_LINES)]
+        )
+        write_result(
+            self.root,
+            judge.name,
+            Result(
+                passed=passed,
+                detail=self.without_paths(detail),
+                commit=commit,
+                commit_count=count_commits(self.root, commit),
+                package=checksum,
+                code=tree.code,
+                seconds=seconds,
+                system=this_system(),
+                date=time.strftime("%Y-%m-%d", time.gmtime()),
+                earlier_failures=earlier.earlier_failures + (not earlier.passed)
+                if earlier and earlier.code == tree.code
+                else 0,
+                failed_tests=[] if passed else failed_tests(log),
+                log_end=log_end,
+                failed_inputs=failed_inputs_after(
+                    inputs, passed, repeat_commands(log) if judge.repeat else [], commit
+                ),
+            ),
+        )
         self.write_page()
         if passed:
             say(f"{judge.name} passed in {duration(seconds)}: {detail}")
         else:
-            say("\n".join([f"{judge.name} FAILED after {duration(seconds)}: {detail}. The end of {log}:", *log_end]))
+            say(
+                "\n".join(
+                    [
+                        f"{judge.name} FAILED after {duration(seconds)}: {detail}. The end of {log}:",
+                        *log_end,
+                    ]
+                )
+            )
 
     def execute(self, judge, command, log):
         """Returns the exit code of the judge's command, or None if it was ended."""
         environment = clean_environment()
         environment.update(OUT=str(log.parent), PYTHONUNBUFFERED="1")
         if judge.tests_package:
-            environment.update(PACKAGE=str(self.package.file), PROGRAMS=str(self.package.unpack(self.root / UNPACKED)))
+            environment.update(
+                PACKAGE=str(self.package.file),
+                PROGRAMS=str(self.package.unpack(self.root / UNPACKED)),
+            )
         # Without the trap, bash ignores an interrupt if its current command ends normally.
         script = f"trap 'exit 130' INT; {command}"
         with log.open("w") as output:
-            processes = ProcessTree(["bash", "-euo", "pipefail", "-c", script], cwd=self.root, env=environment,
-                                    stdout=output, stderr=output)
+            processes = ProcessTree(
+                ["bash", "-euo", "pipefail", "-c", script],
+                cwd=self.root,
+                env=environment,
+                stdout=output,
+                stderr=output,
+            )
         began = shown = time.monotonic()
         try:
             while (code := processes.poll()) is None:
@@ -209,7 +302,9 @@ class Runner:
                     break
                 if now - shown >= PROGRESS_EVERY_S:
                     shown = now
-                    say(f"{judge.name}, {duration(now - began)}: {''.join(last_lines(log, 1))[:120]}")
+                    say(
+                        f"{judge.name}, {duration(now - began)}: {''.join(last_lines(log, 1))[:120]}"
+                    )
             return code
         finally:
             if survivors := processes.end():
@@ -220,9 +315,20 @@ def print_table(rows):
     table = [("JUDGE", "STATE", "COMMIT", "COMMITS-AGO", "TOOK", "EXPECTED", "DETAIL")]
     for row in rows:
         result = row["result"]
-        last = (result["commit"][:8], str(row["commits_ago"]), duration(result["seconds"])) if result else ("-", "-", "-")
-        table.append((row["name"], row["state"], *last, duration(60 * row["expected_minutes"]),
-                      result["detail"] if result else ""))
+        last = (
+            (result["commit"][:8], str(row["commits_ago"]), duration(result["seconds"]))
+            if result
+            else ("-", "-", "-")
+        )
+        table.append(
+            (
+                row["name"],
+                row["state"],
+                *last,
+                duration(60 * row["expected_minutes"]),
+                result["detail"] if result else "",
+            )
+        )
     widths = [max(map(len, column)) for column in zip(*table)]
     for cells in table:
         print("  ".join(map(str.ljust, cells, widths)).rstrip())
@@ -235,45 +341,95 @@ def report(root, selected, package, as_json):
         result = read_result(root, judge.name)
         state = state_of(judge, result, package and package.sha256)
         result = None if state == "missing" else result
-        rows.append({"name": judge.name, "group": judge.group, "state": state, "about": judge.about,
-                     "command": judge.command, "expected_minutes": judge.minutes,
-                     "commits_ago": result and max(0, commits - result.commit_count), "result": result and dataclasses.asdict(result)})
+        rows.append(
+            {
+                "name": judge.name,
+                "group": judge.group,
+                "state": state,
+                "about": judge.about,
+                "command": judge.command,
+                "expected_minutes": judge.minutes,
+                "commits_ago": result and max(0, commits - result.commit_count),
+                "result": result and dataclasses.asdict(result),
+            }
+        )
     counts = collections.Counter(row["state"] for row in rows)
     passed = counts["passed"] == len(rows)
     if as_json:
-        print(json.dumps({"package": package and package.sha256, "passed": passed, "judges": rows}, indent=2))
+        print(
+            json.dumps(
+                {"package": package and package.sha256, "passed": passed, "judges": rows}, indent=2
+            )
+        )
         return passed
     print_table(rows)
-    subject = f"{package.file.name} of the commit {package.commit[:8]}, SHA-256 {package.sha256}" if package else "Scheduled judges"
-    print(f"\n{subject}: " + ", ".join(f"{counts[state]} {state}" for state in ("passed", "failed", "missing")))
+    subject = (
+        f"{package.file.name} of the commit {package.commit[:8]}, SHA-256 {package.sha256}"
+        if package
+        else "Scheduled judges"
+    )
+    print(
+        f"\n{subject}: "
+        + ", ".join(f"{counts[state]} {state}" for state in ("passed", "failed", "missing"))
+    )
     return passed
 
 
 def named(judges, word):
-    return [judge for judge in judges if judge.name == word] or [judge for judge in judges if judge.name.startswith(word + "-")]
+    return [judge for judge in judges if judge.name == word] or [
+        judge for judge in judges if judge.name.startswith(word + "-")
+    ]
 
 
 def parse_arguments(judges):
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("names", nargs="*", metavar="NAME", help="a judge, or the beginning of names; see --list (default: all)")
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument(
+        "names",
+        nargs="*",
+        metavar="NAME",
+        help="a judge, or the beginning of names; see --list (default: all)",
+    )
     files = parser.add_mutually_exclusive_group()
-    files.add_argument("--gate", metavar="PACKAGE", help="choose the judges of the gate, for this file of tools/package")
-    files.add_argument("--package", metavar="FILE", help="the package for the scheduled judges (default: it is built)")
+    files.add_argument(
+        "--gate",
+        metavar="PACKAGE",
+        help="choose the judges of the gate, for this file of tools/package",
+    )
+    files.add_argument(
+        "--package",
+        metavar="FILE",
+        help="the package for the scheduled judges (default: it is built)",
+    )
     action = parser.add_mutually_exclusive_group()
     action.add_argument("--list", action="store_true", help="only show the state of the judges")
-    action.add_argument("--json", action="store_true", help="the same as JSON, with their commands and results")
+    action.add_argument(
+        "--json", action="store_true", help="the same as JSON, with their commands and results"
+    )
     action.add_argument("--again", action="store_true", help="also run the judges that have passed")
-    action.add_argument("--page", action="store_true", help="only generate the page from the results")
+    action.add_argument(
+        "--page", action="store_true", help="only generate the page from the results"
+    )
     options = parser.parse_intermixed_args()
     choices = [judge for judge in judges if judge.in_gate == (options.gate is not None)]
     for word in options.names:
         if named(choices, word):
             continue
         if named(judges, word):
-            parser.error(f"{word} is not a part of the gate" if options.gate else f"{word} is a part of the gate; add --gate PACKAGE")
-        near = [judge.name for judge in named(choices, word.partition("-")[0])] or dict.fromkeys(judge.group for judge in choices)
+            parser.error(
+                f"{word} is not a part of the gate"
+                if options.gate
+                else f"{word} is a part of the gate; add --gate PACKAGE"
+            )
+        near = [judge.name for judge in named(choices, word.partition("-")[0])] or dict.fromkeys(
+            judge.group for judge in choices
+        )
         parser.error(f"there is no judge {word}; choose from {', '.join(near)}")
-    options.selected = list(dict.fromkeys(judge for word in options.names for judge in named(choices, word))) or choices
+    options.selected = (
+        list(dict.fromkeys(judge for word in options.names for judge in named(choices, word)))
+        or choices
+    )
     return options
 
 
@@ -283,8 +439,10 @@ def check(root, judges, options):
     if not (options.list or options.json):
         # The unit tests are built from the tree, so they say nothing about a package with other code.
         if gated and (changes := product_changes_since(root, gated.commit)):
-            raise BadPackage(f"{gated.file} is from the commit {gated.commit[:8]}, which differs from HEAD in {some_of(changes)}; "
-                             "build it again, or check out that commit")
+            raise BadPackage(
+                f"{gated.file} is from the commit {gated.commit[:8]}, which differs from HEAD in {some_of(changes)}; "
+                "build it again, or check out that commit"
+            )
         Runner(root, judges, package).run_all(options.selected, options.again)
     return report(root, options.selected, gated, options.json)
 

@@ -1,4 +1,5 @@
 """Prints types as a schema file, with the annotations of schema/api.capnp."""
+
 import re
 import secrets
 
@@ -6,8 +7,12 @@ from facts import SCALARS, as_json
 from known_types import alias
 
 COLUMNS = 100
-FORMATS = {"k8s-short-name": "dns1123-label", "k8s-long-name": "dns1123-subdomain", "k8s-ip": "ip",
-           "k8s-label-key": "qualified-name"}
+FORMATS = {
+    "k8s-short-name": "dns1123-label",
+    "k8s-long-name": "dns1123-subdomain",
+    "k8s-ip": "ip",
+    "k8s-label-key": "qualified-name",
+}
 ALL_VERBS = "create,delete,deletecollection,get,list,patch,update,watch"
 OWN_SUBRESOURCES = ("status", "scale")
 
@@ -19,7 +24,11 @@ def render(facts, known, types):
     structs = [Struct(facts, known, types, name) for name in types]
     homes = sorted({home for struct in structs for home in struct.imports})
     prefix = facts.types[types[0]]["openapiName"].rpartition(".")[0]
-    lines = [f"@0x{secrets.randbits(64) | 1 << 63:016x};", "", 'using Api = import "/schema/api.capnp";']
+    lines = [
+        f"@0x{secrets.randbits(64) | 1 << 63:016x};",
+        "",
+        'using Api = import "/schema/api.capnp";',
+    ]
     lines += [f'using {alias(home)} = import "/schema/kinds/{home}.capnp";' for home in homes]
     package = [f'group = "{served_group}",', f'version = "{version}",', f'openapi = "{prefix}");']
     lines += ["", wrapped(f'$Api.package(namespace = "{group}",', package, " " * 4)]
@@ -63,7 +72,9 @@ class Struct:
         if field.shape == "single" and field.number and field.emit in ("present", "always-null"):
             value = f"{{ unset @{self._ordinal} :Void; value @{self._ordinal + 1} :{SCALARS[field.type]}; }}"
             self._ordinal += 2
-            return wrapped(f"  {name} :union", notes[:-1] + [f"{notes[-1]} {value}"], " " * 6) + "\n"
+            return (
+                wrapped(f"  {name} :union", notes[:-1] + [f"{notes[-1]} {value}"], " " * 6) + "\n"
+            )
         text = wrapped(f"  {name} @{self._ordinal} :{self.type_text(field)}", notes, " " * 6)
         self._ordinal += 1
         return text + ";\n"
@@ -115,15 +126,20 @@ def annotations(field, in_status):
 def presence(field, in_status):
     """When it is printed, whether it can be unset, and whether it may be empty."""
     out = []
-    unset = field.emit in ("present", "always-null") and field.shape == "single" and not field.number
+    unset = (
+        field.emit in ("present", "always-null") and field.shape == "single" and not field.number
+    )
     if unset and (not field.reference or field.emit == "always-null"):
         out.append("$Api.optional")
     if field.emit.startswith("always"):
         out.append("$Api.always")
     if field.required:
         refused = not in_status and field.shape == "single" and field.type == "string"
-        out.append("$Api.required" if refused or "k8s:required" in field.markers and not field.number
-                   else "$Api.listed")
+        out.append(
+            "$Api.required"
+            if refused or "k8s:required" in field.markers and not field.number
+            else "$Api.listed"
+        )
     return out
 
 
@@ -150,7 +166,9 @@ def kind_text(kind):
     values = [f'plural = "{row["resource"]}"']
     for key, column in (("short", "shortNames"), ("categories", "categories")):
         if row[column]:
-            values.append(f"{key} = [" + ", ".join(f'"{name}"' for name in row[column].split(",")) + "]")
+            values.append(
+                f"{key} = [" + ", ".join(f'"{name}"' for name in row[column].split(",")) + "]"
+            )
     if row["namespaced"] == "false":
         values.append("clusterScoped = true")
     if row["verbs"] != ALL_VERBS:
@@ -160,12 +178,17 @@ def kind_text(kind):
     if any(name == "status" for name, _ in subresources):
         values.append("status = true")
     if any(name == "scale" for name, _ in subresources):
-        values.append('scale = (specReplicas = ".spec.replicas", statusReplicas = ".status.replicas", '
-                      'selector = ".spec.selector")')
+        values.append(
+            'scale = (specReplicas = ".spec.replicas", statusReplicas = ".status.replicas", '
+            'selector = ".spec.selector")'
+        )
     others = [text for name, text in subresources if name not in OWN_SUBRESOURCES]
     values = [value + "," for value in values[:-1]] + values[-1:]
     text = wrapped("    $Api.kind(" + values[0], values[1:], " " * 6)
-    for key, entries in (("subresources", others), ("columns", [column_text(c) for c in kind.columns])):
+    for key, entries in (
+        ("subresources", others),
+        ("columns", [column_text(c) for c in kind.columns]),
+    ):
         if entries:
             text += f",\n      {key} = [\n        " + ",\n        ".join(entries) + "]"
     return text + ")"
@@ -176,7 +199,9 @@ def parse_subresource(text):
     name, _, rest = text.partition("=")
     kind, _, verbs = rest.partition(":")
     *group_version, kind = kind.split("/")
-    where = f', group = "{group_version[0]}", version = "{group_version[1]}"' if group_version else ""
+    where = (
+        f', group = "{group_version[0]}", version = "{group_version[1]}"' if group_version else ""
+    )
     return name, f'(name = "{name}", kind = "{kind}"{where}, verbs = "{verbs}")'
 
 
@@ -186,5 +211,5 @@ def column_text(column):
         if column[key] != usual:
             text += f', {key} = "{column[key]}"'
     if column["priority"] != "0":
-        text += f', priority = {column["priority"]}'
+        text += f", priority = {column['priority']}"
     return text + ")"

@@ -1,9 +1,10 @@
 """The types that schema/kinds/ describes already, and how another schema file refers to them."""
+
 import re
 
 PACKAGE = re.compile(r"\$Api\.package\((?P<values>[^)]*)\)", re.DOTALL)
 OPENAPI = re.compile(r'openapi = "(?P<prefix>[^"]*)"')
-STRUCT = re.compile(r'^struct (?P<name>\w+)(?P<rest>[^{]*)\{', re.MULTILINE)
+STRUCT = re.compile(r"^struct (?P<name>\w+)(?P<rest>[^{]*)\{", re.MULTILINE)
 NAMED = re.compile(r'\$Api\.openapiName\("(?P<name>[^"]*)"\)')
 
 
@@ -20,7 +21,10 @@ class KnownTypes:
             for struct in STRUCT.finditer(text):
                 named = NAMED.search(struct.group("rest"))
                 name = named.group("name") if named else f"{prefix}.{struct.group('name')}"
-                self._home[name] = (path.relative_to(folder).with_suffix("").as_posix(), struct.group("name"))
+                self._home[name] = (
+                    path.relative_to(folder).with_suffix("").as_posix(),
+                    struct.group("name"),
+                )
 
     def __contains__(self, name):
         return self._facts.types[name]["openapiName"] in self._home
@@ -29,8 +33,10 @@ class KnownTypes:
         """(file, struct), for `using Pod = import "/schema/kinds/core/pod.capnp"` and `Pod.PodTemplateSpec`."""
         row = self._facts.types[name]
         if row["openapiName"] not in self._home:
-            raise SystemExit(f"import_kinds: {name} is not described yet: import it first, into a file of "
-                             f"{row['group/version']}")
+            raise SystemExit(
+                f"import_kinds: {name} is not described yet: import it first, into a file of "
+                f"{row['group/version']}"
+            )
         return self._home[row["openapiName"]]
 
 

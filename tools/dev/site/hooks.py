@@ -1,5 +1,6 @@
 """The hook of mkdocs.yml. The pages are written to be read in the repository, too, so this copies them into a temporary
 folder, adapts their links and lists, adds the generated reference, and derives the navigation from docs/README.md."""
+
 import pathlib
 import posixpath
 import re
@@ -14,8 +15,13 @@ import reference
 from programs import ROOT
 
 INDEX = "docs/README.md"
-RENAMED = {"README.md": "index.md", INDEX: "contents.md", "CONTRIBUTING.md": "contributing.md",
-           "SECURITY.md": "security.md", "CHANGELOG.md": "changelog.md"}
+RENAMED = {
+    "README.md": "index.md",
+    INDEX: "contents.md",
+    "CONTRIBUTING.md": "contributing.md",
+    "SECURITY.md": "security.md",
+    "CHANGELOG.md": "changelog.md",
+}
 LINK = re.compile(r"\[(?P<text>[^\[\]]*)\]\((?P<file>[^)#:\s]+)(?P<heading>#[^)\s]*)?\)")
 ITEM = re.compile(r"([-*]|\d+\.) ")
 STAGE = tempfile.TemporaryDirectory(prefix="shoal-site-")
@@ -23,7 +29,9 @@ STAGE = tempfile.TemporaryDirectory(prefix="shoal-site-")
 
 def site_path(path):
     """Returns None for a file of the repository that the site does not have."""
-    return RENAMED.get(path) or (path[5:] if path.startswith("docs/") and (ROOT / path).suffix else None)
+    return RENAMED.get(path) or (
+        path[5:] if path.startswith("docs/") and (ROOT / path).suffix else None
+    )
 
 
 def target_of(link, page):
@@ -71,7 +79,11 @@ def navigation(further):
         for link in LINK.finditer(line):
             if (page := site_path(target_of(link, INDEX))) and page not in seen:
                 seen.add(page)
-                group.append({link["text"].capitalize(): [page, *further[page]]} if further.get(page) else page)
+                group.append(
+                    {link["text"].capitalize(): [page, *further[page]]}
+                    if further.get(page)
+                    else page
+                )
     return tabs, seen
 
 
@@ -80,7 +92,10 @@ def on_config(config):
     shutil.rmtree(stage, ignore_errors=True)
     shutil.copytree(ROOT / "docs", stage, ignore=shutil.ignore_patterns("*.md"))
     pages, further = {}, {}
-    for path in {*RENAMED, *(str(each.relative_to(ROOT)) for each in (ROOT / "docs").rglob("*.md"))}:
+    for path in {
+        *RENAMED,
+        *(str(each.relative_to(ROOT)) for each in (ROOT / "docs").rglob("*.md")),
+    }:
         pages[site_path(path)] = with_strict_lists(with_site_links((ROOT / path).read_text(), path))
     written = set(pages)
     for path, generate in reference.GENERATORS.items():
@@ -93,8 +108,12 @@ def on_config(config):
         (stage / path).write_text(text)
     config["nav"], listed = navigation(further)
     if missing := sorted(written - listed):
-        raise SystemExit(f"{INDEX} does not list {', '.join(missing)}; add each page to the section of its purpose")
+        raise SystemExit(
+            f"{INDEX} does not list {', '.join(missing)}; add each page to the section of its purpose"
+        )
     config["docs_dir"] = str(stage)
     # The anchors of GitHub, which tools/tidy checks.
-    config["mdx_configs"]["toc"]["slugify"] = lambda text, _: re.sub(r"[^\w -]", "", text.lower()).replace(" ", "-")
+    config["mdx_configs"]["toc"]["slugify"] = lambda text, _: re.sub(
+        r"[^\w -]", "", text.lower()
+    ).replace(" ", "-")
     return config

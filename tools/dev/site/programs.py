@@ -1,4 +1,5 @@
 """Asks the programs for their commands, flags and schemas."""
+
 import json
 import os
 import pathlib
@@ -12,7 +13,9 @@ def output_of(program, *arguments):
     default = ROOT / os.environ.get("SHOAL_BUILD_DIR", "build") / "bin"
     path = pathlib.Path(os.environ.get("SHOAL_PROGRAMS", default)) / program
     if not path.exists():
-        raise SystemExit(f"{path} does not exist; run: tools/build shoal_commands shoald shoal-openapi")
+        raise SystemExit(
+            f"{path} does not exist; run: tools/build shoal_commands shoald shoal-openapi"
+        )
     return subprocess.run([path, *arguments], check=True, stdout=subprocess.PIPE, text=True).stdout
 
 

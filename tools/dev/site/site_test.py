@@ -1,4 +1,5 @@
 """Tests the site, the man pages, shell completion and the version number. The argument is the folder of the programs."""
+
 import gzip
 import html
 import os
@@ -29,12 +30,14 @@ class Site(unittest.TestCase):
     def setUpClass(cls):
         cls.site = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory())).resolve()
         run("mkdocs", "build", "--strict", "--site-dir", cls.site, cwd=ROOT)
-        cls.pages = {path: path.read_text() for path in cls.site.rglob("*.html") if path.name != "404.html"}
+        cls.pages = {
+            path: path.read_text() for path in cls.site.rglob("*.html") if path.name != "404.html"
+        }
 
     def test_links_and_images_lead_somewhere(self):
         broken = []
         for path, text in self.pages.items():
-            article = text[text.index("<article"):text.index("</article>")]
+            article = text[text.index("<article") : text.index("</article>")]
             for file, anchor in re.findall(r'(?:href|src)="([^":#]*)(?:#([^"]*))?"', article):
                 target = (path.parent / file).resolve() if file else path
                 if not target.exists() or (anchor and f'id="{anchor}"' not in self.pages[target]):
@@ -42,36 +45,60 @@ class Site(unittest.TestCase):
         self.assertEqual(broken, [])
 
     def test_the_reference_has_the_flags_of_the_help(self):
-        for page, command in [("shoald", ["shoald"]), ("commands/token", ["shoal", "token"]),
-                              ("commands/controller", ["shoal", "controller", "run"])]:
+        for page, command in [
+            ("shoald", ["shoald"]),
+            ("commands/token", ["shoal", "token"]),
+            ("commands/controller", ["shoal", "controller", "run"]),
+        ]:
             flags = flags_in(programs.output_of(*command, "--help"))
             text = html.unescape(self.pages[self.site / f"reference/{page}.html"])
             self.assertGreater(len(flags), 2)
             self.assertEqual([flag for flag in flags if flag not in text], [], page)
 
     def test_the_reference_has_the_fields_of_the_schemas(self):
-        self.assertRegex(self.pages[self.site / "reference/kinds/fault.html"], r'(?s)id="faultspec".*<code>duration</code>')
+        self.assertRegex(
+            self.pages[self.site / "reference/kinds/fault.html"],
+            r'(?s)id="faultspec".*<code>duration</code>',
+        )
 
 
 class Pages(unittest.TestCase):
     def test_examples_use_only_commands_and_flags_that_exist(self):
-        known = {command["name"]: {"help"} | {option["name"] for each in [command, *command["verbs"]] for option in each["options"]}
-                 for command in programs.shoal()["commands"]}
+        known = {
+            command["name"]: {"help"}
+            | {
+                option["name"]
+                for each in [command, *command["verbs"]]
+                for option in each["options"]
+            }
+            for command in programs.shoal()["commands"]
+        }
         wrong = []
         for path in [ROOT / "README.md", ROOT / "SECURITY.md", *(ROOT / "docs").rglob("*.md")]:
             for block in re.findall(r"^ *```.*?^ *```", path.read_text(), re.DOTALL | re.MULTILINE):
-                for name, rest in re.findall(r"^ *(?:\$ )?(?:tools/)?shoal ([a-z][a-z-]*)([^#|;&\n]*)", block, re.MULTILINE):
+                for name, rest in re.findall(
+                    r"^ *(?:\$ )?(?:tools/)?shoal ([a-z][a-z-]*)([^#|;&\n]*)", block, re.MULTILINE
+                ):
                     flags = set(re.findall(r" --([a-z][a-z0-9-]*)", rest.split(" -- ")[0]))
                     if name not in known or flags - known[name]:
                         wrong.append(f"{path.relative_to(ROOT)}: shoal {name}{rest}")
         self.assertEqual(wrong, [])
 
     def test_there_is_one_version_number(self):
-        places = {"CMakeLists.txt": r"project\(shoal VERSION (\S+)", "CHANGELOG.md": r"\n## (\S+)",
-                  "tools/sdk/python/pyproject.toml": r'\nversion = "(.*)"',
-                  "tools/sdk/python/src/shoal/_controller.py": r'\nVERSION = "(.*)"'}
-        found = {path: re.search(pattern, (ROOT / path).read_text())[1] for path, pattern in places.items()}
-        found |= {program: programs.output_of(program, "--version").split()[1] for program in ("shoal", "shoald")}
+        places = {
+            "CMakeLists.txt": r"project\(shoal VERSION (\S+)",
+            "CHANGELOG.md": r"\n## (\S+)",
+            "tools/sdk/python/pyproject.toml": r'\nversion = "(.*)"',
+            "tools/sdk/python/src/shoal/_controller.py": r'\nVERSION = "(.*)"',
+        }
+        found = {
+            path: re.search(pattern, (ROOT / path).read_text())[1]
+            for path, pattern in places.items()
+        }
+        found |= {
+            program: programs.output_of(program, "--version").split()[1]
+            for program in ("shoal", "shoald")
+        }
         self.assertEqual(len(set(found.values())), 1, found)
 
 
@@ -91,13 +118,29 @@ class Manuals(unittest.TestCase):
             self.assertIn(text, done.stdout)
 
     def test_bash_completes(self):
-        script = ('source "$0"; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _shoal; echo "${COMPREPLY[@]}"',
-                  self.share / "bash-completion/completions/shoal", os.environ["SHOAL_PROGRAMS"] + "/shoal")
-        for line, expected in {"tok": "token", "power": "", "token ": "create list revoke", "token list ": "",
-                               "token --node n1 c": "create", "token create --r": "--role", "token list -o ": "json",
-                               "token --node ": "", "rotate ca s": "start switch", "controller ma": "manifests",
-                               "controller new --la": "--lang", "enter -- --": "", "nothing ": ""}.items():
-            self.assertEqual(run("bash", "-c", *script, *line.split(" ")).stdout.strip(), expected, line)
+        script = (
+            'source "$0"; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _shoal; echo "${COMPREPLY[@]}"',
+            self.share / "bash-completion/completions/shoal",
+            os.environ["SHOAL_PROGRAMS"] + "/shoal",
+        )
+        for line, expected in {
+            "tok": "token",
+            "power": "",
+            "token ": "create list revoke",
+            "token list ": "",
+            "token --node n1 c": "create",
+            "token create --r": "--role",
+            "token list -o ": "json",
+            "token --node ": "",
+            "rotate ca s": "start switch",
+            "controller ma": "manifests",
+            "controller new --la": "--lang",
+            "enter -- --": "",
+            "nothing ": "",
+        }.items():
+            self.assertEqual(
+                run("bash", "-c", *script, *line.split(" ")).stdout.strip(), expected, line
+            )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """The scripts of the package kill no process of a container. Needs root."""
+
 import subprocess
 import unittest
 from pathlib import Path
@@ -25,10 +26,30 @@ CLEAN = "cgroup_root=absent; source ./clean_machine check; setup=/run/setup; "
 
 class Scripts(unittest.TestCase):
     def test_only_processes_of_the_machine_itself_are_killed(self):
-        for step in ("sh ../../../debian/shoal.prerm remove", CLEAN + "kill_processes", CLEAN + "remove_containers"):
+        for step in (
+            "sh ../../../debian/shoal.prerm remove",
+            CLEAN + "kill_processes",
+            CLEAN + "remove_containers",
+        ):
             with self.subTest(step):
-                done = subprocess.run(["unshare", "--pid", "--kill-child", "--mount-proc", "bash", "-ec", MACHINE, "bash", step],
-                                      cwd=Path(__file__).parent, capture_output=True, text=True, timeout=300, check=False)
+                done = subprocess.run(
+                    [
+                        "unshare",
+                        "--pid",
+                        "--kill-child",
+                        "--mount-proc",
+                        "bash",
+                        "-ec",
+                        MACHINE,
+                        "bash",
+                        step,
+                    ],
+                    cwd=Path(__file__).parent,
+                    capture_output=True,
+                    text=True,
+                    timeout=300,
+                    check=False,
+                )
                 self.assertEqual(done.stdout, "own 137\ncontained runs\n", done.stderr)
 
 

@@ -1,7 +1,8 @@
 """Tests the archive of `tools/package --kit` as the user nobody. Needs root, Go, pip and micromamba.
 
-    python3 kit_test.py ARCHIVE
+python3 kit_test.py ARCHIVE
 """
+
 import os
 import platform
 import re
@@ -17,7 +18,13 @@ NOBODY = {"user": 65534, "group": 65534, "extra_groups": []}
 
 
 def blocks(language):
-    return "".join(re.findall(rf"^```{language}\n(.*?)^```", (ROOT / "docs/how-to/test-kit.md").read_text(), re.M | re.S))
+    return "".join(
+        re.findall(
+            rf"^```{language}\n(.*?)^```",
+            (ROOT / "docs/how-to/test-kit.md").read_text(),
+            re.M | re.S,
+        )
+    )
 
 
 class Kit(unittest.TestCase):
@@ -27,11 +34,15 @@ class Kit(unittest.TestCase):
         self.run_script(f"install -m 644 '{ARCHIVE}' shoal-kit_test.tar.gz")
 
     def run_script(self, script, **options):
-        subprocess.run(["bash", "-ec", script], cwd=self.folder, check=True, timeout=3000, **options)
+        subprocess.run(
+            ["bash", "-ec", script], cwd=self.folder, check=True, timeout=3000, **options
+        )
 
     def test_the_example_for_pytest(self):
         (self.folder / "test_example.py").write_text(blocks("python"))
-        self.run_script("/usr/bin/python3 -m venv .venv; .venv/bin/pip install --quiet pytest kubernetes==37.0.3")
+        self.run_script(
+            "/usr/bin/python3 -m venv .venv; .venv/bin/pip install --quiet pytest kubernetes==37.0.3"
+        )
         self.run_script(blocks("sh"), env={"PATH": f"{self.folder}/.venv/bin:/usr/bin"}, **NOBODY)
 
     def test_the_example_for_go_on_a_system_with_only_glibc_2_34(self):
@@ -46,13 +57,21 @@ class Kit(unittest.TestCase):
             install -Dt root/lib64 glibc/*/sysroot/lib64/{{ld-linux*,lib{{c,m,dl,pthread,resolv,rt}}.so.?}}
             cd root; ln -s lib64 lib; mkdir -m 1777 dev etc proc tmp; echo 127.0.0.1 localhost > etc/hosts
             tar -xf ../shoal-kit_test.tar.gz""")
-        self.run_script("""unshare --mount sh -ec 'mount --rbind /dev root/dev; mount --rbind /proc root/proc
+        self.run_script(
+            """unshare --mount sh -ec 'mount --rbind /dev root/dev; mount --rbind /proc root/proc
             chroot --userspec 65534:65534 root /example -test.v'""",
-                        env={"PATH": os.environ["PATH"], "KUBEBUILDER_ASSETS": "/shoal-kit", "SHOAL_TEST_NODES": "3",
-                             "HOME": "/tmp"})
+            env={
+                "PATH": os.environ["PATH"],
+                "KUBEBUILDER_ASSETS": "/shoal-kit",
+                "SHOAL_TEST_NODES": "3",
+                "HOME": "/tmp",
+            },
+        )
 
     def test_controller_runtime(self):
-        self.run_script(f"'{ROOT}/cluster-tests/clients/controller_runtime' --kit shoal-kit_test.tar.gz")
+        self.run_script(
+            f"'{ROOT}/cluster-tests/clients/controller_runtime' --kit shoal-kit_test.tar.gz"
+        )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """Derives api.json and api.pyi of the package from schema/kinds, for the kinds in shoal.kinds."""
+
 import json
 import pathlib
 
@@ -7,13 +8,23 @@ from shoal import Kind, kinds
 from shoal._schema import built_in, source
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-VALUES = {"Time": "Time", "MicroTime": "text", "Duration": "text", "IntOrString": "IntOrString", "Quantity": "Quantity",
-          "Json": "Json", "ObjectMeta": "Metadata", "Condition": "Condition"}
+VALUES = {
+    "Time": "Time",
+    "MicroTime": "text",
+    "Duration": "text",
+    "IntOrString": "IntOrString",
+    "Quantity": "Quantity",
+    "Json": "Json",
+    "ObjectMeta": "Metadata",
+    "Condition": "Condition",
+}
 PARSER = capnp.SchemaParser()
 
 
 def load(path):
-    return PARSER.load(str(path), imports=[str(ROOT), str(pathlib.Path(capnp.__file__).parent.parent)])
+    return PARSER.load(
+        str(path), imports=[str(ROOT), str(pathlib.Path(capnp.__file__).parent.parent)]
+    )
 
 
 API = load(ROOT / "schema/api.capnp")
@@ -46,7 +57,9 @@ class Table:
             return VALUES[name]
         assert self._ids.setdefault(name, type_id) == type_id, f"two structs are named {name}"
         if name not in self.structs:
-            self.structs[name] = dict(self._field(field) for field in schema.as_struct().fields_list)
+            self.structs[name] = dict(
+                self._field(field) for field in schema.as_struct().fields_list
+            )
         return name
 
     def _field(self, field):
@@ -55,7 +68,9 @@ class Table:
         if field.proto.which() == "group":
             return key, "?" + self._type(field.schema.fields["value"].proto.slot.type)
         name = self._type(field.proto.slot.type)
-        is_optional = "optional" in annotations or (name in self.structs and "always" not in annotations)
+        is_optional = "optional" in annotations or (
+            name in self.structs and "always" not in annotations
+        )
         return key, "?" + name if is_optional or name in ("IntOrString", "Quantity") else name
 
     def _type(self, of):
@@ -68,7 +83,15 @@ class Table:
 
 
 def files():
-    rows = (f"{json.dumps(name)}: {json.dumps(fields)}" for name, fields in sorted(Table().structs.items()))
+    rows = (
+        f"{json.dumps(name)}: {json.dumps(fields)}"
+        for name, fields in sorted(Table().structs.items())
+    )
     table = "{\n" + ",\n".join(rows) + "\n}\n"
     stub = source.stub(list(built_in.read(table).values()), "schema/kinds")
-    return {"api.json": table, "api.pyi": stub.replace("when the controller starts", "by update_schemas").replace("\n\n\n", "\n")}
+    return {
+        "api.json": table,
+        "api.pyi": stub.replace("when the controller starts", "by update_schemas").replace(
+            "\n\n\n", "\n"
+        ),
+    }

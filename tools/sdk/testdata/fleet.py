@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """A controller with conversions, defaults and validation. The variable VARIANT plants a mistake."""
+
 import os
 from collections.abc import Iterator
 
@@ -11,7 +12,9 @@ MISTAKE = os.environ.get("VARIANT")
 
 
 def reconcile(fleet: Fleet, context: shoal.Context) -> shoal.Desired:
-    child = api.ConfigMap(metadata=shoal.Metadata(name=fleet.metadata.name), data={"contact": fleet.spec.contact})
+    child = api.ConfigMap(
+        metadata=shoal.Metadata(name=fleet.metadata.name), data={"contact": fleet.spec.contact}
+    )
     if fleet.spec.pod:
         child.data["images"] = " ".join(container.image for container in fleet.spec.pod.containers)
     return shoal.Desired([child], FleetStatus(replicas=fleet.spec.replicas))
@@ -19,7 +22,9 @@ def reconcile(fleet: Fleet, context: shoal.Context) -> shoal.Desired:
 
 def to_v1(old: AlphaFleet | BetaFleet, new: Fleet) -> None:
     contact = new.metadata.annotations.pop("contact", "")
-    new.spec = Fleet.Spec(replicas=old.spec.size, owner=old.spec.owner, pod=old.spec.pod, contact=contact)
+    new.spec = Fleet.Spec(
+        replicas=old.spec.size, owner=old.spec.owner, pod=old.spec.pod, contact=contact
+    )
     assert old.spec.owner != "unconvertible"
     if MISTAKE == "invalid":
         new.spec.owner = "root"
@@ -48,6 +53,16 @@ def validate(fleet: Fleet, old: Fleet | None) -> Iterator[str]:
 
 
 if __name__ == "__main__":
-    conversions = (shoal.Conversion(AlphaFleet, to_v1, from_v1), shoal.Conversion(BetaFleet, to_v1, from_v1))
-    shoal.Controller("fleet", Fleet, reconcile, children=[api.ConfigMap], conversions=conversions, defaults=defaults,
-                     validate=validate).run()
+    conversions = (
+        shoal.Conversion(AlphaFleet, to_v1, from_v1),
+        shoal.Conversion(BetaFleet, to_v1, from_v1),
+    )
+    shoal.Controller(
+        "fleet",
+        Fleet,
+        reconcile,
+        children=[api.ConfigMap],
+        conversions=conversions,
+        defaults=defaults,
+        validate=validate,
+    ).run()

@@ -1,7 +1,8 @@
 """Runs `shoal controller test` on controllers with planted mistakes, and on correct ones.
 
-  planted_test.py SHOAL [CLASS...]
+planted_test.py SHOAL [CLASS...]
 """
+
 import json
 import os
 import shlex
@@ -25,11 +26,18 @@ class Case(unittest.TestCase):
 
     def shoal(self, variant, *words, timeout="10m"):
         """The long timeout makes the verdict independent of the speed of the machine."""
-        return subprocess.run([SHOAL, *words, "--timeout", timeout], cwd=self.folder.parent, text=True,
-                              capture_output=True, env={**os.environ, "VARIANT": variant})
+        return subprocess.run(
+            [SHOAL, *words, "--timeout", timeout],
+            cwd=self.folder.parent,
+            text=True,
+            capture_output=True,
+            env={**os.environ, "VARIANT": variant},
+        )
 
     def verdict(self, variant, *words, **options):
-        done = self.shoal(variant, "controller", "test", "./widget", "-o", "json", *words, **options)
+        done = self.shoal(
+            variant, "controller", "test", "./widget", "-o", "json", *words, **options
+        )
         self.assertTrue(done.stdout, done.stderr)
         verdict = json.loads(done.stdout)
         self.assertEqual(done.returncode, EXIT_CODES[verdict["result"]])
@@ -139,14 +147,32 @@ class Subtle(Case):
 
     def test_a_plan_that_a_fault_tears_apart(self):
         self.edit_scenario("- expect: {kind: ConfigMap, data: {text: two}}\n", "")
-        self.finds("relies_on_two_units", "other-result", '"fault"', "ConfigMap a", flags=("--only", "crashes"))
+        self.finds(
+            "relies_on_two_units",
+            "other-result",
+            '"fault"',
+            "ConfigMap a",
+            flags=("--only", "crashes"),
+        )
 
 
 class Correct(Case):
     def test_no_alarm(self):
-        variants = ("name_from_seed", "time_and_count_of_changes", "copies_what_the_server_chose", "password",
-                    "schedule", "polling", "grace_period", "unowned_object", "rotation", "fast_rotation",
-                    "rotation_by_polling", "name_from_spec", "refusal")
+        variants = (
+            "name_from_seed",
+            "time_and_count_of_changes",
+            "copies_what_the_server_chose",
+            "password",
+            "schedule",
+            "polling",
+            "grace_period",
+            "unowned_object",
+            "rotation",
+            "fast_rotation",
+            "rotation_by_polling",
+            "name_from_spec",
+            "refusal",
+        )
         for seed, variant in enumerate(variants):
             self.passes("correct_" + variant, "--seed", str(seed))
 
@@ -155,7 +181,9 @@ class Correct(Case):
         self.passes("correct_timed_workflow", "--only", "rest")
 
     def test_a_fault_during_a_wait_may_delay_a_timer(self):
-        self.edit_scenario("actors:", "- wait: 280s\n- expect: {kind: Widget, status: {count: 5}}\nactors:")
+        self.edit_scenario(
+            "actors:", "- wait: 280s\n- expect: {kind: Widget, status: {count: 5}}\nactors:"
+        )
         for only in ("stale-views", "crashes", "conflicts", "lost-outcomes"):
             self.passes("correct_ticks", "--only", only)
 
@@ -164,7 +192,10 @@ class Correct(Case):
         self.passes("correct_expiry", "--only", "crashes")
 
     def test_the_scenario_can_allow_what_looks_like_a_mistake(self):
-        self.edit_scenario("actors:", "keeps: [{kind: ConfigMap}]\nignore: [{kind: Widget, field: status.count}]\nactors:")
+        self.edit_scenario(
+            "actors:",
+            "keeps: [{kind: ConfigMap}]\nignore: [{kind: Widget, field: status.count}]\nactors:",
+        )
         self.passes("finalizer_absent_for_object", "--only", "early-deletion")
         self.passes("status_has_heartbeat", "--only", "rest")
 
@@ -179,7 +210,9 @@ class Correct(Case):
 class Inputs(Case):
     def test_generated_objects(self):
         only = {"flags": ("--only", "inputs")}
-        self.finds("input_secret_is_empty", "unhandled-input", "KeyError", "Secret login without", **only)
+        self.finds(
+            "input_secret_is_empty", "unhandled-input", "KeyError", "Secret login without", **only
+        )
         self.finds("input_secret_is_absent", "unhandled-input", "no Secret login", **only)
         self.finds("input_text_is_empty", "unhandled-input", "IndexError", **only)
         self.finds("input_makes_invalid_child", "unhandled-input", "without spec.colour", **only)
@@ -199,6 +232,7 @@ class Inputs(Case):
 
 class Outside(Case):
     """Plants mistakes in the example `bucket`."""
+
     CREATE = 'call("POST", "/buckets", {"owner": owner})'
     DELETE = """call("DELETE", f"/buckets/{bucket['id']}")"""
     CONFIGURE = "    def configure(self) -> None:\n"
@@ -216,8 +250,16 @@ class Outside(Case):
         self.finds("no lookup", "created-twice", "POST /buckets", flags=("--only", "outside-calls"))
         retry = "def retry(work):\n    try: return work()\n    except OSError: return work()\n"
         self.plant((self.CREATE, f"retry(lambda: {self.CREATE})"), ("def call", retry + "def call"))
-        self.finds("blind retry", "created-twice", "the connection breaks", flags=("--only", "outside-calls"))
-        self.plant(('{"owner": owner}', '{"owner": ""}'), ('{"versioning"', '{"owner": owner, "versioning"'))
+        self.finds(
+            "blind retry",
+            "created-twice",
+            "the connection breaks",
+            flags=("--only", "outside-calls"),
+        )
+        self.plant(
+            ('{"owner": owner}', '{"owner": ""}'),
+            ('{"versioning"', '{"owner": owner, "versioning"'),
+        )
         self.finds("tagged too late", "created-twice", "the program is killed")
 
     def test_work_is_left_unfinished(self):
@@ -225,9 +267,17 @@ class Outside(Case):
         self.finds("", "other-result", "versioning", flags=("--only", "outside-calls"))
 
     def test_a_bucket_is_left_behind(self):
-        self.plant((self.DELETE, f"with contextlib.suppress(OSError): {self.DELETE}"), ("import os", "import os, contextlib"))
+        self.plant(
+            (self.DELETE, f"with contextlib.suppress(OSError): {self.DELETE}"),
+            ("import os", "import os, contextlib"),
+        )
         self.finds("error ignored", "outside-leak", flags=("--only", "outside-calls"))
-        self.plant(('"removed" not in report', '"removed" not in report and (not context.terminating or bool(bucket.status.id))'))
+        self.plant(
+            (
+                '"removed" not in report',
+                '"removed" not in report and (not context.terminating or bool(bucket.status.id))',
+            )
+        )
         self.finds("relies on the status", "outside-leak")
 
     def test_a_bucket_in_use_is_removed(self):
@@ -238,7 +288,10 @@ class Outside(Case):
         self.finds("cleans up in stop", "removed-at-stop")
 
     def test_an_async_actor_with_timers_and_retries_passes(self):
-        self.plant((self.CONFIGURE, """
+        self.plant(
+            (
+                self.CONFIGURE,
+                """
     async def configure(self):
         self.timer = getattr(self, "timer", None) or self.every(45, self.attempt)
 
@@ -249,11 +302,15 @@ class Outside(Case):
             pass
 
     def work(self):
-"""))
+""",
+            )
+        )
         self.passes("")
 
     def test_a_fake_that_is_broken_or_unused(self):
-        self.plant((self.CONFIGURE, self.CONFIGURE + "        return self.report({'removed': True})\n"))
+        self.plant(
+            (self.CONFIGURE, self.CONFIGURE + "        return self.report({'removed': True})\n")
+        )
         self.edit_scenario("count: 1", "count: 0")
         self.finds("unused", "bad-scenario", "No actor has called")
         self.edit_scenario("cloud.py", "absent.py")
@@ -276,21 +333,49 @@ class Changes(DayTwo):
 
     def test_children(self):
         self.finds("creates_only", "ignored-change", "spec.title", "data.spec", flags=self.ONLY)
-        self.finds("keeps_removed_tag", "ignored-change", "spec.tags", "is still in one ConfigMap", flags=self.ONLY)
-        self.finds("keeps_disabled_child", "ignored-change", "spec.flag", "Secret a still exists", flags=self.ONLY)
-        self.finds("keeps_renamed_child", "ignored-change", "ConfigMap one still exists", flags=self.ONLY)
-        self.finds("selector_from_spec", "failing-change", "spec.tier", "spec.selector", flags=self.ONLY)
-        self.finds("job_from_spec", "failing-change", "spec.template", "$Shoal.immutable", flags=self.ONLY)
+        self.finds(
+            "keeps_removed_tag",
+            "ignored-change",
+            "spec.tags",
+            "is still in one ConfigMap",
+            flags=self.ONLY,
+        )
+        self.finds(
+            "keeps_disabled_child",
+            "ignored-change",
+            "spec.flag",
+            "Secret a still exists",
+            flags=self.ONLY,
+        )
+        self.finds(
+            "keeps_renamed_child", "ignored-change", "ConfigMap one still exists", flags=self.ONLY
+        )
+        self.finds(
+            "selector_from_spec", "failing-change", "spec.tier", "spec.selector", flags=self.ONLY
+        )
+        self.finds(
+            "job_from_spec", "failing-change", "spec.template", "$Shoal.immutable", flags=self.ONLY
+        )
 
     def test_the_schema_or_the_scenario_can_rule_a_change_out(self):
         self.edit_schema("$Shoal.max(20)", "$Shoal.max(20) $Shoal.immutable")
         self.passes("job_from_spec", *self.ONLY)
-        self.edit_scenario("steps:", "keeps: [{kind: Secret}]\nignore: [{kind: Widget, field: spec.tier}]\nsteps:")
+        self.edit_scenario(
+            "steps:", "keeps: [{kind: Secret}]\nignore: [{kind: Widget, field: spec.tier}]\nsteps:"
+        )
         self.passes("selector_from_spec", *self.ONLY)
         self.passes("keeps_disabled_child", *self.ONLY)
 
     def test_state_that_is_kept_on_purpose(self):
-        for variant in ("state", "revisions", "pause", "refusal", "maintenance_window", "claim", "replaced_job"):
+        for variant in (
+            "state",
+            "revisions",
+            "pause",
+            "refusal",
+            "maintenance_window",
+            "claim",
+            "replaced_job",
+        ):
             self.passes("correct_" + variant, *self.ONLY)
 
     def test_an_autoscaler_owns_the_replicas_of_its_target(self):
@@ -305,8 +390,15 @@ class Changes(DayTwo):
         self.finds("creates_only", "ignored-change", flags=self.ONLY)
 
     def test_the_finding_has_the_entry_that_allows_a_bootstrap_value(self):
-        entry = self.verdict("correct_bootstrap", *self.ONLY)["finding"]["problem"].splitlines()[-1].strip()
-        self.assertEqual(entry, 'ignore: [{kind: Deployment, field: "spec.template.spec.containers[main].args[]"}]')
+        entry = (
+            self.verdict("correct_bootstrap", *self.ONLY)["finding"]["problem"]
+            .splitlines()[-1]
+            .strip()
+        )
+        self.assertEqual(
+            entry,
+            'ignore: [{kind: Deployment, field: "spec.template.spec.containers[main].args[]"}]',
+        )
         self.edit_scenario("steps:", entry + "\nsteps:")
         self.passes("correct_bootstrap", *self.ONLY)
 
@@ -315,14 +407,18 @@ class Changes(DayTwo):
             self.finds("creates_only_with_status:" + status, "ignored-change", flags=self.ONLY)
 
     def test_a_check_that_compares_nothing_is_incomplete(self):
-        done = self.shoal("creates_only_with_status:phase", "controller", "test", "./widget", *self.ONLY)
+        done = self.shoal(
+            "creates_only_with_status:phase", "controller", "test", "./widget", *self.ONLY
+        )
         self.assertEqual(done.returncode, EXIT_CODES["incomplete"], done.stdout)
         self.assertRegex(done.stdout, r"(?s)\n- +changes .*INCOMPLETE: the property `changes`")
 
     def test_outside_resources(self):
         example = HERE.parent / "python/examples/bucket"
         shutil.copytree(example / "fake", self.folder / "fake")
-        self.edit_scenario("steps:", (example / "scenario.yaml").read_text().partition("steps:")[0] + "steps:")
+        self.edit_scenario(
+            "steps:", (example / "scenario.yaml").read_text().partition("steps:")[0] + "steps:"
+        )
         self.finds("outside_rename", "outside-leak", "spec.title", flags=self.ONLY)
         self.finds("outside_rename_in_memory", "outside-leak", "restart", flags=self.ONLY)
         self.finds("outside_creates_only", "ignored-change", "title = one", flags=self.ONLY)
@@ -335,8 +431,12 @@ class Names(DayTwo):
     ONLY = ("--only", "names")
 
     def test_invalid_names(self):
-        self.finds("name_in_service", "invalid-name", "a.example.com", "child_name", flags=self.ONLY)
-        self.finds("name_in_label", "invalid-name", "253 characters", "metadata.labels", flags=self.ONLY)
+        self.finds(
+            "name_in_service", "invalid-name", "a.example.com", "child_name", flags=self.ONLY
+        )
+        self.finds(
+            "name_in_label", "invalid-name", "253 characters", "metadata.labels", flags=self.ONLY
+        )
         self.finds("name_with_suffix", "invalid-name", "253 characters", flags=self.ONLY)
         self.finds("name_cut_at_hyphen", "invalid-name", "-x-x", flags=self.ONLY)
         self.finds("name_too_long_for_pods", "invalid-name", "StatefulSet", flags=self.ONLY)
@@ -372,8 +472,12 @@ class BadInput(Case):
         self.assertEqual(self.verdict("correct_but_slow", timeout="5s")["result"], "incomplete")
 
     def test_command_lines(self):
-        for words, message in ((["./nothing"], "nothing"), (["./widget", "--only", "luck"], "crashes"),
-                               (["./widget", "--seed", "x"], "--seed"), (["./widget", "--scenario", "no.yaml"], "no.yaml")):
+        for words, message in (
+            (["./nothing"], "nothing"),
+            (["./widget", "--only", "luck"], "crashes"),
+            (["./widget", "--seed", "x"], "--seed"),
+            (["./widget", "--scenario", "no.yaml"], "no.yaml"),
+        ):
             done = self.shoal("correct", "controller", "test", *words)
             self.assertEqual(done.returncode, 2, words)
             self.assertIn(message, done.stderr)

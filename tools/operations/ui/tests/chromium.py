@@ -1,9 +1,10 @@
 """Drives a headless Chromium through its DevTools protocol, over a pipe.
 
-    with Chromium() as browser:
-        browser.open("file:///tmp/report.html")
-        browser.click("button", "Whole run")
+with Chromium() as browser:
+    browser.open("file:///tmp/report.html")
+    browser.click("button", "Whole run")
 """
+
 import base64
 import fcntl
 import json
@@ -16,9 +17,18 @@ import tempfile
 from harness.waiting import PATIENCE_S, until
 
 # The browser can resolve no name, so it reaches nothing but this machine. Its sandbox does not work for root.
-FLAGS = ["--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--disable-background-networking",
-         "--no-first-run", "--no-proxy-server", "--hide-scrollbars", "--remote-debugging-pipe",
-         "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"]
+FLAGS = [
+    "--headless",
+    "--no-sandbox",
+    "--disable-gpu",
+    "--disable-dev-shm-usage",
+    "--disable-background-networking",
+    "--no-first-run",
+    "--no-proxy-server",
+    "--hide-scrollbars",
+    "--remote-debugging-pipe",
+    "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+]
 FIND = "[...document.querySelectorAll({})].find((each) => each.textContent.includes({}))"
 
 
@@ -33,17 +43,25 @@ class Chromium:
         (their_input, self._output), (self._input, their_output) = os.pipe(), os.pipe()
 
         def use_descriptors_3_and_4():
-            for target, source in enumerate([fcntl.fcntl(fd, fcntl.F_DUPFD, 5) for fd in (their_input, their_output)], 3):
+            for target, source in enumerate(
+                [fcntl.fcntl(fd, fcntl.F_DUPFD, 5) for fd in (their_input, their_output)], 3
+            ):
                 os.dup2(source, target)
 
-        self._process = subprocess.Popen(["chromium", *FLAGS, f"--user-data-dir={self._profile}"], close_fds=False,
-                                         preexec_fn=use_descriptors_3_and_4, stdout=subprocess.DEVNULL,
-                                         stderr=subprocess.DEVNULL)
+        self._process = subprocess.Popen(
+            ["chromium", *FLAGS, f"--user-data-dir={self._profile}"],
+            close_fds=False,
+            preexec_fn=use_descriptors_3_and_4,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+        )
         os.close(their_input)
         os.close(their_output)
         self._buffer, self._last_id, self._session = b"", 0, None
         target = self.send("Target.createTarget", url="about:blank")["targetId"]
-        self._session = self.send("Target.attachToTarget", targetId=target, flatten=True)["sessionId"]
+        self._session = self.send("Target.attachToTarget", targetId=target, flatten=True)[
+            "sessionId"
+        ]
         for domain in ("Runtime", "Log", "Page", "Network"):
             self.send(f"{domain}.enable")
         self.send("Emulation.setFocusEmulationEnabled", enabled=True)
@@ -61,7 +79,9 @@ class Chromium:
 
     def _receive(self):
         while b"\0" not in self._buffer:
-            data = select.select([self._input], [], [], PATIENCE_S)[0] and os.read(self._input, 1 << 20)
+            data = select.select([self._input], [], [], PATIENCE_S)[0] and os.read(
+                self._input, 1 << 20
+            )
             if not data:
                 raise AssertionError("Chromium has ended or does not answer")
             self._buffer += data
@@ -90,14 +110,25 @@ class Chromium:
         return message["result"]
 
     def evaluate(self, expression):
-        answer = self.send("Runtime.evaluate", expression=expression, returnByValue=True, awaitPromise=True)
+        answer = self.send(
+            "Runtime.evaluate", expression=expression, returnByValue=True, awaitPromise=True
+        )
         if "exceptionDetails" in answer:
             raise AssertionError(f"{expression}: {answer['result'].get('description')}")
         return answer["result"].get("value")
 
     def emulate(self, width, height, scheme="light", scale=1):
-        self.send("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=scale, mobile=False)
-        self.send("Emulation.setEmulatedMedia", features=[{"name": "prefers-color-scheme", "value": scheme}])
+        self.send(
+            "Emulation.setDeviceMetricsOverride",
+            width=width,
+            height=height,
+            deviceScaleFactor=scale,
+            mobile=False,
+        )
+        self.send(
+            "Emulation.setEmulatedMedia",
+            features=[{"name": "prefers-color-scheme", "value": scheme}],
+        )
 
     def open(self, address):
         """Loads the page anew, also if only the fragment differs."""
@@ -106,22 +137,32 @@ class Chromium:
             until("the page has loaded", lambda: self.evaluate("document.readyState") == "complete")
 
     def texts(self, selector):
-        return self.evaluate(f"[...document.querySelectorAll({json.dumps(selector)})].map((each) => each.textContent)")
+        return self.evaluate(
+            f"[...document.querySelectorAll({json.dumps(selector)})].map((each) => each.textContent)"
+        )
 
     def wait_for(self, selector, text=""):
         """Waits until an element contains the text, and returns the whole text of that element."""
-        found = until(f"{selector} shows {text!r}", lambda: (self.texts(selector), self.errors),
-                      lambda seen: any(text in each for each in seen[0]), every_s=0.1)
+        found = until(
+            f"{selector} shows {text!r}",
+            lambda: (self.texts(selector), self.errors),
+            lambda seen: any(text in each for each in seen[0]),
+            every_s=0.1,
+        )
         return next(each for each in found[0] if text in each)
 
     def middle_of(self, selector, text=""):
         """Waits for an element, scrolls to it, and returns its position."""
         element = FIND.format(json.dumps(selector), json.dumps(text))
-        return until(f"{selector} with {text!r} exists", lambda: self.evaluate(f"""{{
+        return until(
+            f"{selector} with {text!r} exists",
+            lambda: self.evaluate(f"""{{
             {element}?.scrollIntoView({{block: "center"}});
             const box = {element}?.getBoundingClientRect();
             box && {{x: box.x + box.width / 2, y: box.y + box.height / 2}};
-        }}"""), every_s=0.1)
+        }}"""),
+            every_s=0.1,
+        )
 
     def mouse(self, kind, **parameters):
         self.send("Input.dispatchMouseEvent", type=kind, **parameters)
@@ -129,8 +170,13 @@ class Chromium:
     def click(self, selector, text=""):
         """Waits for an element and activates it. A live page may move it at any time, so this uses no position."""
         element = FIND.format(json.dumps(selector), json.dumps(text))
-        until(f"{selector} with {text!r} exists", lambda: self.evaluate(
-            f"{{ const found = {element}; found?.focus(); found?.click(); Boolean(found); }}"), every_s=0.1)
+        until(
+            f"{selector} with {text!r} exists",
+            lambda: self.evaluate(
+                f"{{ const found = {element}; found?.focus(); found?.click(); Boolean(found); }}"
+            ),
+            every_s=0.1,
+        )
 
     def click_with_mouse(self, selector, text=""):
         position = self.middle_of(selector, text)

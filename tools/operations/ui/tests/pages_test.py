@@ -1,4 +1,5 @@
 """Tests the pages of `shoal ui` in Chromium, with a real cluster. Usage: pages_test.py PATH_OF_SHOAL"""
+
 import json
 import sys
 import unittest
@@ -14,8 +15,17 @@ FAULTS = "/apis/shoal.dev/v1alpha1/faults"
 
 
 def deployment(name, **pod):
-    return {"metadata": {"name": name}, "spec": {"replicas": 2, "selector": {"matchLabels": {"app": name}}, "template": {
-        "metadata": {"labels": {"app": name}}, "spec": {"containers": [{"name": "app", "image": "app"}], **pod}}}}
+    return {
+        "metadata": {"name": name},
+        "spec": {
+            "replicas": 2,
+            "selector": {"matchLabels": {"app": name}},
+            "template": {
+                "metadata": {"labels": {"app": name}},
+                "spec": {"containers": [{"name": "app", "image": "app"}], **pod},
+            },
+        },
+    }
 
 
 class PageTest(unittest.TestCase):
@@ -37,8 +47,12 @@ class PageTest(unittest.TestCase):
     def tearDown(self):
         errors, self.browser.errors = self.browser.errors, []
         # The console also lists each error of a route, which the pages handle.
-        self.assertEqual([error for error in errors if not ("Failed to load" in error and "/api/" in error)], [])
-        self.assertEqual([url for url in self.browser.requests if not url.startswith("http://127.0.0.1:")], [])
+        self.assertEqual(
+            [error for error in errors if not ("Failed to load" in error and "/api/" in error)], []
+        )
+        self.assertEqual(
+            [url for url in self.browser.requests if not url.startswith("http://127.0.0.1:")], []
+        )
 
     def visit(self, page):
         self.browser.open(f"{self.ui.origin}/#/{page}")
@@ -56,8 +70,17 @@ class HealthyClusterTest(PageTest):
 
     def test_the_cluster_page_shows_external_controllers(self):
         path = "/apis/shoal.dev/v1alpha1/controllers"
-        self.cluster.api.call("POST", path, {"metadata": {"name": "maps"}, "spec": {
-            "primary": {"apiVersion": "v1", "kind": "ConfigMap"}, "serviceAccount": {"namespace": "default", "name": "default"}}})
+        self.cluster.api.call(
+            "POST",
+            path,
+            {
+                "metadata": {"name": "maps"},
+                "spec": {
+                    "primary": {"apiVersion": "v1", "kind": "ConfigMap"},
+                    "serviceAccount": {"namespace": "default", "name": "default"},
+                },
+            },
+        )
         self.addCleanup(self.cluster.api.call, "DELETE", path + "/maps")
         self.browser.wait_for(".external .badge", "NoReplica")
         self.browser.wait_for(".external p", "Reconciles ConfigMap · 0 standbys")
@@ -65,7 +88,10 @@ class HealthyClusterTest(PageTest):
         self.browser.wait_for("h1", "maps")
 
     def test_the_cluster_page_shows_replicated_volumes(self):
-        for plural, name, spec in (("storagepools", "replicated", {"fileBytes": 2 << 30}), ("replicatedvolumes", "v", {"bytes": 1 << 30})):
+        for plural, name, spec in (
+            ("storagepools", "replicated", {"fileBytes": 2 << 30}),
+            ("replicatedvolumes", "v", {"bytes": 1 << 30}),
+        ):
             path = f"/apis/shoal.dev/v1alpha1/{plural}"
             self.cluster.api.call("POST", path, {"metadata": {"name": name}, "spec": spec})
             self.addCleanup(self.cluster.api.call, "DELETE", f"{path}/{name}")
@@ -77,7 +103,10 @@ class HealthyClusterTest(PageTest):
         self.browser.wait_for("[role=treeitem]", "scheduler")
         self.browser.type("input[type=search]", "N2/ raftactor")
         keys = "[...document.querySelectorAll('[role=treeitem]')].map((row) => row.dataset.key)"
-        until("only the match and its parent remain", lambda: self.browser.evaluate(keys) == ["n2", "n2/raft"])
+        until(
+            "only the match and its parent remain",
+            lambda: self.browser.evaluate(keys) == ["n2", "n2/raft"],
+        )
         self.browser.click("[role=tree]")
         self.browser.press("ArrowDown", "ArrowDown")
         self.browser.wait_for(".panel h2", "n2/raft")
@@ -89,7 +118,10 @@ class HealthyClusterTest(PageTest):
         self.visit("actors?path=n3/agent")
         self.browser.wait_for(".panel", "Restarts0")
         self.browser.click("button.danger")
-        self.assertRegex(self.browser.wait_for(".recovery", "Recovered in"), r"Restarted[\d.]+ .?s.*Generation 1 → 2")
+        self.assertRegex(
+            self.browser.wait_for(".recovery", "Recovered in"),
+            r"Restarted[\d.]+ .?s.*Generation 1 → 2",
+        )
         self.browser.wait_for(".panel", "Restarts1")
 
     def test_the_object_page_explains_a_deployment(self):
@@ -98,7 +130,10 @@ class HealthyClusterTest(PageTest):
         self.browser.wait_for(".relative", "ReplicaSet")
         self.browser.wait_for(".why-part", "selector")
         self.browser.wait_for(".step", "Pod stuck-")
-        pod = until("a pod is listed", lambda: [name for name in self.browser.texts(".relative a") if name.count("-") == 2])[0]
+        pod = until(
+            "a pod is listed",
+            lambda: [name for name in self.browser.texts(".relative a") if name.count("-") == 2],
+        )[0]
         self.browser.click(".relative a", pod)
         self.browser.wait_for("h1", pod)
         self.browser.wait_for(".relative:first-child", "Deploymentstuck")
@@ -107,7 +142,11 @@ class HealthyClusterTest(PageTest):
 
     def test_hostile_names_stay_text(self):
         owner = {"apiVersion": "example.com/v1", "kind": HOSTILE, "name": HOSTILE, "uid": "1"}
-        self.cluster.api.call("POST", f"{RBAC}/clusterroles", {"metadata": {"name": HOSTILE, "ownerReferences": [owner]}})
+        self.cluster.api.call(
+            "POST",
+            f"{RBAC}/clusterroles",
+            {"metadata": {"name": HOSTILE, "ownerReferences": [owner]}},
+        )
         self.visit("object?resource=clusterroles.rbac.authorization.k8s.io")
         self.browser.click("tbody a", HOSTILE)
         self.browser.wait_for("h1", HOSTILE)
@@ -118,11 +157,18 @@ class HealthyClusterTest(PageTest):
     def test_no_page_is_wider_than_a_phone(self):
         self.addCleanup(self.browser.emulate, 1280, 900)
         self.browser.emulate(360, 700, "dark")
-        for page, selector in (("cluster", ".pods li"), ("actors?path=n1/raft", ".kill"), ("object", "tbody a"), ("chaos", "form"),
-                               ("object?resource=deployments.apps&namespace=default&name=stuck", ".step")):
+        for page, selector in (
+            ("cluster", ".pods li"),
+            ("actors?path=n1/raft", ".kill"),
+            ("object", "tbody a"),
+            ("chaos", "form"),
+            ("object?resource=deployments.apps&namespace=default&name=stuck", ".step"),
+        ):
             self.visit(page)
             self.browser.wait_for(selector)
-            self.assertEqual(self.browser.evaluate("document.documentElement.scrollWidth"), 360, page)
+            self.assertEqual(
+                self.browser.evaluate("document.documentElement.scrollWidth"), 360, page
+            )
 
     def test_the_pages_need_the_token_and_explain_missing_permissions(self):
         with UiServer(self.cluster, kubeconfig_of_viewer(self.cluster)) as ui:
@@ -136,17 +182,42 @@ class HealthyClusterTest(PageTest):
 
     def test_spare_failures_follow_the_configuration(self):
         def spare(voters, down=(), stalled=(), outgoing="", cut=""):
-            peers = [{"metadata": {"name": name}, "status": {"role": "Leader" if name == "a" else "Voter", "term": 1,
-                                                             "connected": name not in down, "stalled": name in stalled}}
-                     for name in "abcdefg"]
-            group = {"index": 1, "voters": list(voters), "votersOutgoing": list(outgoing), "witnesses": [], "learners": []}
+            peers = [
+                {
+                    "metadata": {"name": name},
+                    "status": {
+                        "role": "Leader" if name == "a" else "Voter",
+                        "term": 1,
+                        "connected": name not in down,
+                        "stalled": name in stalled,
+                    },
+                }
+                for name in "abcdefg"
+            ]
+            group = {
+                "index": 1,
+                "voters": list(voters),
+                "votersOutgoing": list(outgoing),
+                "witnesses": [],
+                "learners": [],
+            }
             views = [{"node": "a", "peers": peers, "raft": [{"status": {"configuration": group}}]}]
             if cut:
-                views.append({"node": cut[0], "raft": [], "peers": [{"metadata": {"name": cut[1]}, "status": {"connected": False}}]})
+                views.append(
+                    {
+                        "node": cut[0],
+                        "raft": [],
+                        "peers": [{"metadata": {"name": cut[1]}, "status": {"connected": False}}],
+                    }
+                )
             answer = {"views": views}
-            return self.browser.evaluate(f"import('./cluster_model.js').then((m) => m.summarize({json.dumps(answer)}).spare)")
+            return self.browser.evaluate(
+                f"import('./cluster_model.js').then((m) => m.summarize({json.dumps(answer)}).spare)"
+            )
 
-        self.assertEqual([spare(voters) for voters in ("a", "ab", "abc", "abcd", "abcde")], [0, 0, 1, 1, 2])
+        self.assertEqual(
+            [spare(voters) for voters in ("a", "ab", "abc", "abcd", "abcde")], [0, 0, 1, 1, 2]
+        )
         self.assertEqual(spare("abcde", down="bfg", stalled="c"), 0)
         self.assertEqual(spare("abc", down="bc"), -1)
         self.assertEqual(spare("abc", down="d", outgoing="abd"), 0)
@@ -168,15 +239,28 @@ class ChaosPageTest(PageTest):
         self.browser.click("button", "Stop run")
         self.browser.wait_for(".progress", "Finished")
         self.browser.wait_for(".report .notice", "this report is partial")
-        until("no fault is left", lambda: self.cluster.api.get(f"{FAULTS}?fieldSelector=status.phase%3DActive")["items"] == [])
+        until(
+            "no fault is left",
+            lambda: (
+                self.cluster.api.get(f"{FAULTS}?fieldSelector=status.phase%3DActive")["items"] == []
+            ),
+        )
         [folder] = self.ui.folder.iterdir()
-        self.assertEqual(sorted(file.name for file in folder.iterdir()), ["report.html", "run.json"])
+        self.assertEqual(
+            sorted(file.name for file in folder.iterdir()), ["report.html", "run.json"]
+        )
 
 
 class FailingClusterTest(PageTest):
     def test_the_pages_follow_a_cluster_that_loses_its_quorum(self):
-        self.cluster.api.call("POST", FAULTS, {"metadata": {"name": "cut"},
-                                               "spec": {"type": "CutLink", "node": "n2", "peers": ["n3"], "duration": "10m"}})
+        self.cluster.api.call(
+            "POST",
+            FAULTS,
+            {
+                "metadata": {"name": "cut"},
+                "spec": {"type": "CutLink", "node": "n2", "peers": ["n3"], "duration": "10m"},
+            },
+        )
         self.browser.wait_for("figcaption", "Down: n2 – n3.")
         self.browser.wait_for("main h3", "CutLink on n2")
         self.cluster.api.call("DELETE", f"{FAULTS}/cut")
@@ -194,10 +278,16 @@ class FailingClusterTest(PageTest):
         self.assertIn("the state of the nodes is unknown", advice)
         self.assertNotIn("has found no problem", advice)
         self.assertEqual(self.browser.texts(".host .chip"), [])
-        self.assertEqual(self.browser.texts(".host:is([data-key=n1], [data-key=n2]) .mark.good"), [])
+        self.assertEqual(
+            self.browser.texts(".host:is([data-key=n1], [data-key=n2]) .mark.good"), []
+        )
         self.visit("object?resource=deployments.apps&namespace=default&name=stuck")
-        for selector, text in (("#banner", "may be out of date"), (".relative", "Pod"), (".why-part", "Restore the quorum"),
-                               (".chains", "")):
+        for selector, text in (
+            ("#banner", "may be out of date"),
+            (".relative", "Pod"),
+            (".why-part", "Restore the quorum"),
+            (".chains", ""),
+        ):
             self.browser.wait_for(selector, text)
         self.visit("actors?path=n3/proposer")
         self.browser.wait_for("main .notice", "The actors of n1 and n2 are missing.")

@@ -1,4 +1,5 @@
 """Tests report.html in Chromium. Usage: report_test.py PATH_OF_SHOAL"""
+
 import json
 import pathlib
 import re
@@ -31,7 +32,9 @@ class ReportTest(unittest.TestCase):
     def setUpClass(cls):
         cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         with LocalCluster(SHOAL, "report", nodes=3) as cluster:
-            done = cluster.attempt("chaos", "run", "--preset", "actors", "--for", "10s", "--out", cls.folder)
+            done = cluster.attempt(
+                "chaos", "run", "--preset", "actors", "--for", "10s", "--out", cls.folder
+            )
         assert (cls.folder / "report.html").exists(), done.stderr
         cls.page = (cls.folder / "report.html").read_text()
         cls.browser = cls.enterClassContext(Chromium())
@@ -42,19 +45,25 @@ class ReportTest(unittest.TestCase):
     def tearDown(self):
         errors, self.browser.errors = self.browser.errors, []
         self.assertEqual(errors, [])
-        self.assertEqual([url for url in self.browser.requests if not url.startswith(("file:", "data:"))], [])
+        self.assertEqual(
+            [url for url in self.browser.requests if not url.startswith(("file:", "data:"))], []
+        )
 
     def show(self, document):
         """Opens the page of the real run, with another document."""
         path = self.folder / "other.html"
-        path.write_text(DOCUMENT.sub(lambda _: json.dumps(document).replace("<", "\\u003c"), self.page, count=1))
+        path.write_text(
+            DOCUMENT.sub(lambda _: json.dumps(document).replace("<", "\\u003c"), self.page, count=1)
+        )
         self.browser.open(path.as_uri())
         self.browser.wait_for(".lane-labels", "Leader")
 
     def visible(self):
         """Returns the start and the length of the visible range, in seconds."""
-        start, end = [60 * int(minutes) + float(seconds)
-                      for minutes, seconds in re.findall(r"(\d+):([\d.]+)", self.browser.texts("output")[0])]
+        start, end = [
+            60 * int(minutes) + float(seconds)
+            for minutes, seconds in re.findall(r"(\d+):([\d.]+)", self.browser.texts("output")[0])
+        ]
         return start, end - start
 
     def show_two_minutes(self):
@@ -70,14 +79,23 @@ class ReportTest(unittest.TestCase):
         self.assertEqual(self.browser.texts("h2"), ["Verdicts", "Recovery", "Timeline"])
         self.assertEqual(len(self.browser.texts("#verdicts .verdict")), len(document["verdicts"]))
         self.assertEqual(len(self.browser.texts("#recovery tbody tr")), len(document["recovery"]))
-        self.assertLessEqual({"n1", "n2", "n3", "Leader", "Faults", "Requests"}, set(self.browser.texts(".lane-labels div")))
+        self.assertLessEqual(
+            {"n1", "n2", "n3", "Leader", "Faults", "Requests"},
+            set(self.browser.texts(".lane-labels div")),
+        )
         self.assertNotRegex(self.browser.texts("main")[0], "undefined|NaN|null")
 
     def test_a_violation_comes_first_with_its_witness(self):
-        finding = {"atMs": 60_000, "summary": "It broke.", "witness": [{"atMs": 59_999.6, "text": "call 7"}]}
+        finding = {
+            "atMs": 60_000,
+            "summary": "It broke.",
+            "witness": [{"atMs": 59_999.6, "text": "call 7"}],
+        }
         for verdict in self.sample["verdicts"]:
             verdict["outcome"] = "held"
-        self.sample["verdicts"][-1].update(outcome="violated", title="The last one", findings=[finding])
+        self.sample["verdicts"][-1].update(
+            outcome="violated", title="The last one", findings=[finding]
+        )
         self.show_two_minutes()
         self.assertEqual(self.browser.texts("#verdicts h3")[0], "The last one")
         self.assertEqual(self.browser.texts(".witness li"), ["1:00.000call 7"])
@@ -87,14 +105,21 @@ class ReportTest(unittest.TestCase):
     def test_the_application_comes_first(self):
         self.show(self.sample)
         self.assertEqual(self.browser.texts("h2")[0], "Application")
-        self.assertRegex(self.browser.texts("#application tbody tr")[0], r"http://web/.*95\.00%.*2\.8 s")
+        self.assertRegex(
+            self.browser.texts("#application tbody tr")[0], r"http://web/.*95\.00%.*2\.8 s"
+        )
         self.assertTrue(self.browser.texts("#verdicts .verdict p")[0].startswith("Application"))
 
     def test_keys_zoom_pan_and_select_faults(self):
         self.show_two_minutes()
         self.browser.evaluate("document.querySelector('.plot').focus()")
-        for keys, expected in ((["+"], (30, 60)), (["ArrowRight"], (42, 60)), (["ArrowLeft"] * 9, (0, 60)),
-                               (["-", "-"], (0, 120)), (["+", "0"], (0, 120))):
+        for keys, expected in (
+            (["+"], (30, 60)),
+            (["ArrowRight"], (42, 60)),
+            (["ArrowLeft"] * 9, (0, 60)),
+            (["-", "-"], (0, 120)),
+            (["+", "0"], (0, 120)),
+        ):
             self.browser.press(*keys)
             self.assertEqual(self.visible(), expected, keys)
         self.browser.press("n", "n", "p")
@@ -119,8 +144,14 @@ class ReportTest(unittest.TestCase):
     def test_two_fingers_zoom(self):
         middle = self.show_two_minutes()
         for kind, distance in (("touchStart", 40), ("touchMove", 80), ("touchMove", 160)):
-            self.browser.send("Input.dispatchTouchEvent", type=kind, touchPoints=[
-                {"id": 1 + side, "x": middle["x"] + side * distance, "y": middle["y"]} for side in (-1, 1)])
+            self.browser.send(
+                "Input.dispatchTouchEvent",
+                type=kind,
+                touchPoints=[
+                    {"id": 1 + side, "x": middle["x"] + side * distance, "y": middle["y"]}
+                    for side in (-1, 1)
+                ],
+            )
         self.browser.send("Input.dispatchTouchEvent", type="touchEnd", touchPoints=[])
         until("a quarter of the run is visible", self.visible, lambda seen: abs(seen[1] - 30) <= 1)
 
@@ -135,9 +166,18 @@ class ReportTest(unittest.TestCase):
         self.assertEqual(self.browser.evaluate("document.documentElement.scrollWidth"), 360)
 
     def test_a_run_without_records_has_a_report(self):
-        self.sample.update(verdicts=[], recovery=[], result="inconclusive", reasons=["nothing happened"])
-        self.sample["timeline"].update(durationMs=0, nodes=[], leader=[], faults=[], probes=[], violations=[],
-                                       requests={"ok": [], "failed": [], "p50Ms": [], "worstMs": []})
+        self.sample.update(
+            verdicts=[], recovery=[], result="inconclusive", reasons=["nothing happened"]
+        )
+        self.sample["timeline"].update(
+            durationMs=0,
+            nodes=[],
+            leader=[],
+            faults=[],
+            probes=[],
+            violations=[],
+            requests={"ok": [], "failed": [], "p50Ms": [], "worstMs": []},
+        )
         self.show(self.sample)
         self.browser.wait_for("#recovery", "No fault has been injected")
         self.browser.click_with_mouse(".plot")

@@ -1,4 +1,5 @@
 """Tests the protections of a real `shoal ui`, without a browser. Usage: server_test.py PATH_OF_SHOAL"""
+
 import pathlib
 import socket
 import stat
@@ -21,7 +22,11 @@ class ServerTest(unittest.TestCase):
 
     def read(self, ui, target, status=200):
         """Returns the body of an answer with this status. A busy machine may cause timeouts first."""
-        return until(f"{target} gets status {status}", lambda: ui.ask("GET", target), lambda got: got[0] == status)[1]
+        return until(
+            f"{target} gets status {status}",
+            lambda: ui.ask("GET", target),
+            lambda got: got[0] == status,
+        )[1]
 
     def test_it_listens_only_on_one_address_of_loopback(self):
         with self.assertRaises(ConnectionRefusedError):
@@ -29,7 +34,9 @@ class ServerTest(unittest.TestCase):
 
     def test_strangers_cannot_kill_an_actor(self):
         def generation():
-            return self.cluster.api.get("/apis/shoal.dev/v1alpha1/actors/n1:scheduler")["status"]["generation"]
+            return self.cluster.api.get("/apis/shoal.dev/v1alpha1/actors/n1:scheduler")["status"][
+                "generation"
+            ]
 
         before, kill = until("the scheduler runs", generation), "/api/kill?path=n1/scheduler"
         self.assertEqual(self.ui.ask("POST", kill, authorization="")[0], 401)
@@ -41,8 +48,14 @@ class ServerTest(unittest.TestCase):
         until("the owner of the token has killed it", lambda: generation() > before)
 
     def test_it_is_no_proxy_and_shows_no_content(self):
-        self.cluster.api.call("POST", "/api/v1/namespaces/default/secrets", {
-            "metadata": {"name": "key", "annotations": {"copy": SECRET}}, "stringData": {SECRET: SECRET}})
+        self.cluster.api.call(
+            "POST",
+            "/api/v1/namespaces/default/secrets",
+            {
+                "metadata": {"name": "key", "annotations": {"copy": SECRET}},
+                "stringData": {SECRET: SECRET},
+            },
+        )
         for route in ("objects", "relatives"):
             body = self.read(self.ui, f"/api/{route}?resource=secrets&namespace=default&name=key")
             self.assertIn('"name":"key"', body)
@@ -64,11 +77,16 @@ class ServerTest(unittest.TestCase):
             self.read(ui, "/api/objects?resource=configmaps&namespace=default")
             self.read(ui, "/api/objects?resource=secrets&namespace=default", 403)
             self.read(ui, "/api/actors", 403)
-            until("the kill is refused", lambda: "forbidden" in ui.ask("POST", "/api/kill?path=n1/scheduler")[1])
+            until(
+                "the kill is refused",
+                lambda: "forbidden" in ui.ask("POST", "/api/kill?path=n1/scheduler")[1],
+            )
 
     def test_the_browser_gets_the_token_through_a_private_file(self):
         browser, arguments = self.cluster.folder / "browser", self.cluster.folder / "arguments"
-        browser.write_text(f'#!/bin/sh\necho "$@" >{arguments}.new && mv {arguments}.new {arguments}\n')
+        browser.write_text(
+            f'#!/bin/sh\necho "$@" >{arguments}.new && mv {arguments}.new {arguments}\n'
+        )
         browser.chmod(0o700)
         with UiServer(self.cluster, browser=browser) as ui:
             until("the browser was started", arguments.exists)

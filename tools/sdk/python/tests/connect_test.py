@@ -1,4 +1,5 @@
 """Tests how a program finds a server, upgrades the connection and reconnects."""
+
 import json
 import pathlib
 import socket
@@ -20,9 +21,13 @@ UPGRADED = b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: shoal-controller\r\n\r
 class ConnectTest(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        subprocess.run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test "
-                       "-addext subjectAltName=DNS:kubernetes -keyout key -out ca".split(),
-                       cwd=self.folder, check=True, capture_output=True)
+        subprocess.run(
+            "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test "
+            "-addext subjectAltName=DNS:kubernetes -keyout key -out ca".split(),
+            cwd=self.folder,
+            check=True,
+            capture_output=True,
+        )
         self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self.tls.load_cert_chain(self.folder / "ca", self.folder / "key")
         (self.folder / "token").write_text("first\n")
@@ -33,8 +38,16 @@ class ConnectTest(unittest.TestCase):
         return listener, f"https://127.0.0.1:{listener.getsockname()[1]}"
 
     def start(self, url, server_name="kubernetes"):
-        return Program(self, PUPPET, {"SHOAL_SERVERS": url, "SHOAL_TOKEN_FILE": str(self.folder / "token"),
-                                      "SHOAL_CA_FILE": str(self.folder / "ca"), "SHOAL_TLS_SERVER_NAME": server_name})
+        return Program(
+            self,
+            PUPPET,
+            {
+                "SHOAL_SERVERS": url,
+                "SHOAL_TOKEN_FILE": str(self.folder / "token"),
+                "SHOAL_CA_FILE": str(self.folder / "ca"),
+                "SHOAL_TLS_SERVER_NAME": server_name,
+            },
+        )
 
     def accept(self, listener, answer=UPGRADED):
         peer = Peer(self.enterContext(self.tls.wrap_socket(listener.accept()[0], server_side=True)))
@@ -46,9 +59,13 @@ class ConnectTest(unittest.TestCase):
         (first, first_url), (second, second_url) = self.listen(), self.listen()
         program = self.start(first_url)
         body = json.dumps({"message": "not yours"}).encode()
-        self.accept(first, b"HTTP/1.1 403 Forbidden\r\ncontent-length: %d\r\n\r\n%s" % (len(body), body))
+        self.accept(
+            first, b"HTTP/1.1 403 Forbidden\r\ncontent-length: %d\r\n\r\n%s" % (len(body), body)
+        )
         peer, request = self.accept(first)
-        self.assertIn("GET /apis/shoal.dev/v1alpha1/controllers/puppet/session HTTP/1.1\r\n", request)
+        self.assertIn(
+            "GET /apis/shoal.dev/v1alpha1/controllers/puppet/session HTTP/1.1\r\n", request
+        )
         self.assertIn("Authorization: Bearer first\r\n", request)
         peer.expect("hello")
         peer.send(welcome={"servers": [second_url]})
@@ -62,7 +79,9 @@ class ConnectTest(unittest.TestCase):
         peer.expect("hello")
         peer.send(goodbye={"reason": "ProtocolTooNew", "message": "upgrade shoald"})
         self.assertEqual(program.wait(), 1)
-        self.assertRegex(program.log(), r"403 Forbidden: not yours(.|\n)*ProtocolTooNew: upgrade shoald")
+        self.assertRegex(
+            program.log(), r"403 Forbidden: not yours(.|\n)*ProtocolTooNew: upgrade shoald"
+        )
         self.assertNotIn("Bearer", program.log())
 
     def test_it_sends_each_new_token_once(self):
@@ -90,7 +109,9 @@ class SettingsTest(unittest.TestCase):
         self.assertIn("shoal controller run", program.log())
 
     def test_the_defaults_are_those_of_a_pod(self):
-        settings = read_settings({"KUBERNETES_SERVICE_HOST": "fd00::1", "KUBERNETES_SERVICE_PORT": "443"})
+        settings = read_settings(
+            {"KUBERNETES_SERVICE_HOST": "fd00::1", "KUBERNETES_SERVICE_PORT": "443"}
+        )
         self.assertEqual(settings.servers, ["https://[fd00::1]:443"])
         self.assertEqual(settings.token_file, "/var/run/secrets/kubernetes.io/serviceaccount/token")
 

@@ -1,6 +1,7 @@
 """Tests the examples against a fake shoald, which decides exactly when each replica acts.
 
 cluster-tests/process/controllers/examples_test.py runs them against a cluster."""
+
 import json
 import os
 import pathlib
@@ -18,7 +19,10 @@ from redis_server import RedisServer
 
 REDIS_USER = SDK / "examples/redis-user/redis-user.py"
 BACKUP = SDK / "examples/backup/backup.py"
-PRESENT, ABSENT = {"name": "alice", "rules": ["on", ">sesame", "+ping"]}, {"name": "alice", "rules": None}
+PRESENT, ABSENT = (
+    {"name": "alice", "rules": ["on", ">sesame", "+ping"]},
+    {"name": "alice", "rules": None},
+)
 
 
 def relay_until(marker, client, server):
@@ -42,20 +46,39 @@ class RedisUserTest(unittest.TestCase):
         self.assertEqual(successor.report(), {"rules": None})
 
     def expect_fenced(self, old):
-        self.assertRegex(old.expect("actorEnded")["failure"], "^Fenced: the server has seen epoch 2")
+        self.assertRegex(
+            old.expect("actorEnded")["failure"], "^Fenced: the server has seen epoch 2"
+        )
         self.assertEqual(self.redis.admin.acl_users(), ["default"])
 
     def test_a_user_has_only_its_keys_and_the_finalizer_stays_until_it_is_removed(self):
         shoald = FakeShoald(self, REDIS_USER, REDIS_URL=self.redis.url)
-        user = {"metadata": {"namespace": "team", "name": "alice"}, "spec": {"passwordSecret": "alice"}}
+        user = {
+            "metadata": {"namespace": "team", "name": "alice"},
+            "spec": {"passwordSecret": "alice"},
+        }
         shoald.ask(user)
-        shoald.send(objects={"reconcile": shoald.expect("read")["reconcile"], "items": ['{"data":{"password":"c2VzYW1l"}}']})
-        shoald.start_actor(1, "Account", json.loads(shoald.expect("decision")["actors"][0]["config"]))
+        shoald.send(
+            objects={
+                "reconcile": shoald.expect("read")["reconcile"],
+                "items": ['{"data":{"password":"c2VzYW1l"}}'],
+            }
+        )
+        shoald.start_actor(
+            1, "Account", json.loads(shoald.expect("decision")["actors"][0]["config"])
+        )
         created = [{"name": "account", "report": json.dumps(shoald.report())}]
         with self.redis.log_in("team.alice", "sesame") as alice:
             alice.set("team:a", 1)
-            for command in (["SET", "shoal.redis-user.epoch", 9], ["GET", "other:a"], ["FLUSHALL"], ["ACL", "LIST"]):
-                self.assertRaises(redis.exceptions.NoPermissionError, alice.execute_command, *command)
+            for command in (
+                ["SET", "shoal.redis-user.epoch", 9],
+                ["GET", "other:a"],
+                ["FLUSHALL"],
+                ["ACL", "LIST"],
+            ):
+                self.assertRaises(
+                    redis.exceptions.NoPermissionError, alice.execute_command, *command
+                )
 
         user["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z"
         for actors in ([], created):
@@ -79,9 +102,15 @@ class RedisUserTest(unittest.TestCase):
         self.expect_fenced(old)
 
     def test_a_write_that_is_delayed_after_the_check_of_the_epoch_is_refused(self):
-        listener = self.enterContext(socket.create_server(str(self.redis.folder / "slow"), family=socket.AF_UNIX))
+        listener = self.enterContext(
+            socket.create_server(str(self.redis.folder / "slow"), family=socket.AF_UNIX)
+        )
         listener.settimeout(PATIENCE_S)
-        old = FakeShoald(self, REDIS_USER, REDIS_URL=f"unix://{listener.getsockname()}?socket_timeout={PATIENCE_S}")
+        old = FakeShoald(
+            self,
+            REDIS_USER,
+            REDIS_URL=f"unix://{listener.getsockname()}?socket_timeout={PATIENCE_S}",
+        )
         old.start_actor(1, "Account", PRESENT)
         with listener.accept()[0] as client, socket.socket(socket.AF_UNIX) as server:
             server.connect(self.redis.path)
@@ -103,15 +132,32 @@ class BackupTest(unittest.TestCase):
         self.newest = int(time.time()) // self.period * self.period
 
     def start(self, epoch, overdue, keep=1000):
-        shoald = FakeShoald(self, BACKUP, epoch, BACKUP_SOURCE=str(self.folder), BACKUP_TARGET=str(self.folder))
-        shoald.start_actor(1, "Archiver", {"source": "photos", "target": "archives", "periodSeconds": self.period,
-                                           "keep": keep, "created": self.newest - overdue * self.period}, epoch)
+        shoald = FakeShoald(
+            self, BACKUP, epoch, BACKUP_SOURCE=str(self.folder), BACKUP_TARGET=str(self.folder)
+        )
+        shoald.start_actor(
+            1,
+            "Archiver",
+            {
+                "source": "photos",
+                "target": "archives",
+                "periodSeconds": self.period,
+                "keep": keep,
+                "created": self.newest - overdue * self.period,
+            },
+            epoch,
+        )
         return shoald
 
     def archives(self):
         """Returns the identity of each archive by the number of periods since it was due."""
-        return {(self.newest - int(file.name.split(".")[0])) // self.period: (file.stat().st_ino, file.stat().st_mtime_ns)
-                for file in self.target.glob("*.tar.gz")}
+        return {
+            (self.newest - int(file.name.split(".")[0])) // self.period: (
+                file.stat().st_ino,
+                file.stat().st_mtime_ns,
+            )
+            for file in self.target.glob("*.tar.gz")
+        }
 
     def test_no_backup_is_lost_or_published_twice_if_the_old_leader_is_paused_in_the_middle(self):
         old = self.start(1, overdue=100)

@@ -1,4 +1,5 @@
 """Plays shoald for a controller program, over a socket pair."""
+
 import json
 import os
 import pathlib
@@ -43,8 +44,15 @@ class Peer:
     def ask(self, primary, children=(), **fields):
         """Opens a reconcile and returns its id."""
         self._last_id += 1
-        self.send(reconcile={"id": self._last_id, "object": json.dumps(primary), "nowUnixMs": NOW_UNIX_MS,
-                             "children": [json.dumps(child) for child in children], **fields})
+        self.send(
+            reconcile={
+                "id": self._last_id,
+                "object": json.dumps(primary),
+                "nowUnixMs": NOW_UNIX_MS,
+                "children": [json.dumps(child) for child in children],
+                **fields,
+            }
+        )
         return self._last_id
 
     def decide(self, primary, children=(), **fields):
@@ -52,11 +60,21 @@ class Peer:
         return self.expect("decision")
 
     def start_actor(self, actor_id, actor_type, config, epoch=1, path=None):
-        self.send(startActor={"id": actor_id, "path": path or f"default/a/{actor_id}", "type": actor_type,
-                              "config": json.dumps(config), "configNumber": 1, "epoch": epoch})
+        self.send(
+            startActor={
+                "id": actor_id,
+                "path": path or f"default/a/{actor_id}",
+                "type": actor_type,
+                "config": json.dumps(config),
+                "configNumber": 1,
+                "epoch": epoch,
+            }
+        )
 
     def configure_actor(self, actor_id, config, number):
-        self.send(configureActor={"id": actor_id, "config": json.dumps(config), "configNumber": number})
+        self.send(
+            configureActor={"id": actor_id, "config": json.dumps(config), "configNumber": number}
+        )
 
     def report(self):
         return json.loads(self.expect("actorReport")["report"])
@@ -72,9 +90,14 @@ class Program:
 
     def __init__(self, test, path, environment, **options):
         self._log = test.enterContext(tempfile.TemporaryFile("a+"))
-        clean = {key: value for key, value in os.environ.items() if not key.startswith(("SHOAL_", "KUBERNETES_"))}
-        self.process = subprocess.Popen([sys.executable, "-B", path], env={**clean, **environment},
-                                        stderr=self._log, **options)
+        clean = {
+            key: value
+            for key, value in os.environ.items()
+            if not key.startswith(("SHOAL_", "KUBERNETES_"))
+        }
+        self.process = subprocess.Popen(
+            [sys.executable, "-B", path], env={**clean, **environment}, stderr=self._log, **options
+        )
         test.addCleanup(self.kill)
 
     def kill(self):
@@ -96,8 +119,12 @@ class FakeShoald(Peer):
         ours, theirs = socket.socketpair()
         super().__init__(test.enterContext(ours))
         with theirs:
-            self.program = Program(test, path, {"SHOAL_CONTROLLER_FD": str(theirs.fileno()), **environment},
-                                   pass_fds=[theirs.fileno()])
+            self.program = Program(
+                test,
+                path,
+                {"SHOAL_CONTROLLER_FD": str(theirs.fileno()), **environment},
+                pass_fds=[theirs.fileno()],
+            )
         try:
             self.hello = self.expect("hello")
         except EOFError:

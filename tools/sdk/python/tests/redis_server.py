@@ -1,4 +1,5 @@
 """A real Redis server for one test."""
+
 import pathlib
 import subprocess
 import tempfile
@@ -12,8 +13,11 @@ class RedisServer:
         self.folder = pathlib.Path(test.enterContext(tempfile.TemporaryDirectory()))
         self.path = str(self.folder / "redis")
         self.url = f"unix://{self.path}"
-        process = subprocess.Popen(["redis-server", "--port", "0", "--unixsocket", self.path, "--save", ""],
-                                   cwd=self.folder, stdout=subprocess.DEVNULL)
+        process = subprocess.Popen(
+            ["redis-server", "--port", "0", "--unixsocket", self.path, "--save", ""],
+            cwd=self.folder,
+            stdout=subprocess.DEVNULL,
+        )
         test.addCleanup(process.wait)
         test.addCleanup(process.kill)
         self.admin = test.enterContext(redis.Redis.from_url(self.url, decode_responses=True))

@@ -1,4 +1,5 @@
 """Checks the type hints of the SDK, the template and the examples with mypy --strict."""
+
 import pathlib
 import shutil
 import subprocess
@@ -20,11 +21,27 @@ class TypesTest(unittest.TestCase):
         for project in (SDK / "template", *(SDK / "examples").iterdir(), SDK.parent / "testdata"):
             shutil.copytree(project, folder, dirs_exist_ok=True)
         for schema in folder.glob("*.capnp"):
-            subprocess.run([sys.executable, "-B", "-m", "shoal", schema], check=True, stdout=subprocess.DEVNULL)
+            subprocess.run(
+                [sys.executable, "-B", "-m", "shoal", schema], check=True, stdout=subprocess.DEVNULL
+            )
         (folder / "mistake.py").write_text(MISTAKE)
-        done = subprocess.run([sys.executable, "-m", "mypy", "--strict", "--no-error-summary", SDK / "src/shoal",
-                               *folder.glob("*.py*")], cwd=folder, capture_output=True, text=True)
-        self.assertRegex(done.stdout + done.stderr, r'\Amistake.py:3: error: .*got "str", expected "int".*\n\Z')
+        done = subprocess.run(
+            [
+                sys.executable,
+                "-m",
+                "mypy",
+                "--strict",
+                "--no-error-summary",
+                SDK / "src/shoal",
+                *folder.glob("*.py*"),
+            ],
+            cwd=folder,
+            capture_output=True,
+            text=True,
+        )
+        self.assertRegex(
+            done.stdout + done.stderr, r'\Amistake.py:3: error: .*got "str", expected "int".*\n\Z'
+        )
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Controllers for planted_test.py. The variable VARIANT names the function that reconciles."""
+
 import base64
 import functools
 import hashlib
@@ -55,6 +56,7 @@ def with_finalizers(context, finalizers):
 
 # Correct controllers, many of which look like a mistake.
 
+
 def correct(widget, context):
     return Desired([page(widget)], {"note": widget.spec.text})
 
@@ -77,22 +79,38 @@ def correct_time_and_count_of_changes(widget, context):
 
 def correct_copies_what_the_server_chose(widget, context):
     name = shoal.child_name(widget.metadata.name)
-    service, child = context.child(kinds.Service, name), context.child(kinds.ConfigMap, widget.metadata.name)
-    chosen = [field(service, "spec.clusterIP"), field(child, "metadata.uid"), field(child, "metadata.resourceVersion")]
-    return Desired([page(widget), kinds.Service(name, spec={"ports": [{"port": 80}]})],
-                   {"note": str(chosen)})
+    service, child = (
+        context.child(kinds.Service, name),
+        context.child(kinds.ConfigMap, widget.metadata.name),
+    )
+    chosen = [
+        field(service, "spec.clusterIP"),
+        field(child, "metadata.uid"),
+        field(child, "metadata.resourceVersion"),
+    ]
+    return Desired(
+        [page(widget), kinds.Service(name, spec={"ports": [{"port": 80}]})], {"note": str(chosen)}
+    )
 
 
 def correct_password(widget, context):
-    password = field(context.child(kinds.Secret, widget.metadata.name), "data.password") or secrets.token_hex(8)
-    return Desired([page(widget, hash=hashlib.sha256(password.encode()).hexdigest()),
-                    kinds.Secret(widget.metadata.name, data={"password": password})])
+    password = field(
+        context.child(kinds.Secret, widget.metadata.name), "data.password"
+    ) or secrets.token_hex(8)
+    return Desired(
+        [
+            page(widget, hash=hashlib.sha256(password.encode()).hexdigest()),
+            kinds.Secret(widget.metadata.name, data={"password": password}),
+        ]
+    )
 
 
 def correct_schedule(widget, context):
     due = seconds(context) // 300 * 300
     context.requeue_after(due + 300 - seconds(context))
-    return Desired([page(widget, shoal.child_name(f"{widget.metadata.name}-{due}"))], {"count": due})
+    return Desired(
+        [page(widget, shoal.child_name(f"{widget.metadata.name}-{due}"))], {"count": due}
+    )
 
 
 def correct_ticks(widget, context):
@@ -102,7 +120,10 @@ def correct_ticks(widget, context):
         count, last = count + 1, seconds(context)
     if count < 5:
         context.requeue_after(last + 60 - seconds(context))
-    return Desired([page(widget)], {"count": min(count, 5), "note": str(last)} if stored(context, "count", 0) < 5 else None)
+    return Desired(
+        [page(widget)],
+        {"count": min(count, 5), "note": str(last)} if stored(context, "count", 0) < 5 else None,
+    )
 
 
 def correct_expiry(widget, context):
@@ -130,11 +151,17 @@ def correct_timed_workflow(widget, context):
 
 
 def correct_account(widget, context):
-    return Desired([page(widget)], finalizer=not is_removed(context), actors=account(not context.terminating))
+    return Desired(
+        [page(widget)], finalizer=not is_removed(context), actors=account(not context.terminating)
+    )
 
 
 def correct_grace_period(widget, context):
-    left = widget.metadata.deletion_timestamp.timestamp() + 7200 - seconds(context) if context.terminating else 1
+    left = (
+        widget.metadata.deletion_timestamp.timestamp() + 7200 - seconds(context)
+        if context.terminating
+        else 1
+    )
     if context.terminating and left > 0:
         context.requeue_after(min(left, 10))
     return Desired([page(widget)], finalizer=left > 0)
@@ -143,9 +170,13 @@ def correct_grace_period(widget, context):
 def correct_unowned_object(widget, context):
     plan, name = Plan(), widget.metadata.name
     held = "example.com/page" in field(context.object, "metadata.finalizers", [])
-    others = [one for one in field(context.object, "metadata.finalizers", []) if one != "example.com/page"]
+    others = [
+        one for one in field(context.object, "metadata.finalizers", []) if one != "example.com/page"
+    ]
     if not context.terminating:
-        plan.unit().apply(page(widget)) if held else plan.unit().update(with_finalizers(context, others + ["example.com/page"]))
+        plan.unit().apply(page(widget)) if held else plan.unit().update(
+            with_finalizers(context, others + ["example.com/page"])
+        )
     elif existing := context.get(kinds.ConfigMap, name):
         plan.unit().delete(existing)
     elif held:
@@ -154,6 +185,7 @@ def correct_unowned_object(widget, context):
 
 
 # Random names
+
 
 def name_random(widget, context):
     return Desired([page(widget, "page-" + secrets.token_hex(4))])
@@ -174,6 +206,7 @@ def name_from_time_of_reconcile(widget, context):
 
 # A status that never settles
 
+
 def status_counts_reconciles(widget, context):
     return Desired([page(widget)], {"count": stored(context, "count", 0) + 1})
 
@@ -183,19 +216,25 @@ def status_has_time(widget, context):
 
 
 def status_has_hour_after_a_change(widget, context):
-    return Desired([page(widget)], {"count": seconds(context) // 3600 if widget.metadata.generation > 1 else 0})
+    return Desired(
+        [page(widget)], {"count": seconds(context) // 3600 if widget.metadata.generation > 1 else 0}
+    )
 
 
 def status_has_heartbeat(widget, context):
     last = stored(context, "count", 0)
     context.requeue_after(30)
-    return Desired([page(widget)], {"count": seconds(context) if seconds(context) - last >= 60 else last})
+    return Desired(
+        [page(widget)], {"count": seconds(context) if seconds(context) - last >= 60 else last}
+    )
 
 
 def actor_has_time(widget, context):
     actors = account(not context.terminating)
     if not context.terminating:
-        actors = [DesiredActor("account", Account, {"present": True, "at": context.now.isoformat()})]
+        actors = [
+            DesiredActor("account", Account, {"present": True, "at": context.now.isoformat()})
+        ]
     return Desired([page(widget)], finalizer=not is_removed(context), actors=actors)
 
 
@@ -205,14 +244,21 @@ def status_has_real_time(widget, context):
 
 # Forgotten finalizers
 
+
 def finalizer_kept(widget, context):
     return Desired([page(widget)], finalizer=True)
 
 
 def finalizer_kept_if_deleted_early(widget, context):
-    was_ready = stored(context, "note", "") or ("ready" if context.actor("account").report == {"present": True} else "")
-    return Desired([page(widget)], {"note": was_ready}, not (was_ready and is_removed(context)),
-                   account(not context.terminating))
+    was_ready = stored(context, "note", "") or (
+        "ready" if context.actor("account").report == {"present": True} else ""
+    )
+    return Desired(
+        [page(widget)],
+        {"note": was_ready},
+        not (was_ready and is_removed(context)),
+        account(not context.terminating),
+    )
 
 
 def finalizer_absent_for_actor(widget, context):
@@ -227,11 +273,17 @@ def finalizer_absent_for_object(widget, context):
 
 def finalizer_added_late(widget, context):
     needed = bool(field(context.object, "metadata.finalizers") or context.actor("account").report)
-    return Desired([page(widget)], finalizer=needed and not is_removed(context), actors=account(not context.terminating))
+    return Desired(
+        [page(widget)],
+        finalizer=needed and not is_removed(context),
+        actors=account(not context.terminating),
+    )
 
 
 def finalizer_removed_early(widget, context):
-    return Desired([page(widget)], finalizer=not context.terminating, actors=account(not context.terminating))
+    return Desired(
+        [page(widget)], finalizer=not context.terminating, actors=account(not context.terminating)
+    )
 
 
 def actor_without_rule(widget, context):
@@ -240,12 +292,15 @@ def actor_without_rule(widget, context):
 
 # State between calls
 
+
 def state_counter(widget, context):
     return Desired([page(widget)], {"count": next(CALLS)})
 
 
 def state_cached_field(widget, context):
-    return Desired([page(widget, colour=MEMORY.setdefault(widget.metadata.name, widget.spec.colour))])
+    return Desired(
+        [page(widget, colour=MEMORY.setdefault(widget.metadata.name, widget.spec.colour))]
+    )
 
 
 def state_shared_by_objects(widget, context):
@@ -258,13 +313,25 @@ def state_after_many_calls(widget, context):
 
 # Keys that are renewed
 
-def rotation(widget, context, period_s=30 * 86400, make=secrets.token_bytes, delay=lambda left_s, renewed: left_s):
-    key, due = field(context.child(kinds.Secret, widget.metadata.name), "data.key"), stored(context, "count", 0)
+
+def rotation(
+    widget,
+    context,
+    period_s=30 * 86400,
+    make=secrets.token_bytes,
+    delay=lambda left_s, renewed: left_s,
+):
+    key, due = (
+        field(context.child(kinds.Secret, widget.metadata.name), "data.key"),
+        stored(context, "count", 0),
+    )
     if renewed := not key or seconds(context) >= due:
         key, due = make(16), seconds(context) + period_s
     if delay_s := delay(due - seconds(context), renewed):
         context.requeue_after(delay_s)
-    return Desired([page(widget), kinds.Secret(widget.metadata.name, data={"key": key})], {"count": due})
+    return Desired(
+        [page(widget), kinds.Secret(widget.metadata.name, data={"key": key})], {"count": due}
+    )
 
 
 correct_rotation = rotation
@@ -272,7 +339,9 @@ correct_fast_rotation = functools.partial(rotation, period_s=15)
 correct_rotation_by_polling = functools.partial(rotation, delay=lambda left_s, renewed: 3600)
 timer_absent = functools.partial(rotation, delay=lambda left_s, renewed: None)
 timer_absent_for_short_life = functools.partial(timer_absent, period_s=600)
-timer_only_at_renewal = functools.partial(rotation, delay=lambda left_s, renewed: renewed and left_s)
+timer_only_at_renewal = functools.partial(
+    rotation, delay=lambda left_s, renewed: renewed and left_s
+)
 timer_in_milliseconds = functools.partial(rotation, delay=lambda left_s, renewed: left_s * 1000)
 key_never_kept = functools.partial(rotation, period_s=0)
 
@@ -283,9 +352,13 @@ def key_from_seed(widget, context):
 
 # Two objects, and other inputs
 
+
 def server(widget, labels):
     name, pod = widget.metadata.name, {"containers": [{"name": "server", "image": "server"}]}
-    spec = {"selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod}}
+    spec = {
+        "selector": {"matchLabels": labels},
+        "template": {"metadata": {"labels": labels}, "spec": pod},
+    }
     return Desired([page(widget), kinds.Deployment(name, spec=spec)])
 
 
@@ -309,7 +382,9 @@ def correct_refusal(widget, context):
 
 def input_secret_is_empty(widget, context):
     secret = context.get(kinds.Secret, "login")
-    return Desired([page(widget, user=base64.b64decode(secret["data"]["user"]).decode() if secret else "")])
+    return Desired(
+        [page(widget, user=base64.b64decode(secret["data"]["user"]).decode() if secret else "")]
+    )
 
 
 def input_secret_is_absent(widget, context):
@@ -326,11 +401,20 @@ def input_makes_invalid_child(widget, context):
 
 # Other mistakes
 
+
 def relies_on_two_units(widget, context):
     """A Secret says that the page is written, but another unit writes it."""
     plan, name = Plan(), widget.metadata.name
-    if field(context.get(kinds.Secret, name), "metadata.labels.written") != widget.spec.text and not context.terminating:
-        owner = {"apiVersion": "example.com/v1", "kind": "Widget", "name": name, "uid": widget.metadata.uid}
+    if (
+        field(context.get(kinds.Secret, name), "metadata.labels.written") != widget.spec.text
+        and not context.terminating
+    ):
+        owner = {
+            "apiVersion": "example.com/v1",
+            "kind": "Widget",
+            "name": name,
+            "uid": widget.metadata.uid,
+        }
         for child in (kinds.Secret(name, labels={"written": widget.spec.text}), page(widget)):
             child["metadata"]["ownerReferences"] = [owner]
             plan.unit().apply(child)
@@ -369,7 +453,9 @@ def sends_garbage(widget, context):
 
 
 def sends_too_much(widget, context):
-    socket.socket(fileno=os.dup(SESSION)).sendall(bytes(4) + (100_000_000 // 8).to_bytes(4, "little"))
+    socket.socket(fileno=os.dup(SESSION)).sendall(
+        bytes(4) + (100_000_000 // 8).to_bytes(4, "little")
+    )
     return correct(widget, context)
 
 
@@ -378,6 +464,11 @@ def asks_for_nonsense(widget, context):
 
 
 if __name__ == "__main__":
-    shoal.Controller("widget", Widget, globals()[os.environ["VARIANT"]], actors=[Account, Ticker],
-                     children=[kinds.ConfigMap, kinds.Secret, kinds.Service, kinds.Deployment],
-                     writes=[kinds.ConfigMap, Widget]).run()
+    shoal.Controller(
+        "widget",
+        Widget,
+        globals()[os.environ["VARIANT"]],
+        actors=[Account, Ticker],
+        children=[kinds.ConfigMap, kinds.Secret, kinds.Service, kinds.Deployment],
+        writes=[kinds.ConfigMap, Widget],
+    ).run()

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Archives folders of BACKUP_SOURCE into BACKUP_TARGET on a schedule. README.md explains why each is taken once."""
+
 import datetime
 import os
 import pathlib
@@ -21,7 +22,9 @@ class Archiver(shoal.Actor):
         self.target = pathlib.Path(os.environ["BACKUP_TARGET"], self.config["target"])
         self.target.mkdir(mode=0o700, parents=True, exist_ok=True)
         for partial in self.target.glob("*.partial"):
-            if int(partial.stem) <= self.epoch:  # Without this file, an earlier replica cannot publish its archive.
+            if (
+                int(partial.stem) <= self.epoch
+            ):  # Without this file, an earlier replica cannot publish its archive.
                 partial.unlink(missing_ok=True)
         if self.timer:
             self.timer.cancel()
@@ -43,7 +46,9 @@ class Archiver(shoal.Actor):
         self.timer = self.after((last // period + 1) * period - time.time(), self.catch_up)
 
     def archives(self) -> list[int]:
-        return sorted(int(file.name.removesuffix(".tar.gz")) for file in self.target.glob("*.tar.gz"))
+        return sorted(
+            int(file.name.removesuffix(".tar.gz")) for file in self.target.glob("*.tar.gz")
+        )
 
     def take(self, due: int) -> None:
         partial = self.target / f"{self.epoch}.partial"
@@ -53,7 +58,9 @@ class Archiver(shoal.Actor):
             file.flush()
             os.fsync(file.fileno())
         try:
-            os.link(partial, self.target / f"{due}.tar.gz")  # Unlike a rename, this never replaces a file.
+            os.link(
+                partial, self.target / f"{due}.tar.gz"
+            )  # Unlike a rename, this never replaces a file.
         except FileExistsError:
             pass  # Another replica was faster.
         partial.unlink()
@@ -69,13 +76,21 @@ def reconcile(schedule: BackupSchedule, context: shoal.Context) -> shoal.Desired
     archiver = context.actor("archiver")
     if archiver.failure:
         status.conditions = [context.condition("Ready", False, "BackupFailed", archiver.failure)]
-    elif archiver.report:  # Reports are not stored. Without one, as after a failover, the status stays as it is.
+    elif (
+        archiver.report
+    ):  # Reports are not stored. Without one, as after a failover, the status stays as it is.
         status.conditions = [context.condition("Ready", True, "OnSchedule")]
         if archiver.report["last"]:
-            status.last_backup = datetime.datetime.fromtimestamp(archiver.report["last"], datetime.UTC)
-    config = {"source": f"{metadata.namespace}/{spec.folder}", "target": f"{metadata.namespace}/{metadata.uid}",
-              "periodSeconds": spec.period_seconds, "keep": spec.keep,
-              "created": int((metadata.creation_timestamp or context.now).timestamp())}
+            status.last_backup = datetime.datetime.fromtimestamp(
+                archiver.report["last"], datetime.UTC
+            )
+    config = {
+        "source": f"{metadata.namespace}/{spec.folder}",
+        "target": f"{metadata.namespace}/{metadata.uid}",
+        "periodSeconds": spec.period_seconds,
+        "keep": spec.keep,
+        "created": int((metadata.creation_timestamp or context.now).timestamp()),
+    }
     return shoal.Desired(status=status, actors=[shoal.DesiredActor("archiver", Archiver, config)])
 
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Manages buckets at the provider at CLOUD_URL, which chooses their ids."""
+
 import json
 import os
 import urllib.request
@@ -33,10 +34,16 @@ class Provisioner(shoal.Actor):
 
 def reconcile(bucket: Bucket, context: shoal.Context) -> shoal.Desired:
     report = context.actor("provisioner").report or {}
-    config = {"owner": bucket.metadata.uid, "present": not context.terminating, "versioning": bucket.spec.versioning}
-    return shoal.Desired(status=Bucket.Status(id=report["id"]) if "id" in report else None,
-                         finalizer="removed" not in report,
-                         actors=[shoal.DesiredActor("provisioner", Provisioner, config)])
+    config = {
+        "owner": bucket.metadata.uid,
+        "present": not context.terminating,
+        "versioning": bucket.spec.versioning,
+    }
+    return shoal.Desired(
+        status=Bucket.Status(id=report["id"]) if "id" in report else None,
+        finalizer="removed" not in report,
+        actors=[shoal.DesiredActor("provisioner", Provisioner, config)],
+    )
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Manages the users of the Redis server at REDIS_URL. README.md explains the finalizer and the fence."""
+
 import base64
 import hashlib
 import os
@@ -39,7 +40,9 @@ class Account(shoal.Actor):
         def guarded(transaction: Any) -> None:
             newest = int(transaction.get(FENCE_KEY) or 0)
             if newest > self.epoch:
-                raise Fenced(f"the server has seen epoch {newest}, and this replica has epoch {self.epoch}")
+                raise Fenced(
+                    f"the server has seen epoch {newest}, and this replica has epoch {self.epoch}"
+                )
             transaction.multi()
             if newest < self.epoch:
                 transaction.set(FENCE_KEY, self.epoch)
@@ -54,8 +57,18 @@ def rules_for(user: RedisUser, context: shoal.Context) -> list[str] | None:
     secret = context.get(kinds.Secret, user.spec.password_secret)
     if not (password := base64.b64decode(shoal.field(secret, "data.password", ""))):
         return None
-    commands = ["+@connection", "+@read", *([] if user.spec.read_only else ["+@write"]), "-@dangerous"]
-    return ["on", "#" + hashlib.sha256(password).hexdigest(), f"~{user.metadata.namespace}:*", *commands]
+    commands = [
+        "+@connection",
+        "+@read",
+        *([] if user.spec.read_only else ["+@write"]),
+        "-@dangerous",
+    ]
+    return [
+        "on",
+        "#" + hashlib.sha256(password).hexdigest(),
+        f"~{user.metadata.namespace}:*",
+        *commands,
+    ]
 
 
 def reconcile(user: RedisUser, context: shoal.Context) -> shoal.Desired:
@@ -70,7 +83,12 @@ def reconcile(user: RedisUser, context: shoal.Context) -> shoal.Desired:
     elif context.terminating:
         ready = context.condition("Ready", False, "Deleting")
     elif rules is None:
-        ready = context.condition("Ready", False, "NoPassword", f'The Secret {user.spec.password_secret} has no "password".')
+        ready = context.condition(
+            "Ready",
+            False,
+            "NoPassword",
+            f'The Secret {user.spec.password_secret} has no "password".',
+        )
     elif done:
         ready = context.condition("Ready", True, "Synchronized")
     else:
@@ -79,8 +97,11 @@ def reconcile(user: RedisUser, context: shoal.Context) -> shoal.Desired:
     return shoal.Desired(
         status=RedisUser.Status(username=name, conditions=[ready]) if ready else None,
         finalizer=not (context.terminating and done),
-        actors=[shoal.DesiredActor("account", Account, {"name": name, "rules": rules})])
+        actors=[shoal.DesiredActor("account", Account, {"name": name, "rules": rules})],
+    )
 
 
 if __name__ == "__main__":
-    shoal.Controller("redis-user", RedisUser, reconcile, reads=[kinds.Secret], actors=[Account]).run()
+    shoal.Controller(
+        "redis-user", RedisUser, reconcile, reads=[kinds.Secret], actors=[Account]
+    ).run()

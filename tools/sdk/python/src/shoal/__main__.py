@@ -1,6 +1,7 @@
 """Checks a schema file, and writes the stub NAME_schema.pyi for editors and type checkers.
 
 A controller also writes the stub each time it starts."""
+
 import argparse
 import pathlib
 import sys

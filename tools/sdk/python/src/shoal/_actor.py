@@ -1,4 +1,5 @@
 """Long-lived actors, which do the work outside the cluster."""
+
 import collections
 import dataclasses
 import datetime
@@ -48,7 +49,9 @@ class Actor:
     the actor. Its supervisor in shoald then starts a new instance, with backoff. Methods and callbacks may be
     `async def`."""
 
-    concurrency: ClassVar[int] = 10  # At most this many actors of the type are in a method or a timer at once.
+    concurrency: ClassVar[int] = (
+        10  # At most this many actors of the type are in a method or a timer at once.
+    )
     config: Any  # The current config.
     epoch: int  # The fencing token. It is greater than that of every earlier active process.
     path: str  # NAMESPACE/OBJECT/NAME
@@ -74,7 +77,9 @@ class Actor:
 
     def send(self, path: str, message: object) -> None:
         """Sends JSON to another actor of this controller. It may be lost. A bare name means one of the same object."""
-        self._runner.send(path if "/" in path else f"{self.path.rpartition('/')[0]}/{path}", message)
+        self._runner.send(
+            path if "/" in path else f"{self.path.rpartition('/')[0]}/{path}", message
+        )
 
     def after(self, delay: Duration, callback: Callable[[], object]) -> Timer:
         """Calls back once."""
@@ -120,7 +125,9 @@ class Stopping(threading.Event):
 class ActorRunner:
     """The thread, mailbox and timers of one instance of an actor."""
 
-    def __init__(self, start: Any, transmit: Callable[[bytes], None], limit: ConcurrencyLimit) -> None:
+    def __init__(
+        self, start: Any, transmit: Callable[[bytes], None], limit: ConcurrencyLimit
+    ) -> None:
         """`start` is the message StartActor. `transmit` raises ValueError if a message is too large."""
         self.id: int = start.id
         self.path: str = start.path
@@ -140,10 +147,14 @@ class ActorRunner:
         self._last_report: tuple[int | None, str] | None = None
         self._stopping = Stopping(self._sleep)
         self._abandoned = False
-        self.ended = threading.Event()  # set once this instance and all earlier ones at its path have ended
+        self.ended = (
+            threading.Event()
+        )  # set once this instance and all earlier ones at its path have ended
 
     def start(self, actor_type: type[Actor], predecessor: "ActorRunner | None") -> None:
-        threading.Thread(target=self._run, args=(actor_type, predecessor), name=self.path, daemon=True).start()
+        threading.Thread(
+            target=self._run, args=(actor_type, predecessor), name=self.path, daemon=True
+        ).start()
 
     def configure(self, number: int, config: str) -> None:
         self._newest_config = (number, config)
@@ -222,7 +233,12 @@ class ActorRunner:
 
     def _live(self, actor_type: type[Actor]) -> None:
         actor = actor_type()
-        actor.epoch, actor.path, actor.stopping, actor._runner = self._epoch, self.path, self._stopping, self
+        actor.epoch, actor.path, actor.stopping, actor._runner = (
+            self._epoch,
+            self.path,
+            self._stopping,
+            self,
+        )
         try:
             while not self._stopping.is_set():
                 self._work(actor)
@@ -254,7 +270,12 @@ class ActorRunner:
                     self._changed.wait()
                 elif left_s > 0 and self._stepped:
                     self._paused = True
-                    self._emit(actorIdle={"id": self.id, "nextTimerMs": math.ceil(left_s * 1000) if left_s < 1e10 else 0})
+                    self._emit(
+                        actorIdle={
+                            "id": self.id,
+                            "nextTimerMs": math.ceil(left_s * 1000) if left_s < 1e10 else 0,
+                        }
+                    )
                 elif left_s > 0:
                     self._changed.wait(min(left_s, WAIT_S_MAX))
                 else:
@@ -264,8 +285,10 @@ class ActorRunner:
                 if handovers != self._limit.handovers:
                     handovers, deadline = self._limit.handovers, time.monotonic() + STARVATION_S
                 elif time.monotonic() >= deadline:
-                    raise TimeoutError("it gets no turn, because the working actors of its type do not return; "
-                                       "use timers instead of loops, or raise the type's `concurrency`")
+                    raise TimeoutError(
+                        "it gets no turn, because the working actors of its type do not return; "
+                        "use timers instead of loops, or raise the type's `concurrency`"
+                    )
                 self._changed.wait(deadline - time.monotonic())
 
     def _call(self, function: Callable[..., object], *arguments: object) -> None:
@@ -320,8 +343,13 @@ class ActorTable:
                 raise LookupError(f'the program has no actor type "{start.type}"')
             runner = ActorRunner(start, transmit, self._limits[start.type])
             runner.start(self._types[start.type], predecessor)
-        except (LookupError, RuntimeError) as error:  # RuntimeError: no further thread can be started
-            transmit(wire.encode(actorEnded={"id": start.id, "failure": wire.describe_failure(error)}))
+        except (
+            LookupError,
+            RuntimeError,
+        ) as error:  # RuntimeError: no further thread can be started
+            transmit(
+                wire.encode(actorEnded={"id": start.id, "failure": wire.describe_failure(error)})
+            )
             return
         self._by_id[runner.id] = self._by_path[runner.path] = runner
 
@@ -334,8 +362,12 @@ class ActorTable:
         self._by_id.clear()
 
     def forget_ended(self) -> None:
-        self._by_id = {key: runner for key, runner in self._by_id.items() if not runner.ended.is_set()}
-        self._by_path = {key: runner for key, runner in self._by_path.items() if not runner.ended.is_set()}
+        self._by_id = {
+            key: runner for key, runner in self._by_id.items() if not runner.ended.is_set()
+        }
+        self._by_path = {
+            key: runner for key, runner in self._by_path.items() if not runner.ended.is_set()
+        }
 
     def wait(self, timeout_s: float) -> None:
         deadline = time.monotonic() + timeout_s

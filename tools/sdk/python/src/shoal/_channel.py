@@ -1,4 +1,5 @@
 """Batched reads and writes of a session's socket."""
+
 import collections
 import os
 import select
@@ -67,7 +68,7 @@ class Channel:
             raise SessionError("the server does not read the messages of this program")
         try:
             while self._unsent:
-                del self._unsent[:self._socket.send(self._unsent[:CHUNK_BYTES])]
+                del self._unsent[: self._socket.send(self._unsent[:CHUNK_BYTES])]
         except WOULD_BLOCK:
             pass
         except OSError:
@@ -75,7 +76,11 @@ class Channel:
 
     def _read_buffered(self) -> bytes:
         """poll() does not see the input that TLS has already decrypted."""
-        return self._read() if isinstance(self._socket, ssl.SSLSocket) and self._socket.pending() else b""
+        return (
+            self._read()
+            if isinstance(self._socket, ssl.SSLSocket) and self._socket.pending()
+            else b""
+        )
 
     def _read(self) -> bytes:
         received = bytearray()

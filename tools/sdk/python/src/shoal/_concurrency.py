@@ -1,4 +1,5 @@
 """The shared state of the actors of a process: the limit of each type, and the event loop for `async def`."""
+
 import collections
 import random
 import threading
@@ -19,7 +20,9 @@ class ConcurrencyLimit:
 
     def __init__(self, count: int) -> None:
         if not isinstance(count, int) or count < 1:
-            raise ValueError("the concurrency of an actor type must be a whole number of at least 1")
+            raise ValueError(
+                "the concurrency of an actor type must be a whole number of at least 1"
+            )
         self.handovers = 0  # to actors that have waited
         self._count = count
         self._lock = threading.Lock()
@@ -64,6 +67,7 @@ class AsyncCall:
 
     def __init__(self, awaitable: Awaitable[Any]) -> None:
         import asyncio  # The import takes long, and most programs do not need it.
+
         with self._lock:
             if AsyncCall._loop is None:
                 AsyncCall._loop = asyncio.new_event_loop()

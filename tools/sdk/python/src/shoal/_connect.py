@@ -1,4 +1,5 @@
 """Opens sessions: the settings in the environment, TLS, and the upgrade request."""
+
 import dataclasses
 import http.client
 import io
@@ -28,7 +29,9 @@ class Settings:
 
 def read_settings(environment: Mapping[str, str]) -> Settings:
     """The defaults are those of a pod. Raises ValueError for a bad URL."""
-    servers = [url.strip() for url in environment.get("SHOAL_SERVERS", "").split(",") if url.strip()]
+    servers = [
+        url.strip() for url in environment.get("SHOAL_SERVERS", "").split(",") if url.strip()
+    ]
     if not servers and (host := environment.get("KUBERNETES_SERVICE_HOST")):
         port = environment.get("KUBERNETES_SERVICE_PORT", "443")
         servers = [f"https://[{host}]:{port}" if ":" in host else f"https://{host}:{port}"]
@@ -36,10 +39,13 @@ def read_settings(environment: Mapping[str, str]) -> Settings:
         parts = urllib.parse.urlsplit(url)
         if parts.scheme != "https" or not parts.hostname or parts.port == 0:
             raise ValueError(f'"{url}" is not of the form https://HOST:PORT')
-    return Settings(servers, environment.get("SHOAL_TOKEN_FILE") or f"{POD_SECRETS}/token",
-                    environment.get("SHOAL_CA_FILE") or f"{POD_SECRETS}/ca.crt",
-                    environment.get("SHOAL_TLS_SERVER_NAME", ""),
-                    environment.get("SHOAL_DISCOVER_SERVERS") != "false")
+    return Settings(
+        servers,
+        environment.get("SHOAL_TOKEN_FILE") or f"{POD_SECRETS}/token",
+        environment.get("SHOAL_CA_FILE") or f"{POD_SECRETS}/ca.crt",
+        environment.get("SHOAL_TLS_SERVER_NAME", ""),
+        environment.get("SHOAL_DISCOVER_SERVERS") != "false",
+    )
 
 
 def connect(settings: Settings, url: str, controller: str) -> socket.socket:
@@ -53,10 +59,13 @@ def connect(settings: Settings, url: str, controller: str) -> socket.socket:
     connection = tls.wrap_socket(plain, server_hostname=settings.tls_server_name or server.hostname)
     try:
         connection.settimeout(ANSWER_TIMEOUT_S)
-        connection.sendall((
-            f"GET {server.path.rstrip('/')}/apis/shoal.dev/v1alpha1/controllers/{controller}/session HTTP/1.1\r\n"
-            f"Host: {server.netloc}\r\nAuthorization: Bearer {token}\r\n"
-            "Connection: Upgrade\r\nUpgrade: shoal-controller\r\n\r\n").encode())
+        connection.sendall(
+            (
+                f"GET {server.path.rstrip('/')}/apis/shoal.dev/v1alpha1/controllers/{controller}/session HTTP/1.1\r\n"
+                f"Host: {server.netloc}\r\nAuthorization: Bearer {token}\r\n"
+                "Connection: Upgrade\r\nUpgrade: shoal-controller\r\n\r\n"
+            ).encode()
+        )
         _expect_upgrade(connection)
     except BaseException:
         connection.close()

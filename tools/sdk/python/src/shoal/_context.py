@@ -1,4 +1,5 @@
 """The inputs of one reconcile."""
+
 import builtins
 import dataclasses
 import datetime
@@ -86,7 +87,9 @@ class Context:
 
     def child(self, kind: Kind | type[Resource], name: str) -> Any:
         """Returns one child, or None if it does not exist."""
-        named = (child for child in self._children_of(kind_of(kind)) if child["metadata"]["name"] == name)
+        named = (
+            child for child in self._children_of(kind_of(kind)) if child["metadata"]["name"] == name
+        )
         return next((_typed(kind, child) for child in named), None)
 
     @overload
@@ -99,14 +102,21 @@ class Context:
         return next(iter(self._fetch(kind, namespace, name, "")), None) if name else None
 
     @overload
-    def list(self, kind: Kind, *, namespace: str | None = None,
-             labels: Mapping[str, str] | str = "") -> builtins.list[Object]: ...
+    def list(
+        self, kind: Kind, *, namespace: str | None = None, labels: Mapping[str, str] | str = ""
+    ) -> builtins.list[Object]: ...
     @overload
-    def list(self, kind: type[R], *, namespace: str | None = None,
-             labels: Mapping[str, str] | str = "") -> builtins.list[R]: ...
+    def list(
+        self, kind: type[R], *, namespace: str | None = None, labels: Mapping[str, str] | str = ""
+    ) -> builtins.list[R]: ...
 
-    def list(self, kind: Kind | type[Resource], *, namespace: str | None = None,
-             labels: Mapping[str, str] | str = "") -> builtins.list[Any]:
+    def list(
+        self,
+        kind: Kind | type[Resource],
+        *,
+        namespace: str | None = None,
+        labels: Mapping[str, str] | str = "",
+    ) -> builtins.list[Any]:
         """Returns the objects with these labels, or that match a selector. The namespace "" means all."""
         return self._fetch(kind, namespace, "", selector_text(labels))
 
@@ -119,24 +129,39 @@ class Context:
         report, failure = self._request.actors.get(name, ("", ""))
         return ActorState(wire.parse_json(report), failure)
 
-    def condition(self, type: str, status: bool | None, reason: str, message: str = "") -> Condition:
+    def condition(
+        self, type: str, status: bool | None, reason: str, message: str = ""
+    ) -> Condition:
         """Returns a condition for status.conditions. Its time changes only with its status. None means Unknown."""
         text = "Unknown" if status is None else str(bool(status))
         since = self.now
         for old in field(self.object, "status.conditions", []):
             if (old.get("type"), old.get("status")) == (type, text):
                 since = Condition.from_json(old).last_transition_time or since
-        return Condition(type=type, status=text, reason=reason, message=message, last_transition_time=since,
-                         observed_generation=field(self.object, "metadata.generation"))
+        return Condition(
+            type=type,
+            status=text,
+            reason=reason,
+            message=message,
+            last_transition_time=since,
+            observed_generation=field(self.object, "metadata.generation"),
+        )
 
     def event(self, reason: str, message: str, *, warning: bool = False) -> None:
         """Records an Event about the object. The reason is in CamelCase."""
-        self._events.append({"warning": warning, "reason": reason, "message": wire.short_text(message, 1024)})
+        self._events.append(
+            {"warning": warning, "reason": reason, "message": wire.short_text(message, 1024)}
+        )
 
     def metric(self, name: str, value: float, /, **labels: str) -> None:
         """Sets this object's part of a gauge, or adds to a counter if the name ends in _total."""
-        self._metrics.append({"name": name, "value": float(value),
-                              "labels": [{"name": key, "value": str(text)} for key, text in labels.items()]})
+        self._metrics.append(
+            {
+                "name": name,
+                "value": float(value),
+                "labels": [{"name": key, "value": str(text)} for key, text in labels.items()],
+            }
+        )
 
     def requeue_after(self, delay: Duration) -> None:
         """Asks for another reconcile even if nothing changes. The shortest delay wins."""
@@ -148,22 +173,39 @@ class Context:
         return [json.loads(child) for child in self._request.children]
 
     def _children_of(self, kind: Kind) -> builtins.list[Object]:
-        return [child for child in self._children
-                if child["kind"] == kind.kind and child["apiVersion"] == kind.api_version]
+        return [
+            child
+            for child in self._children
+            if child["kind"] == kind.kind and child["apiVersion"] == kind.api_version
+        ]
 
-    def _fetch(self, kind: Kind | type[Resource], namespace: str | None, name: str,
-               selector: str) -> builtins.list[Any]:
+    def _fetch(
+        self, kind: Kind | type[Resource], namespace: str | None, name: str, selector: str
+    ) -> builtins.list[Any]:
         if namespace is None:
             namespace = str(field(self.object, "metadata.namespace", ""))
         # These values may come from a user's object, and shoald ends the session at a longer one.
-        if len(namespace.encode()) > 253 or len(name.encode()) > 1024 or len(selector.encode()) > 4096:
+        if (
+            len(namespace.encode()) > 253
+            or len(name.encode()) > 1024
+            or len(selector.encode()) > 4096
+        ):
             raise ValueError("the namespace, name or label selector of a read is too long")
-        read = {"kind": kind_message(kind), "namespace": namespace, "name": name, "labelSelector": selector}
+        read = {
+            "kind": kind_message(kind),
+            "namespace": namespace,
+            "name": name,
+            "labelSelector": selector,
+        }
         return [_typed(kind, json.loads(item)) for item in self._read(read)]
 
 
 def selector_text(labels: Mapping[str, str] | str) -> str:
-    return labels if isinstance(labels, str) else ",".join(f"{key}={value}" for key, value in labels.items())
+    return (
+        labels
+        if isinstance(labels, str)
+        else ",".join(f"{key}={value}" for key, value in labels.items())
+    )
 
 
 def kind_message(kind: Kind | type[Resource]) -> dict[str, str]:

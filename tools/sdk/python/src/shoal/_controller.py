@@ -1,4 +1,5 @@
 """The controller as a program: its description, and the loop that keeps it connected."""
+
 import inspect
 import logging
 import math
@@ -48,29 +49,65 @@ class Controller:
     again if an update is impossible. `labels` selects the primary objects."""
 
     @overload
-    def __init__(self, name: str, primary: type[R], reconcile: Callable[[R, Context], Desired | Plan], *,
-                 children: Kinds = (), reads: Kinds = (), writes: Kinds = (),
-                 optional: Kinds = (), replace: Kinds = (), labels: Mapping[str, str] | str = "",
-                 conversions: Sequence[Conversion[Any, R]] = (), defaults: Defaults[R] | None = None,
-                 validate: Validate[R] | None = None,
-                 actors: Sequence[type[Actor]] = ()) -> None: ...
+    def __init__(
+        self,
+        name: str,
+        primary: type[R],
+        reconcile: Callable[[R, Context], Desired | Plan],
+        *,
+        children: Kinds = (),
+        reads: Kinds = (),
+        writes: Kinds = (),
+        optional: Kinds = (),
+        replace: Kinds = (),
+        labels: Mapping[str, str] | str = "",
+        conversions: Sequence[Conversion[Any, R]] = (),
+        defaults: Defaults[R] | None = None,
+        validate: Validate[R] | None = None,
+        actors: Sequence[type[Actor]] = (),
+    ) -> None: ...
     @overload
-    def __init__(self, name: str, primary: Kind, reconcile: Callable[[Object, Context], Desired | Plan], *,
-                 children: Kinds = (), reads: Kinds = (), writes: Kinds = (),
-                 optional: Kinds = (), replace: Kinds = (), labels: Mapping[str, str] | str = "",
-                 actors: Sequence[type[Actor]] = ()) -> None: ...
+    def __init__(
+        self,
+        name: str,
+        primary: Kind,
+        reconcile: Callable[[Object, Context], Desired | Plan],
+        *,
+        children: Kinds = (),
+        reads: Kinds = (),
+        writes: Kinds = (),
+        optional: Kinds = (),
+        replace: Kinds = (),
+        labels: Mapping[str, str] | str = "",
+        actors: Sequence[type[Actor]] = (),
+    ) -> None: ...
 
-    def __init__(self, name: str, primary: Kind | type[Resource], reconcile: Callable[[Any, Context], Desired | Plan],
-                 *, children: Kinds = (), reads: Kinds = (), writes: Kinds = (),
-                 optional: Kinds = (), replace: Kinds = (), labels: Mapping[str, str] | str = "",
-                 conversions: Sequence[Conversion[Any, Any]] = (), defaults: Defaults[Any] | None = None,
-                 validate: Validate[Any] | None = None,
-                 actors: Sequence[type[Actor]] = ()) -> None:
+    def __init__(
+        self,
+        name: str,
+        primary: Kind | type[Resource],
+        reconcile: Callable[[Any, Context], Desired | Plan],
+        *,
+        children: Kinds = (),
+        reads: Kinds = (),
+        writes: Kinds = (),
+        optional: Kinds = (),
+        replace: Kinds = (),
+        labels: Mapping[str, str] | str = "",
+        conversions: Sequence[Conversion[Any, Any]] = (),
+        defaults: Defaults[Any] | None = None,
+        validate: Validate[Any] | None = None,
+        actors: Sequence[type[Actor]] = (),
+    ) -> None:
         if not re.fullmatch(r"[a-z0-9]([-a-z0-9]{0,50}[a-z0-9])?", name):
-            raise ValueError(f'"{name}" cannot name a controller; use at most 52 lower-case letters, digits and hyphens')
+            raise ValueError(
+                f'"{name}" cannot name a controller; use at most 52 lower-case letters, digits and hyphens'
+            )
         for kind in map(kind_message, (*optional, *replace)):
             if kind not in map(kind_message, children):
-                raise ValueError(f"{kind['kind']} is in optional or replace, so it must also be in children")
+                raise ValueError(
+                    f"{kind['kind']} is in optional or replace, so it must also be in children"
+                )
         self.name = name
         self._primary = primary
         self._reviews = Reviews(primary, conversions, defaults, validate)
@@ -78,24 +115,36 @@ class Controller:
         self._actor_types = {actor.__name__: actor for actor in actors}
         self._actors = ActorTable(self._actor_types)
         definition = getattr(primary, "DEFINITION", None)
-        self._hello = wire.encode(hello={
-            "protocol": wire.PROTOCOL_VERSION, "sdk": f"python/{VERSION}",
-            "replica": f"{socket.gethostname()}-{os.getpid()}",
-            "description": {
-                "name": name, "primary": kind_message(primary), "actorTypes": list(self._actor_types),
-                "definition": to_text(definition) if definition else "",
-                "children": [kind_message(kind) for kind in children], "probes": True,
-                "setsDefaults": bool(defaults), "validates": bool(validate),
-                "optionalChildren": [kind_message(kind) for kind in optional],
-                "replacedChildren": [kind_message(kind) for kind in replace], "labelSelector": selector_text(labels),
-                "reads": [kind_message(kind) for kind in reads],
-                "writes": [kind_message(kind) for kind in writes]}})
+        self._hello = wire.encode(
+            hello={
+                "protocol": wire.PROTOCOL_VERSION,
+                "sdk": f"python/{VERSION}",
+                "replica": f"{socket.gethostname()}-{os.getpid()}",
+                "description": {
+                    "name": name,
+                    "primary": kind_message(primary),
+                    "actorTypes": list(self._actor_types),
+                    "definition": to_text(definition) if definition else "",
+                    "children": [kind_message(kind) for kind in children],
+                    "probes": True,
+                    "setsDefaults": bool(defaults),
+                    "validates": bool(validate),
+                    "optionalChildren": [kind_message(kind) for kind in optional],
+                    "replacedChildren": [kind_message(kind) for kind in replace],
+                    "labelSelector": selector_text(labels),
+                    "reads": [kind_message(kind) for kind in reads],
+                    "writes": [kind_message(kind) for kind in writes],
+                },
+            }
+        )
 
     def run(self) -> NoReturn:
         """Connects as the environment says, and serves until the process is stopped or shoald refuses it for good."""
         descriptor = os.environ.pop("SHOAL_CONTROLLER_FD", "")
-        logging.basicConfig(level=logging.WARNING if descriptor else logging.INFO,
-                            format="%(asctime)s %(levelname)s %(message)s")
+        logging.basicConfig(
+            level=logging.WARNING if descriptor else logging.INFO,
+            format="%(asctime)s %(levelname)s %(message)s",
+        )
         if threading.current_thread() is threading.main_thread():
             signal.signal(signal.SIGTERM, signal.default_int_handler)
         try:
@@ -124,7 +173,9 @@ class Controller:
             sys.exit(f"{self.name}: SHOAL_CONTROLLER_FD does not name a socket: {error}")
         connection.set_inheritable(False)
         try:
-            Session(connection, self._decide, self._actors, self._reviews).run(self._hello, silence_s_max=math.inf)
+            Session(connection, self._decide, self._actors, self._reviews).run(
+                self._hello, silence_s_max=math.inf
+            )
         except (EOFError, OSError):
             pass
         except wire.SessionError as error:
@@ -161,26 +212,49 @@ class Controller:
         session = None
         _probes.note_progress(connected=False)
         try:
-            session = Session(connect(settings, url, self.name), self._decide, self._actors, self._reviews, settings.token_file)
+            session = Session(
+                connect(settings, url, self.name),
+                self._decide,
+                self._actors,
+                self._reviews,
+                settings.token_file,
+            )
             session.run(self._hello)
         except (EOFError, OSError, ValueError, wire.SessionError) as error:
             if isinstance(error, Goodbye) and not error.retry:
                 sys.exit(f"{self.name}: {url} has refused this program: {error}")
-            return str(error) or "the server closed the connection", session.servers if session else None
+            return str(
+                error
+            ) or "the server closed the connection", session.servers if session else None
 
     def _decide(self, context: Context) -> dict[str, Any]:
-        primary = context.object if isinstance(self._primary, Kind) else self._primary.from_json(context.object)
+        primary = (
+            context.object
+            if isinstance(self._primary, Kind)
+            else self._primary.from_json(context.object)
+        )
         result = self._reconcile(primary, context)
         if inspect.iscoroutine(result):
             result.close()
-            raise TypeError("the reconcile function must not be `async def`; work that waits belongs in an actor")
+            raise TypeError(
+                "the reconcile function must not be `async def`; work that waits belongs in an actor"
+            )
         if not isinstance(result, (Desired, Plan)):
-            raise TypeError(f"the reconcile function returned {type(result).__name__}; return shoal.Desired or shoal.Plan")
-        return {"outcome": result._outcome(), "requeueAfterMs": context._requeue_after_ms, "events": context._events,
-                "metrics": context._metrics, "actors": [self._actor_message(actor) for actor in result.actors]}
+            raise TypeError(
+                f"the reconcile function returned {type(result).__name__}; return shoal.Desired or shoal.Plan"
+            )
+        return {
+            "outcome": result._outcome(),
+            "requeueAfterMs": context._requeue_after_ms,
+            "events": context._events,
+            "metrics": context._metrics,
+            "actors": [self._actor_message(actor) for actor in result.actors],
+        }
 
     def _actor_message(self, actor: DesiredActor) -> dict[str, str]:
         type_name = actor.type.__name__
         if self._actor_types.get(type_name) is not actor.type:
-            raise LookupError(f"the actor type {type_name} is not declared; pass actors=[{type_name}] to shoal.Controller")
+            raise LookupError(
+                f"the actor type {type_name} is not declared; pass actors=[{type_name}] to shoal.Controller"
+            )
         return {"name": actor.name, "type": type_name, "config": to_text(actor.config)}

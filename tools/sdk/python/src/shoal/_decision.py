@@ -1,4 +1,5 @@
 """The results of a reconcile function: the desired state, or an explicit plan."""
+
 import dataclasses
 from collections.abc import Sequence
 from typing import Any, Self
@@ -15,7 +16,9 @@ class Desired:
     status: Struct | Object | None = None  # None leaves the status unchanged.
     finalizer: bool = False  # Keeps a deleted object until a reconcile returns False.
     actors: Sequence[DesiredActor] = ()
-    plan: "Plan | None" = None  # Writes of objects that are not children. The status is stored after all of them.
+    plan: "Plan | None" = (
+        None  # Writes of objects that are not children. The status is stored after all of them.
+    )
 
     def _outcome(self) -> dict[str, Any]:
         if isinstance(self.children, (dict, Resource)):
@@ -23,8 +26,14 @@ class Desired:
         plan = self.plan or Plan()
         if plan.actors:
             raise TypeError("pass the actors to Desired, not to its plan")
-        return {"desired": {"children": [to_text(child) for child in self.children], "finalizer": bool(self.finalizer),
-                            "status": "" if self.status is None else to_text(self.status), **plan._outcome()["plan"]}}
+        return {
+            "desired": {
+                "children": [to_text(child) for child in self.children],
+                "finalizer": bool(self.finalizer),
+                "status": "" if self.status is None else to_text(self.status),
+                **plan._outcome()["plan"],
+            }
+        }
 
 
 class Unit:
@@ -68,7 +77,11 @@ class Plan:
         return self._units[-1]
 
     def _outcome(self) -> dict[str, Any]:
-        units = [{"operations": unit._operations, "why": unit._why} for unit in self._units if unit._operations]
+        units = [
+            {"operations": unit._operations, "why": unit._why}
+            for unit in self._units
+            if unit._operations
+        ]
         return {"plan": {"units": units}}
 
 
@@ -83,7 +96,11 @@ def _with_unknown(value: Any, source: Any) -> Any:
     """`source` is the JSON that was read in this place. A struct that was itself read has its own."""
     if isinstance(value, list):
         read = {id(vars(item).get("_source")) for item in value if isinstance(item, Struct)}
-        rest = [old for old in source if isinstance(old, dict) and id(old) not in read] if isinstance(source, list) else []
+        rest = (
+            [old for old in source if isinstance(old, dict) and id(old) not in read]
+            if isinstance(source, list)
+            else []
+        )
         return [_with_unknown(item, old) for item, old in zip(value, _predecessors(value, rest))]
     source = source if isinstance(source, dict) else {}
     if isinstance(value, dict):
@@ -94,7 +111,9 @@ def _with_unknown(value: Any, source: Any) -> Any:
     written = value._fields()
     fields = {**source, **written}
     for member in value._members:
-        fields[member.key] = _with_unknown(inner := getattr(value, member.attribute), source.get(member.key))
+        fields[member.key] = _with_unknown(
+            inner := getattr(value, member.attribute), source.get(member.key)
+        )
         if member.key not in written and not (isinstance(inner, Struct) and fields[member.key]):
             del fields[member.key]
     return fields

@@ -1,6 +1,7 @@
 """Turns JSON values into the values of typed fields, and refuses those of another type.
 
 The API checks a value only when it is written, so a stored one may come from an older schema."""
+
 import base64
 import datetime
 from collections.abc import Callable
@@ -15,19 +16,30 @@ class WrongType(TypeError):
     def __init__(self, value: Any, wanted: str) -> None:
         super().__init__(value, wanted)
         self.path = ""  # such as .spec.ports[0]; it grows while the error passes through the enclosing values
-        self.object = ""  # such as "Website default/blog"; empty if the value is not part of a resource
+        self.object = (
+            ""  # such as "Website default/blog"; empty if the value is not part of a resource
+        )
 
     def __str__(self) -> str:
         value, wanted = self.args
         place = " of ".join(filter(None, (self.path.lstrip(".") or "the value", self.object)))
         # The value itself is left out, because it may be a secret.
-        return (f"{place} must be {wanted}, but is {JSON_TYPES.get(type(value), type(value).__name__)}"
-                f"{' in another format' if isinstance(value, str) and wanted.startswith('a text') else ''}; "
-                "correct the stored value, or change the type in the schema")
+        return (
+            f"{place} must be {wanted}, but is {JSON_TYPES.get(type(value), type(value).__name__)}"
+            f"{' in another format' if isinstance(value, str) and wanted.startswith('a text') else ''}; "
+            "correct the stored value, or change the type in the schema"
+        )
 
 
-JSON_TYPES = {type(None): "null", bool: "a boolean", int: "an integer", float: "a number", str: "a text",
-              list: "a list", dict: "a map"}
+JSON_TYPES = {
+    type(None): "null",
+    bool: "a boolean",
+    int: "an integer",
+    float: "a number",
+    str: "a text",
+    list: "a list",
+    dict: "a map",
+}
 
 
 def part(decode: Decoder, value: Any, key: str | int) -> Any:
@@ -47,6 +59,7 @@ def _scalar(wanted: str, *types: type, convert: Decoder | None = None) -> Decode
         except (ValueError, OverflowError):
             pass
         raise WrongType(value, wanted)
+
     return decode
 
 
@@ -62,7 +75,11 @@ number = _scalar("a number", int, float, convert=float)
 text = _scalar("a text", str)
 int_or_text = _scalar("an integer or a text", int, str)
 quantity = _scalar("a quantity", int, float, str)
-data = _scalar("a text in base64", str, convert=lambda value: base64.b64decode("".join(value.splitlines()), validate=True))
+data = _scalar(
+    "a text in base64",
+    str,
+    convert=lambda value: base64.b64decode("".join(value.splitlines()), validate=True),
+)
 time = _scalar("a text with a time", str, convert=datetime.datetime.fromisoformat)
 any_map = _scalar("a map", dict)
 any_list = _scalar("a list", list)
@@ -73,7 +90,9 @@ def anything(value: Any) -> Any:
 
 
 def list_of(decode: Decoder) -> Decoder:
-    return lambda values: [part(decode, value, index) for index, value in enumerate(any_list(values))]
+    return lambda values: [
+        part(decode, value, index) for index, value in enumerate(any_list(values))
+    ]
 
 
 def map_of(decode: Decoder) -> Decoder:

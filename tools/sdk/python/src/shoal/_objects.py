@@ -1,4 +1,5 @@
 """Objects of the API: kinds, the bases of typed classes, and their JSON."""
+
 import base64
 import dataclasses
 import datetime
@@ -21,8 +22,16 @@ class Kind:
     api_version: str
     kind: str
 
-    def __call__(self, name: str, /, *, namespace: str | None = None, labels: Mapping[str, str] | None = None,
-                 annotations: Mapping[str, str] | None = None, **fields: Any) -> Object:
+    def __call__(
+        self,
+        name: str,
+        /,
+        *,
+        namespace: str | None = None,
+        labels: Mapping[str, str] | None = None,
+        annotations: Mapping[str, str] | None = None,
+        **fields: Any,
+    ) -> Object:
         """Returns an object of this kind. `fields` are its top-level fields, such as spec or data."""
         optional = {"namespace": namespace, "labels": labels, "annotations": annotations}
         metadata = {"name": name, **{key: value for key, value in optional.items() if value}}
@@ -64,7 +73,9 @@ class Struct:
             raise
         made = cls(**values)
         vars(made)["_source"] = source
-        if isinstance(made, Resource):  # dataclasses.replace() makes a new resource, but keeps its metadata.
+        if isinstance(
+            made, Resource
+        ):  # dataclasses.replace() makes a new resource, but keeps its metadata.
             vars(made.metadata)["_resource_source"] = source
         return made
 
@@ -100,14 +111,18 @@ class Metadata(Struct):
     owner_references: list[Object] = dataclasses.field(default_factory=list)
 
     _members = (
-        Member("name", "name"), Member("namespace", "namespace"), Member("uid", "uid"),
-        Member("resource_version", "resourceVersion"), Member("generation", "generation", _decode.integer),
+        Member("name", "name"),
+        Member("namespace", "namespace"),
+        Member("uid", "uid"),
+        Member("resource_version", "resourceVersion"),
+        Member("generation", "generation", _decode.integer),
         Member("creation_timestamp", "creationTimestamp", _decode.time),
         Member("deletion_timestamp", "deletionTimestamp", _decode.time),
         Member("labels", "labels", _decode.map_of(_decode.text)),
         Member("annotations", "annotations", _decode.map_of(_decode.text)),
         Member("finalizers", "finalizers", _decode.list_of(_decode.text)),
-        Member("owner_references", "ownerReferences", _decode.list_of(_decode.any_map)))
+        Member("owner_references", "ownerReferences", _decode.list_of(_decode.any_map)),
+    )
 
     def _fields(self) -> Object:
         return {key: value for key, value in super()._fields().items() if value}
@@ -125,10 +140,13 @@ class Condition(Struct):
     last_transition_time: datetime.datetime | None = None
 
     _members = (
-        Member("type", "type"), Member("status", "status"), Member("reason", "reason"),
+        Member("type", "type"),
+        Member("status", "status"),
+        Member("reason", "reason"),
         Member("message", "message", omit_empty=False),
         Member("observed_generation", "observedGeneration", _decode.integer),
-        Member("last_transition_time", "lastTransitionTime", _decode.time))
+        Member("last_transition_time", "lastTransitionTime", _decode.time),
+    )
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -138,7 +156,9 @@ class Resource(Struct):
     metadata: Metadata = dataclasses.field(default_factory=Metadata)
 
     KIND: ClassVar[Kind]
-    DEFINITION: ClassVar[Object | None]  # The CustomResourceDefinition. None if the resource is foreign.
+    DEFINITION: ClassVar[
+        Object | None
+    ]  # The CustomResourceDefinition. None if the resource is foreign.
 
     def _fields(self) -> Object:
         return {"apiVersion": self.KIND.api_version, "kind": self.KIND.kind, **super()._fields()}
@@ -149,7 +169,9 @@ def kind_of(kind: Kind | type[Resource]) -> Kind:
         return kind
     if isinstance(kind, type) and issubclass(kind, Resource):
         return kind.KIND
-    raise TypeError(f'{kind!r} is not a kind; use a name of shoal.kinds, or shoal.Kind("apps/v1", "Deployment")')
+    raise TypeError(
+        f'{kind!r} is not a kind; use a name of shoal.kinds, or shoal.Kind("apps/v1", "Deployment")'
+    )
 
 
 def field(source: Object | None, path: str, default: Any = None) -> Any:
@@ -179,7 +201,9 @@ def _plain(value: object) -> Any:
     if isinstance(value, datetime.datetime):
         if value.tzinfo is None:
             raise ValueError(f"the time {value} has no time zone; derive it from context.now")
-        return value.astimezone(datetime.UTC).replace(tzinfo=None).isoformat(timespec="seconds") + "Z"
+        return (
+            value.astimezone(datetime.UTC).replace(tzinfo=None).isoformat(timespec="seconds") + "Z"
+        )
     if isinstance(value, bytes):
         return base64.b64encode(value).decode()
     if isinstance(value, Mapping):
@@ -203,8 +227,13 @@ def to_text(value: object) -> str:
 def _unwritable(value: Any, depth_left: int = 32) -> str:
     """Returns the path of the first part that cannot be written. The depth is limited because of cycles."""
     value = value._fields() if isinstance(value, Struct) else value
-    parts = ({f".{key}": inner for key, inner in value.items()} if isinstance(value, Mapping) else
-             {f"[{index}]": inner for index, inner in enumerate(value)} if isinstance(value, (list, tuple)) else {})
+    parts = (
+        {f".{key}": inner for key, inner in value.items()}
+        if isinstance(value, Mapping)
+        else {f"[{index}]": inner for index, inner in enumerate(value)}
+        if isinstance(value, (list, tuple))
+        else {}
+    )
     for step, inner in parts.items():
         try:
             _encode(inner)

@@ -1,4 +1,5 @@
 """Answers the probes of a pod (docs/reference/controller-protocol.md)."""
+
 import contextlib
 import socket
 import threading
@@ -20,7 +21,9 @@ def note_progress(*, connected: bool) -> None:
 def serve(port: int) -> None:
     """Starts a thread. Raises OSError if the port cannot be used."""
     ipv6 = socket.has_dualstack_ipv6()
-    listener = socket.create_server(("", port), family=socket.AF_INET6 if ipv6 else socket.AF_INET, dualstack_ipv6=ipv6)
+    listener = socket.create_server(
+        ("", port), family=socket.AF_INET6 if ipv6 else socket.AF_INET, dualstack_ipv6=ipv6
+    )
     threading.Thread(target=_answer_forever, args=[listener], name="probes", daemon=True).start()
 
 
@@ -29,5 +32,9 @@ def _answer_forever(listener: socket.socket) -> None:
         with contextlib.suppress(OSError), listener.accept()[0] as client:
             client.settimeout(CLIENT_TIMEOUT_S)
             passes = client.recv(4096).startswith(b"GET /healthz") or _connected
-            status = "200 OK" if passes and time.monotonic() - _progress_at < STALL_S_MAX else "503 Service Unavailable"
+            status = (
+                "200 OK"
+                if passes and time.monotonic() - _progress_at < STALL_S_MAX
+                else "503 Service Unavailable"
+            )
             client.sendall(f"HTTP/1.0 {status}\r\nContent-Length: 0\r\n\r\n".encode())

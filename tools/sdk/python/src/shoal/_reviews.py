@@ -1,4 +1,5 @@
 """Conversions, defaults and validation: the functions that requests of the API wait for."""
+
 import copy
 import dataclasses
 import json
@@ -30,7 +31,9 @@ class Conversion(Generic[Other, Primary]):
 def _fill(function: Callable[..., object], *objects: Resource) -> None:
     result = function(*objects)
     if result is not None and result is not objects[-1]:
-        raise TypeError(f"{getattr(function, '__name__', function)} must change its last argument, and return nothing")
+        raise TypeError(
+            f"{getattr(function, '__name__', function)} must change its last argument, and return nothing"
+        )
 
 
 def _step(function: Callable[..., None], source: Resource, version: type[Resource]) -> Resource:
@@ -40,19 +43,32 @@ def _step(function: Callable[..., None], source: Resource, version: type[Resourc
 
 
 class Reviews:
-    def __init__(self, primary: Any, conversions: Sequence[Conversion[Any, Any]], defaults: Defaults[Any] | None,
-                 validate: Validate[Any] | None) -> None:
+    def __init__(
+        self,
+        primary: Any,
+        conversions: Sequence[Conversion[Any, Any]],
+        defaults: Defaults[Any] | None,
+        validate: Validate[Any] | None,
+    ) -> None:
         self._primary, self._defaults, self._validate = primary, defaults, validate
         self._conversions = {each.version.KIND.api_version: each for each in conversions}
         if not getattr(primary, "DEFINITION", None):
             if conversions or defaults or validate:
-                raise ValueError("conversions, defaults and validation need a primary kind that the program defines")
+                raise ValueError(
+                    "conversions, defaults and validation need a primary kind that the program defines"
+                )
             return
         spec = primary.DEFINITION["spec"]
-        others = {f"{spec['group']}/{each['name']}" for each in spec["versions"] if not each["storage"]}
+        others = {
+            f"{spec['group']}/{each['name']}" for each in spec["versions"] if not each["storage"]
+        }
         if missing := others - set(self._conversions):
-            raise ValueError(f"{min(missing)} has no conversion; pass conversions=[shoal.Conversion(...)]")
-        if len(conversions) != len(others) or any(each.version.KIND.kind != primary.KIND.kind for each in conversions):
+            raise ValueError(
+                f"{min(missing)} has no conversion; pass conversions=[shoal.Conversion(...)]"
+            )
+        if len(conversions) != len(others) or any(
+            each.version.KIND.kind != primary.KIND.kind for each in conversions
+        ):
             raise ValueError("each conversion must be for another version of the primary kind")
 
     def answer(self, task: str, api_version: str, texts: Sequence[str]) -> dict[str, Any]:
@@ -63,7 +79,11 @@ class Reviews:
             new = self._primary.from_json(json.loads(texts[0]))
         except WrongType as error:
             # The API checks the schema after the defaults. It lets a stored value pass if the update does not change it.
-            return {"objects": [texts[0], texts[0]]} if task == "setDefaults" else {"problems": [str(error)]}
+            return (
+                {"objects": [texts[0], texts[0]]}
+                if task == "setDefaults"
+                else {"problems": [str(error)]}
+            )
         if task == "setDefaults" and self._defaults:
             before = to_text(new)
             _fill(self._defaults, new)
@@ -101,4 +121,6 @@ class Reviews:
             typed = self._primary.from_json(source)
         if second := self._conversion(api_version):
             typed = _step(second.from_primary, typed, second.version)
-        return {key: value for key, value in typed.to_json().items() if key != "status" or key in source}
+        return {
+            key: value for key, value in typed.to_json().items() if key != "status" or key in source
+        }

@@ -1,4 +1,5 @@
 """One session with shoald, from Hello to its end."""
+
 import dis
 import functools
 import json
@@ -41,11 +42,21 @@ class Dropped(BaseException):
 class OpenReconcile:
     def __init__(self, message: Any) -> None:
         actors = {actor.name: (actor.report, actor.failure) for actor in message.actors}
-        self.request = Request(message.id, message.object, list(message.children), message.nowUnixMs, message.seed,
-                               actors, list(message.refusals),
-                               [Kind(kind.apiVersion, kind.kind) for kind in message.missingKinds], message.deselected)
+        self.request = Request(
+            message.id,
+            message.object,
+            list(message.children),
+            message.nowUnixMs,
+            message.seed,
+            actors,
+            list(message.refusals),
+            [Kind(kind.apiVersion, kind.kind) for kind in message.missingKinds],
+            message.deselected,
+        )
         self.answers: queue.SimpleQueue[list[str] | BaseException] = queue.SimpleQueue()
-        self.reading = threading.Lock()  # The function may start threads, but only one read may be open.
+        self.reading = (
+            threading.Lock()
+        )  # The function may start threads, but only one read may be open.
         self.refusal: ReadRefused | None = None
         self.dropped = False
 
@@ -57,8 +68,14 @@ class OpenReconcile:
 class Session:
     """run() handles all input on the calling thread. The code of the controller runs on other threads."""
 
-    def __init__(self, connection: socket.socket, decide: Callable[[Context], dict[str, Any]],
-                 actors: ActorTable, reviews: Reviews, token_file: str = "") -> None:
+    def __init__(
+        self,
+        connection: socket.socket,
+        decide: Callable[[Context], dict[str, Any]],
+        actors: ActorTable,
+        reviews: Reviews,
+        token_file: str = "",
+    ) -> None:
         """Takes over the socket. `decide` returns the fields of the message Decision."""
         self.servers: list[str] = []  # of other nodes
         self._channel = Channel(connection)
@@ -68,17 +85,28 @@ class Session:
         self._sent_token = ""
         self._workers = Workers(self._channel.flush)
         self._reviews = reviews
-        self._reviewers = Workers(self._channel.flush)  # A request of the API must not queue behind reconciles.
+        self._reviewers = Workers(
+            self._channel.flush
+        )  # A request of the API must not queue behind reconciles.
         self._open: dict[int, OpenReconcile] = {}
         self._message_bytes_max = wire.MESSAGE_BYTES_MAX
         self._decisions = 0
         self._welcomed = False
         self._on_message: dict[str, Callable[[Any], None]] = {
-            "welcome": self._welcome, "lead": self._lead, "standBy": self._stand_by, "reconcile": self._reconcile,
-            "objects": self._objects, "ping": self._ping, "goodbye": self._goodbye, "startActor": self._start_actor,
-            "stepActor": self._step_actor, "review": self._review,
-            "configureActor": self._configure_actor, "actorMessage": self._actor_message,
-            "stopActor": self._stop_actor}
+            "welcome": self._welcome,
+            "lead": self._lead,
+            "standBy": self._stand_by,
+            "reconcile": self._reconcile,
+            "objects": self._objects,
+            "ping": self._ping,
+            "goodbye": self._goodbye,
+            "startActor": self._start_actor,
+            "stepActor": self._step_actor,
+            "review": self._review,
+            "configureActor": self._configure_actor,
+            "actorMessage": self._actor_message,
+            "stopActor": self._stop_actor,
+        }
 
     def run(self, hello: bytes, silence_s_max: float = SILENCE_S_MAX) -> NoReturn:
         """Ends only with an exception: EOFError, OSError, SessionError or Goodbye."""
@@ -87,7 +115,9 @@ class Session:
         heard_at = tidied_at = time.monotonic()
         try:
             while True:
-                received = self._channel.exchange(STALL_S if self._workers.dispatch() | self._reviewers.dispatch() else TICK_S)
+                received = self._channel.exchange(
+                    STALL_S if self._workers.dispatch() | self._reviewers.dispatch() else TICK_S
+                )
                 now = time.monotonic()
                 _probes.note_progress(connected=self._welcomed)
                 if received:
@@ -164,12 +194,21 @@ class Session:
         self._workers.add(functools.partial(self._answer, reconcile))
 
     def _review(self, review: Any) -> None:
-        self._reviewers.add(functools.partial(
-            self._answer_review, review.id, str(review.task), review.apiVersion, list(review.objects)))
+        self._reviewers.add(
+            functools.partial(
+                self._answer_review,
+                review.id,
+                str(review.task),
+                review.apiVersion,
+                list(review.objects),
+            )
+        )
 
     def _objects(self, objects: Any) -> None:
         if reconcile := self._open.get(objects.reconcile):
-            reconcile.answers.put(ReadRefused(objects.error) if objects.error else list(objects.items))
+            reconcile.answers.put(
+                ReadRefused(objects.error) if objects.error else list(objects.items)
+            )
 
     def _start_actor(self, start: Any) -> None:
         self._actors.start(start, self._transmit)
@@ -196,8 +235,10 @@ class Session:
 
     def _checked(self, message: bytes) -> bytes:
         if len(message) > self._message_bytes_max:
-            raise ValueError(f"the message is too large: it has {len(message)} bytes, "
-                             f"and shoald accepts {self._message_bytes_max}")
+            raise ValueError(
+                f"the message is too large: it has {len(message)} bytes, "
+                f"and shoald accepts {self._message_bytes_max}"
+            )
         return message
 
     def _transmit(self, message: bytes) -> None:
@@ -216,8 +257,13 @@ class Session:
             return
         except BaseException as error:
             log.exception("the reconcile of %s failed", _name_of(request))
-            message = wire.encode(decision={"reconcile": request.id, "outcome": {"error": wire.describe_failure(error)},
-                                            "accidental": _is_accidental(error)})
+            message = wire.encode(
+                decision={
+                    "reconcile": request.id,
+                    "outcome": {"error": wire.describe_failure(error)},
+                    "accidental": _is_accidental(error),
+                }
+            )
         if reconcile.dropped:
             return
         self._open.pop(request.id, None)
@@ -228,7 +274,9 @@ class Session:
 
     def _answer_review(self, id: int, task: str, api_version: str, objects: list[str]) -> None:
         try:
-            self._transmit(wire.encode(reviewed={"id": id, **self._reviews.answer(task, api_version, objects)}))
+            self._transmit(
+                wire.encode(reviewed={"id": id, **self._reviews.answer(task, api_version, objects)})
+            )
         except BaseException as error:
             log.exception("the review (%s) failed", task)
             self._transmit(wire.encode(reviewed={"id": id, "error": wire.describe_failure(error)}))
@@ -257,8 +305,14 @@ def _is_accidental(error: BaseException) -> bool:
     if not last or isinstance(error, ReadRefused):
         return False
     code = last.tb_frame.f_code
-    libraries = (sysconfig.get_path("stdlib"), sysconfig.get_path("purelib"), str(pathlib.Path(__file__).parent) + "/")
-    return dis.opname[code.co_code[last.tb_lasti]] != "RAISE_VARARGS" or code.co_filename.startswith(libraries)
+    libraries = (
+        sysconfig.get_path("stdlib"),
+        sysconfig.get_path("purelib"),
+        str(pathlib.Path(__file__).parent) + "/",
+    )
+    return dis.opname[
+        code.co_code[last.tb_lasti]
+    ] != "RAISE_VARARGS" or code.co_filename.startswith(libraries)
 
 
 def _name_of(request: Request) -> str:
@@ -266,4 +320,6 @@ def _name_of(request: Request) -> str:
         primary = json.loads(request.object)
     except (ValueError, RecursionError):
         return "an object"
-    return f"{field(primary, 'metadata.namespace', '')}/{field(primary, 'metadata.name')}".lstrip("/")
+    return f"{field(primary, 'metadata.namespace', '')}/{field(primary, 'metadata.name')}".lstrip(
+        "/"
+    )

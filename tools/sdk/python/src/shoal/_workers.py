@@ -1,4 +1,5 @@
 """The threads that run reconciles."""
+
 import collections
 import contextlib
 import threading
@@ -32,7 +33,9 @@ class Workers:
     def dispatch(self) -> bool:
         """Makes sure that a thread works on the queue. If it returns true, call it again within STALL_S."""
         with self._changed:
-            if self._jobs and (self._running == 0 or time.monotonic() - self._progress_at >= STALL_S):
+            if self._jobs and (
+                self._running == 0 or time.monotonic() - self._progress_at >= STALL_S
+            ):
                 self._add_runner()
             return bool(self._jobs)
 

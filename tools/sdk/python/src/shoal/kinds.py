@@ -1,4 +1,5 @@
 """The common built-in kinds. Use shoal.Kind for others."""
+
 from ._objects import Kind
 
 ConfigMap = Kind("v1", "ConfigMap")

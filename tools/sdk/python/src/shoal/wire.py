@@ -1,4 +1,5 @@
 """The messages of the controller protocol and their framing. Controllers do not need this module."""
+
 import json
 import pathlib
 import struct
@@ -79,7 +80,7 @@ class FrameReader:
             return None
         segments = []
         for words in sizes:
-            segments.append(bytes(buffer[start:start + 8 * words]))
+            segments.append(bytes(buffer[start : start + 8 * words]))
             start += 8 * words
         del buffer[:end]
         return segments

@@ -1,4 +1,5 @@
 """A controller that does what the name of each object, or the config of each actor, says."""
+
 import asyncio
 import os
 import sys
@@ -76,7 +77,10 @@ class Sleeper(shoal.Actor):
 
 
 def read(context):
-    found = context.get(kinds.Secret, "one"), context.list(kinds.Pod, namespace="", labels={"a": "b", "c": "d"})
+    found = (
+        context.get(kinds.Secret, "one"),
+        context.list(kinds.Pod, namespace="", labels={"a": "b", "c": "d"}),
+    )
     return shoal.Desired(status={"found": found})
 
 
@@ -99,14 +103,27 @@ def plan(context):
 
 
 def inputs(context):
-    return shoal.Desired(finalizer=context.terminating, status={
-        "now": context.now, "random": context.random.random(), "refusals": context.refusals,
-        "report": context.actor("a").report, "absent": context.actor("b").report,
-        "conditions": [context.condition("Same", True, "R"), context.condition("Changed", False, "R")]})
+    return shoal.Desired(
+        finalizer=context.terminating,
+        status={
+            "now": context.now,
+            "random": context.random.random(),
+            "refusals": context.refusals,
+            "report": context.actor("a").report,
+            "absent": context.actor("b").report,
+            "conditions": [
+                context.condition("Same", True, "R"),
+                context.condition("Changed", False, "R"),
+            ],
+        },
+    )
 
 
 BEHAVIOURS = {
-    "read": read, "swallow": swallow, "plan": plan, "inputs": inputs,
+    "read": read,
+    "swallow": swallow,
+    "plan": plan,
+    "inputs": inputs,
     "fine": lambda context: shoal.Desired(),
     "raise": lambda context: 1 / 0,
     "exit": lambda context: sys.exit("bye \ud800"),
@@ -118,5 +135,10 @@ BEHAVIOURS = {
     "hang": lambda context: threading.Event().wait(),
 }
 
-shoal.Controller("puppet", kinds.ConfigMap, lambda source, context: BEHAVIOURS[source["metadata"]["name"]](context),
-                 reads=[kinds.Secret], actors=[Puppet, Waiter, Sleeper]).run()
+shoal.Controller(
+    "puppet",
+    kinds.ConfigMap,
+    lambda source, context: BEHAVIOURS[source["metadata"]["name"]](context),
+    reads=[kinds.Secret],
+    actors=[Puppet, Waiter, Sleeper],
+).run()

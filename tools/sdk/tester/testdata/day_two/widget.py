@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Controllers for the changes and names of planted_test.py. The variable VARIANT names the function that reconciles."""
+
 import hashlib
 import json
 import os
@@ -14,25 +15,42 @@ VARIANT = os.environ["VARIANT"]
 
 
 def page(widget, name=None, **data):
-    return kinds.ConfigMap(name or widget.metadata.name, data={"spec": json.dumps(widget.spec.to_json()), **data})
+    return kinds.ConfigMap(
+        name or widget.metadata.name, data={"spec": json.dumps(widget.spec.to_json()), **data}
+    )
 
 
 def pod(widget, **fields):
-    return {"containers": [{"name": "main", "image": "main", "args": [widget.spec.title]}], **fields}
+    return {
+        "containers": [{"name": "main", "image": "main", "args": [widget.spec.title]}],
+        **fields,
+    }
 
 
 def workload(kind, widget, name, **labels):
     labels["app"] = child_name(widget.metadata.name)
-    return kind(name, spec={"selector": {"matchLabels": labels},
-                            "template": {"metadata": {"labels": labels}, "spec": pod(widget)}})
+    return kind(
+        name,
+        spec={
+            "selector": {"matchLabels": labels},
+            "template": {"metadata": {"labels": labels}, "spec": pod(widget)},
+        },
+    )
 
 
 def job(widget, name):
-    return kinds.Job(child_name(name), spec={"template": {"spec": pod(widget, restartPolicy="Never")}})
+    return kinds.Job(
+        child_name(name), spec={"template": {"spec": pod(widget, restartPolicy="Never")}}
+    )
 
 
 def owned(widget, child):
-    owner = {"apiVersion": "example.com/v1", "kind": "Widget", "name": widget.metadata.name, "uid": widget.metadata.uid}
+    owner = {
+        "apiVersion": "example.com/v1",
+        "kind": "Widget",
+        "name": widget.metadata.name,
+        "uid": widget.metadata.uid,
+    }
     child["metadata"]["ownerReferences"] = [owner]
     return child
 
@@ -46,21 +64,37 @@ def applied(widget, children):
 
 # Correct controllers, whose results depend on the history on purpose
 
+
 def correct_state(widget, context):
     status, name = widget.status, widget.metadata.name
-    password = field(context.child(kinds.Secret, name), "data.password") or secrets.token_bytes(8 + widget.spec.size)
+    password = field(context.child(kinds.Secret, name), "data.password") or secrets.token_bytes(
+        8 + widget.spec.size
+    )
     if field(context.child(kinds.ConfigMap, name), "data.spec") != page(widget)["data"]["spec"]:
         status.changes = (status.changes or 0) + 1
-    status.first_title, status.since = status.first_title or widget.spec.title, status.since or context.now
+    status.first_title, status.since = (
+        status.first_title or widget.spec.title,
+        status.since or context.now,
+    )
     revision = f"{widget.spec.title}-{status.changes}"
-    return Desired([page(widget, revision=revision, since=str(int(status.since.timestamp()))),
-                    kinds.Secret(name, data={"password": password})], status)
+    return Desired(
+        [
+            page(widget, revision=revision, since=str(int(status.since.timestamp()))),
+            kinds.Secret(name, data={"password": password}),
+        ],
+        status,
+    )
 
 
 def correct_revisions(widget, context):
     digest = hashlib.sha256(page(widget)["data"]["spec"].encode()).hexdigest()[:8]
-    return applied(widget, [page(widget, child_name(f"{widget.metadata.name}-{digest}")),
-                            job(widget, f"{widget.metadata.name}-{widget.metadata.generation}")])
+    return applied(
+        widget,
+        [
+            page(widget, child_name(f"{widget.metadata.name}-{digest}")),
+            job(widget, f"{widget.metadata.name}-{widget.metadata.generation}"),
+        ],
+    )
 
 
 def correct_pause(widget, context):
@@ -70,11 +104,17 @@ def correct_pause(widget, context):
 def correct_refusal(widget, context):
     title = widget.status.first_title or widget.spec.title
     phase = "Ready" if title == widget.spec.title else "Declined"
-    return Desired([kinds.ConfigMap(widget.metadata.name, data={"title": title})], {"firstTitle": title, "phase": phase})
+    return Desired(
+        [kinds.ConfigMap(widget.metadata.name, data={"title": title})],
+        {"firstTitle": title, "phase": phase},
+    )
 
 
 def correct_maintenance_window(widget, context):
-    old, into_day = context.child(kinds.ConfigMap, widget.metadata.name), int(context.now.timestamp()) % 86400
+    old, into_day = (
+        context.child(kinds.ConfigMap, widget.metadata.name),
+        int(context.now.timestamp()) % 86400,
+    )
     if old and old["data"] != page(widget)["data"] and into_day > 600:
         context.requeue_after(86400 - into_day)
         return Desired([page(widget, **old["data"])])
@@ -82,30 +122,54 @@ def correct_maintenance_window(widget, context):
 
 
 def correct_claim(widget, context):
-    spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": f"{widget.spec.size}Gi"}}}
+    spec = {
+        "accessModes": ["ReadWriteOnce"],
+        "resources": {"requests": {"storage": f"{widget.spec.size}Gi"}},
+    }
     return Desired([kinds.PersistentVolumeClaim(widget.metadata.name, spec=spec)])
 
 
 def correct_replaced_job(widget, context):
-    return Desired([job(widget, widget.metadata.name), workload(kinds.StatefulSet, widget, child_name(widget.metadata.name))])
+    return Desired(
+        [
+            job(widget, widget.metadata.name),
+            workload(kinds.StatefulSet, widget, child_name(widget.metadata.name)),
+        ]
+    )
 
 
 def correct_autoscaler(widget, context):
     name = widget.metadata.name
     deployment = workload(kinds.Deployment, widget, name)
-    deployment["spec"]["replicas"] = field(context.child(kinds.Deployment, name), "spec.replicas", widget.spec.size)
-    target = {"apiVersion": "apps/v1", "kind": "Deployment", "name": name if VARIANT == "correct_autoscaler" else "other"}
-    return Desired([deployment, kinds.HorizontalPodAutoscaler(name, spec={"scaleTargetRef": target, "maxReplicas": 9})])
+    deployment["spec"]["replicas"] = field(
+        context.child(kinds.Deployment, name), "spec.replicas", widget.spec.size
+    )
+    target = {
+        "apiVersion": "apps/v1",
+        "kind": "Deployment",
+        "name": name if VARIANT == "correct_autoscaler" else "other",
+    }
+    return Desired(
+        [
+            deployment,
+            kinds.HorizontalPodAutoscaler(name, spec={"scaleTargetRef": target, "maxReplicas": 9}),
+        ]
+    )
 
 
 def correct_suspend(widget, context):
-    return applied(widget, [kinds.Secret(widget.metadata.name), *([] if widget.spec.paused else [page(widget)])])
+    return applied(
+        widget,
+        [kinds.Secret(widget.metadata.name), *([] if widget.spec.paused else [page(widget)])],
+    )
 
 
 def correct_bootstrap(widget, context):
     deployment = workload(kinds.Deployment, widget, widget.metadata.name)
     old = context.child(kinds.Deployment, widget.metadata.name) or deployment
-    deployment["spec"]["template"]["spec"]["containers"][0]["args"] = old["spec"]["template"]["spec"]["containers"][0]["args"]
+    deployment["spec"]["template"]["spec"]["containers"][0]["args"] = old["spec"]["template"][
+        "spec"
+    ]["containers"][0]["args"]
     return Desired([deployment])
 
 
@@ -115,14 +179,18 @@ autoscaler_of_another = correct_autoscaler
 
 
 def creates_only(widget, context):
-    return Desired([page(widget, **field(context.child(kinds.ConfigMap, widget.metadata.name), "data", {}))])
+    return Desired(
+        [page(widget, **field(context.child(kinds.ConfigMap, widget.metadata.name), "data", {}))]
+    )
 
 
 def creates_only_with_status(widget, context):
     generation = widget.metadata.generation
-    status = {"generation": {"message": f"applied generation {generation}"},
-              "time": {"message": f"synced at 12:00:00{'.5' * (generation - 1)}"},
-              "phase": {"phase": "Created" if generation == 1 else "Updated"}}[VARIANT.partition(":")[2]]
+    status = {
+        "generation": {"message": f"applied generation {generation}"},
+        "time": {"message": f"synced at 12:00:00{'.5' * (generation - 1)}"},
+        "phase": {"phase": "Created" if generation == 1 else "Updated"},
+    }[VARIANT.partition(":")[2]]
     return Desired(creates_only(widget, context).children, status)
 
 
@@ -141,7 +209,9 @@ def keeps_renamed_child(widget, context):
 
 
 def selector_from_spec(widget, context):
-    return Desired([workload(kinds.Deployment, widget, widget.metadata.name, tier=widget.spec.tier)])
+    return Desired(
+        [workload(kinds.Deployment, widget, widget.metadata.name, tier=widget.spec.tier)]
+    )
 
 
 def job_from_spec(widget, context):
@@ -149,6 +219,7 @@ def job_from_spec(widget, context):
 
 
 # Mistakes with names
+
 
 def name_in_service(widget, context):
     return Desired([kinds.Service(widget.metadata.name, spec={"ports": [{"port": 80}]})])
@@ -163,7 +234,9 @@ def name_with_suffix(widget, context):
 
 
 def name_cut_at_hyphen(widget, context):
-    return Desired([kinds.ConfigMap(widget.metadata.name, labels={"app": widget.metadata.name[:63]})])
+    return Desired(
+        [kinds.ConfigMap(widget.metadata.name, labels={"app": widget.metadata.name[:63]})]
+    )
 
 
 def name_cut_off(widget, context):
@@ -172,14 +245,19 @@ def name_cut_off(widget, context):
 
 def name_too_long_for_pods(widget, context):
     name = widget.metadata.name
-    return Desired([workload(kinds.StatefulSet, widget, name if len(name) == 63 else child_name(name))])
+    return Desired(
+        [workload(kinds.StatefulSet, widget, name if len(name) == 63 else child_name(name))]
+    )
 
 
 # A bucket at the fake provider of the example. VARIANT plants the mistakes.
 
+
 def call(method, path, body=None):
     data = None if body is None else json.dumps(body).encode()
-    with urllib.request.urlopen(urllib.request.Request(os.environ["CLOUD_URL"] + path, data, method=method)) as answer:
+    with urllib.request.urlopen(
+        urllib.request.Request(os.environ["CLOUD_URL"] + path, data, method=method)
+    ) as answer:
         return json.load(answer)
 
 
@@ -189,9 +267,17 @@ class Provisioner(shoal.Actor):
 
     def configure(self):
         wanted, present = dict(self.config["bucket"]), self.config["present"]
-        self.titles = self.titles | {wanted["title"]} if VARIANT == "outside_rename_in_memory" else {wanted["title"]}
-        found = [one for one in call("GET", "/buckets") if one["owner"] == wanted["owner"]
-                 and (one["title"] in self.titles or "rename" not in VARIANT)]
+        self.titles = (
+            self.titles | {wanted["title"]}
+            if VARIANT == "outside_rename_in_memory"
+            else {wanted["title"]}
+        )
+        found = [
+            one
+            for one in call("GET", "/buckets")
+            if one["owner"] == wanted["owner"]
+            and (one["title"] in self.titles or "rename" not in VARIANT)
+        ]
         bucket = found[0] if found else present and call("POST", "/buckets", wanted)
         if present and VARIANT == "outside_only_adds":
             wanted["members"] = sorted({*bucket["members"], *wanted["members"]})
@@ -206,15 +292,35 @@ class Provisioner(shoal.Actor):
 
 def outside(widget, context):
     spec = widget.spec
-    bucket = {"owner": widget.metadata.uid, "title": spec.title, "members": sorted(spec.members), "days": spec.limits.days}
+    bucket = {
+        "owner": widget.metadata.uid,
+        "title": spec.title,
+        "members": sorted(spec.members),
+        "days": spec.limits.days,
+    }
     config = {"bucket": bucket, "present": not context.terminating, "retain": spec.flag}
-    return Desired(finalizer=context.actor("bucket").report != {"present": False},
-                   actors=[DesiredActor("bucket", Provisioner, config)])
+    return Desired(
+        finalizer=context.actor("bucket").report != {"present": False},
+        actors=[DesiredActor("bucket", Provisioner, config)],
+    )
 
 
 if __name__ == "__main__":
-    children = [kinds.ConfigMap, kinds.Secret, kinds.Service, kinds.Deployment, kinds.StatefulSet, kinds.Job,
-                kinds.PersistentVolumeClaim, kinds.HorizontalPodAutoscaler]
-    shoal.Controller("widget", Widget, outside if VARIANT.startswith("outside") else globals()[VARIANT.partition(":")[0]],
-                     children=children, actors=[Provisioner],
-                     replace=[kinds.Job] if VARIANT == "correct_replaced_job" else []).run()
+    children = [
+        kinds.ConfigMap,
+        kinds.Secret,
+        kinds.Service,
+        kinds.Deployment,
+        kinds.StatefulSet,
+        kinds.Job,
+        kinds.PersistentVolumeClaim,
+        kinds.HorizontalPodAutoscaler,
+    ]
+    shoal.Controller(
+        "widget",
+        Widget,
+        outside if VARIANT.startswith("outside") else globals()[VARIANT.partition(":")[0]],
+        children=children,
+        actors=[Provisioner],
+        replace=[kinds.Job] if VARIANT == "correct_replaced_job" else [],
+    ).run()

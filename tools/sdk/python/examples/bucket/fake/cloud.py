@@ -1,4 +1,5 @@
 """A fake of the provider, for `shoal controller test`."""
+
 import http.server
 import json
 import os

@@ -2,6 +2,7 @@
 
 It maps the name of each struct to its fields, and each field to a type: `[T` is a list, `{T` a map, and `?T` a value
 for which "unset" differs from "empty". The entry "" of a kind has its group and version."""
+
 import json
 
 from ..wire import PACKAGE_FOLDER
@@ -20,8 +21,15 @@ def read(text: str = "") -> dict[str, Struct]:
     for name, fields in table.items():
         if "" in fields:
             group, _, version = fields.pop("").rpartition("/")
-            structs[name].resource = {"group": group, "version": version, "kind": name, "foreign": True}
+            structs[name].resource = {
+                "group": group,
+                "version": version,
+                "kind": name,
+                "foreign": True,
+            }
         for key, type_name in fields.items():
             annotations = {"nullable" if type_name[0] == "?" else "omitZero": None}
-            structs[name].fields.append(Field(key, type_of(type_name.lstrip("?")), "", None, annotations))
+            structs[name].fields.append(
+                Field(key, type_of(type_name.lstrip("?")), "", None, annotations)
+            )
     return structs

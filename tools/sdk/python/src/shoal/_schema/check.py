@@ -1,4 +1,5 @@
 """Refuses a schema that gives no valid CustomResourceDefinition."""
+
 import math
 import re
 from collections.abc import Iterator
@@ -9,13 +10,22 @@ from .model import Field, SchemaError, Struct, Type, flatten, versions_of
 NUMBERS = ("int32", "int64", "float64")
 BOUNDED = (*NUMBERS, "text", "list", "Map")
 FITTING_TYPES = {
-    "min": BOUNDED, "max": BOUNDED, "enum": ("text",), "pattern": ("text",), "listMap": ("list",),
-    "column": (*NUMBERS, "bool", "text", "enum", "Time")}
+    "min": BOUNDED,
+    "max": BOUNDED,
+    "enum": ("text",),
+    "pattern": ("text",),
+    "listMap": ("list",),
+    "column": (*NUMBERS, "bool", "text", "enum", "Time"),
+}
 
 
 def check(structs: list[Struct]) -> None:
     for struct in flatten(structs):
-        for problem in (*_struct_problems(struct), *_scale_problems(struct), *_version_problems(struct, structs)):
+        for problem in (
+            *_struct_problems(struct),
+            *_scale_problems(struct),
+            *_version_problems(struct, structs),
+        ):
             raise SchemaError(f"{struct.path}: {problem}")
         for field in struct.fields:
             for problem in _field_problems(field):
@@ -32,12 +42,17 @@ def _scale_problems(struct: Struct) -> Iterator[str]:
     for name, path in struct.annotations.get("scale", {}).items():
         if struct.resource is None:
             yield "$Shoal.scale is for a resource"
-        part, wanted = ".spec" if name == "spec" else ".status", "text" if name == "selector" else "int32"
+        part, wanted = (
+            ".spec" if name == "spec" else ".status",
+            "text" if name == "selector" else "int32",
+        )
         found = Type("struct", struct=struct)
         for key in path.split(".")[1:]:
             fields = found.struct.fields if found.struct else []
             found = next((field.type for field in fields if field.key == key), Type(""))
-        if (path or name != "selector") and not (path.startswith(part + ".") and found.name == wanted):
+        if (path or name != "selector") and not (
+            path.startswith(part + ".") and found.name == wanted
+        ):
             yield f"$Shoal.scale needs a field of the type {wanted.title()} below {part}, and {path} is not one"
 
 
@@ -82,7 +97,11 @@ def _field_problems(field: Field) -> Iterator[str]:
     if field.default is not None:
         if field.required:
             yield "a required field may not have a default; remove one of the two"
-        if not low <= (len(field.default) if isinstance(field.default, str) else field.default) <= high:
+        if (
+            not low
+            <= (len(field.default) if isinstance(field.default, str) else field.default)
+            <= high
+        ):
             yield "the default is outside of $Shoal.min and $Shoal.max"
         if isinstance(field.default, float) and not math.isfinite(field.default):
             yield "the default must be a finite number"
@@ -90,7 +109,9 @@ def _field_problems(field: Field) -> Iterator[str]:
             yield "the default is not listed in $Shoal.enum"
     element = field.type.element.struct if field.type.element else None
     for key in annotations.get("listMap", []):
-        if not element or not any(f.key == key and (f.required or f.default is not None) for f in element.fields):
+        if not element or not any(
+            f.key == key and (f.required or f.default is not None) for f in element.fields
+        ):
             yield f'the key "{key}" of $Shoal.listMap must be a field of the elements that is required or has a default'
 
 
@@ -98,10 +119,16 @@ def _check_contents(struct: Struct, enclosing: list[str], repeated: bool) -> Non
     for field in struct.fields:
         path = f"{struct.path}.{field.name}"
         if repeated and "column" in field.annotations:
-            raise SchemaError(f"{path}: a field inside a list or map cannot be a column; remove $Shoal.column")
+            raise SchemaError(
+                f"{path}: a field inside a list or map cannot be a column; remove $Shoal.column"
+            )
         if inner := (field.type.element or field.type).struct:
             if inner.path in enclosing:
-                raise SchemaError(f"{path}: {inner.path} contains itself; use Shoal.Json for recursive data")
+                raise SchemaError(
+                    f"{path}: {inner.path} contains itself; use Shoal.Json for recursive data"
+                )
             if inner.resource is not None:
                 raise SchemaError(f"{path}: {inner.path} is a resource; use the struct of its spec")
-            _check_contents(inner, [*enclosing, inner.path], repeated or field.type.element is not None)
+            _check_contents(
+                inner, [*enclosing, inner.path], repeated or field.type.element is not None
+            )

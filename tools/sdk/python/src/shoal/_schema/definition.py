@@ -1,4 +1,5 @@
 """Makes the CustomResourceDefinition of a resource."""
+
 import re
 from collections.abc import Iterator
 from typing import Any
@@ -22,12 +23,25 @@ LEAVES: dict[str, Json] = {
     "IntOrString": {"x-kubernetes-int-or-string": True},
     "Quantity": {"x-kubernetes-int-or-string": True, "pattern": QUANTITY},
     "Json": {"x-kubernetes-preserve-unknown-fields": True},
-    "Condition": {"type": "object", "required": ["type", "status"], "properties": {
-        "type": STRING, "status": {"type": "string", "enum": ["True", "False", "Unknown"]},
-        "observedGeneration": INT64, "lastTransitionTime": TIME, "reason": STRING, "message": STRING}},
+    "Condition": {
+        "type": "object",
+        "required": ["type", "status"],
+        "properties": {
+            "type": STRING,
+            "status": {"type": "string", "enum": ["True", "False", "Unknown"]},
+            "observedGeneration": INT64,
+            "lastTransitionTime": TIME,
+            "reason": STRING,
+            "message": STRING,
+        },
+    },
     **{name: {"type": "object", "format": name} for name in BUILT_IN},
 }
-SCALE_PATHS = {"spec": "specReplicasPath", "status": "statusReplicasPath", "selector": "labelSelectorPath"}
+SCALE_PATHS = {
+    "spec": "specReplicasPath",
+    "status": "statusReplicasPath",
+    "selector": "labelSelectorPath",
+}
 BOUND_SUFFIXES = {"text": "Length", "list": "Items", "Map": "Properties"}
 
 
@@ -41,13 +55,28 @@ def plural_of(kind: str) -> str:
 def definition(resource: Json, structs: list[Struct]) -> Json:
     """`resource` is the storage version. `shoal controller` adds the conversion and the schemas of built-in structs."""
     kind, plural = resource["kind"], resource["plural"]
-    names = {"kind": kind, "listKind": kind + "List", "plural": plural, "singular": kind.lower(),
-             **{key: resource[key] for key in ("shortNames", "categories") if resource[key]}}
-    versions = [_version(struct, each["version"], each is resource) for struct, each in versions_of(resource, structs)]
-    return {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
-            "metadata": {"name": f"{plural}.{resource['group']}"},
-            "spec": {"group": resource["group"], "scope": "Cluster" if resource["clusterScoped"] else "Namespaced",
-                     "names": names, "versions": versions}}
+    names = {
+        "kind": kind,
+        "listKind": kind + "List",
+        "plural": plural,
+        "singular": kind.lower(),
+        **{key: resource[key] for key in ("shortNames", "categories") if resource[key]},
+    }
+    versions = [
+        _version(struct, each["version"], each is resource)
+        for struct, each in versions_of(resource, structs)
+    ]
+    return {
+        "apiVersion": "apiextensions.k8s.io/v1",
+        "kind": "CustomResourceDefinition",
+        "metadata": {"name": f"{plural}.{resource['group']}"},
+        "spec": {
+            "group": resource["group"],
+            "scope": "Cluster" if resource["clusterScoped"] else "Namespaced",
+            "names": names,
+            "versions": versions,
+        },
+    }
 
 
 def _version(struct: Struct, name: str, is_stored: bool) -> Json:
@@ -55,12 +84,19 @@ def _version(struct: Struct, name: str, is_stored: bool) -> Json:
     if any(field.key == "status" for field in struct.fields):
         version["subresources"] = {"status": {}}
     if scale := struct.annotations.get("scale"):
-        version["subresources"]["scale"] = {SCALE_PATHS[key]: path for key, path in scale.items() if path}
+        version["subresources"]["scale"] = {
+            SCALE_PATHS[key]: path for key, path in scale.items() if path
+        }
     if columns := list(_columns(struct, "")):
         age = {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"}
         version["additionalPrinterColumns"] = [*columns, age]
     root = _struct_schema(struct)
-    root["properties"] = {"apiVersion": STRING, "kind": STRING, "metadata": {"type": "object"}, **root["properties"]}
+    root["properties"] = {
+        "apiVersion": STRING,
+        "kind": STRING,
+        "metadata": {"type": "object"},
+        **root["properties"],
+    }
     version["schema"] = {"openAPIV3Schema": root}
     return version
 
@@ -87,8 +123,10 @@ def _struct_schema(struct: Struct) -> Json:
         schema["description"] = struct.comment
     if struct.has_required_field:
         schema["required"] = [field.key for field in struct.fields if field.required]
-    schema["properties"] = {field.key: _field_schema(field, struct.resource is not None and field.key == "status")
-                            for field in struct.fields}
+    schema["properties"] = {
+        field.key: _field_schema(field, struct.resource is not None and field.key == "status")
+        for field in struct.fields
+    }
     _add_rules(schema, struct.annotations.get("rule", []))
     return schema
 

@@ -1,4 +1,5 @@
 """Makes `import NAME_schema` load the file NAME.capnp from a folder on sys.path."""
+
 import contextlib
 import importlib.machinery
 import os
@@ -43,18 +44,26 @@ class SchemaLoader(Loader):
 
     def exec_module(self, module: types.ModuleType) -> None:
         structs = read(self._file)
-        exec(compile(stub(structs, self._file.name) + tables(structs), f"<{self._file}>", "exec"), vars(module))
-        if not sys.dont_write_bytecode:  # Like bytecode, the stub is optional, and the folder may be read-only.
+        exec(
+            compile(stub(structs, self._file.name) + tables(structs), f"<{self._file}>", "exec"),
+            vars(module),
+        )
+        if (
+            not sys.dont_write_bytecode
+        ):  # Like bytecode, the stub is optional, and the folder may be read-only.
             with contextlib.suppress(OSError):
                 write_stub(self._file, structs)
 
 
 class SchemaFinder:
-    def find_spec(self, name: str, path: Sequence[str] | None, target: types.ModuleType | None = None,
-                  /) -> importlib.machinery.ModuleSpec | None:
+    def find_spec(
+        self, name: str, path: Sequence[str] | None, target: types.ModuleType | None = None, /
+    ) -> importlib.machinery.ModuleSpec | None:
         if name.endswith(SUFFIX):
             for folder in path or sys.path:
                 for file in sorted(pathlib.Path(os.path.abspath(folder)).glob("*.capnp")):
                     if module_name(file) == name.rpartition(".")[2]:
-                        return importlib.machinery.ModuleSpec(name, SchemaLoader(file), origin=str(file))
+                        return importlib.machinery.ModuleSpec(
+                            name, SchemaLoader(file), origin=str(file)
+                        )
         return None

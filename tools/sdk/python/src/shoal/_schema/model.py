@@ -1,9 +1,15 @@
 """The content of a schema file, as plain values."""
+
 import dataclasses
 from collections.abc import Iterator
 from typing import Any
 
-BUILT_IN = ("PodSpec", "PodTemplateSpec", "Container", "ResourceRequirements")  # their classes are in shoal.api
+BUILT_IN = (
+    "PodSpec",
+    "PodTemplateSpec",
+    "Container",
+    "ResourceRequirements",
+)  # their classes are in shoal.api
 
 
 class SchemaError(Exception):
@@ -53,10 +59,16 @@ class Struct:
         return any(field.required for field in self.fields)
 
 
-def versions_of(resource: dict[str, Any], structs: list[Struct]) -> list[tuple[Struct, dict[str, Any]]]:
+def versions_of(
+    resource: dict[str, Any], structs: list[Struct]
+) -> list[tuple[Struct, dict[str, Any]]]:
     """Returns the structs of a kind, each with its arguments of $Shoal.resource."""
-    return [(struct, struct.resource) for struct in flatten(structs)
-            if struct.resource and all(struct.resource[key] == resource[key] for key in ("group", "kind"))]
+    return [
+        (struct, struct.resource)
+        for struct in flatten(structs)
+        if struct.resource
+        and all(struct.resource[key] == resource[key] for key in ("group", "kind"))
+    ]
 
 
 def flatten(structs: list[Struct]) -> Iterator[Struct]:

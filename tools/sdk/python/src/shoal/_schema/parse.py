@@ -1,4 +1,5 @@
 """Reads a schema file with pycapnp."""
+
 import os
 import pathlib
 import re
@@ -12,7 +13,9 @@ from .definition import plural_of
 from .model import Field, SchemaError, Struct, Type
 
 SCALARS = ("bool", "int32", "int64", "float64", "text", "data")
-TOKEN = re.compile(r'"(?:[^"\\]|\\.)*"|#[^\n]*|([;{}])((?:[ \t\r]*\n?(?:[ \t]*#[^\n]*(?:\n|$))+)?)|(\w+)')
+TOKEN = re.compile(
+    r'"(?:[^"\\]|\\.)*"|#[^\n]*|([;{}])((?:[ \t\r]*\n?(?:[ \t]*#[^\n]*(?:\n|$))+)?)|(\w+)'
+)
 
 
 def scan_comments(text: str) -> dict[str, str]:
@@ -65,7 +68,11 @@ def _find_compile_error(file: pathlib.Path) -> str:
     if os.waitpid(child, 0)[1] == 0 and not output:
         return ""
     found = re.search(r"\.capnp:(\d+): failed: (.*)", output)
-    return f"line {int(found[1]) + 1}: {found[2]}" if found else output or "pycapnp crashed on this file"
+    return (
+        f"line {int(found[1]) + 1}: {found[2]}"
+        if found
+        else output or "pycapnp crashed on this file"
+    )
 
 
 class Reader:
@@ -80,7 +87,9 @@ class Reader:
         structs = self._declare(file, "")
         for struct, node in self._structs.values():
             if node.isGeneric or node.struct.discriminantCount:
-                raise SchemaError(f"{struct.path}: unions and generic structs are not supported; use optional fields")
+                raise SchemaError(
+                    f"{struct.path}: unions and generic structs are not supported; use optional fields"
+                )
             struct.fields = [self._field(struct, field) for field in node.struct.fields]
         return structs
 
@@ -125,11 +134,15 @@ class Reader:
         default = None
         if field.slot.hadExplicitDefault:
             if field_type.name not in ("bool", "int32", "int64", "float64", "text", "enum"):
-                raise SchemaError(f"{path}: only a number, Bool, Text or enum may have a default; remove it")
+                raise SchemaError(
+                    f"{path}: only a number, Bool, Text or enum may have a default; remove it"
+                )
             default = getattr(field.slot.defaultValue, field_type.name)
             if field_type.name == "enum":
                 default = field_type.enumerants[default]
-        return Field(field.name, field_type, self._comments.get(path, ""), default, self._annotations(field))
+        return Field(
+            field.name, field_type, self._comments.get(path, ""), default, self._annotations(field)
+        )
 
     def _type(self, source: Any, path: str) -> Type:
         name = str(source.which())
@@ -138,7 +151,9 @@ class Reader:
         if name == "list":
             return Type(name, element=self._element(source.list.elementType, path))
         if name not in ("enum", "struct"):
-            raise SchemaError(f"{path}: the type {name} is not supported; use Bool, Int32, Int64, Float64, Text or a struct")
+            raise SchemaError(
+                f"{path}: the type {name} is not supported; use Bool, Int32, Int64, Float64, Text or a struct"
+            )
         type_id = getattr(source, name).typeId
         if type_id in self._enums:
             return Type(name, enumerants=self._enums[type_id])
@@ -146,15 +161,21 @@ class Reader:
             return Type(name, struct=self._structs[type_id][0])
         name = self._shoal_names.get(type_id, "Resource")
         if name in ("Resource", "Rule", "Scale"):
-            raise SchemaError(f"{path}: its type is declared in another file; move the type into this file")
+            raise SchemaError(
+                f"{path}: its type is declared in another file; move the type into this file"
+            )
         if name != "Map":
             return Type(name)
         if not source.struct.brand.scopes:
-            raise SchemaError(f"{path}: the map has no type of values; write Shoal.Map(Text), for example")
+            raise SchemaError(
+                f"{path}: the map has no type of values; write Shoal.Map(Text), for example"
+            )
         return Type(name, element=self._element(source.struct.brand.scopes[0].bind[0].type, path))
 
     def _element(self, source: Any, path: str) -> Type:
         element = self._type(source, path)
         if element.element:
-            raise SchemaError(f"{path}: a list or map may not contain another one directly; put it into a struct")
+            raise SchemaError(
+                f"{path}: a list or map may not contain another one directly; put it into a struct"
+            )
         return element
