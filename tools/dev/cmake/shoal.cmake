@@ -16,7 +16,7 @@ set(CMAKE_CXX_FLAGS_DEVELOP "-Og -DNDEBUG -D_GLIBCXX_ASSERTIONS -fno-guess-branc
 # CHECK stays on in every build type, so NDEBUG only removes the standard library's own asserts. -g1 gives the
 # package of debug symbols the files and lines for backtraces.
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 -DNDEBUG -fstack-protector-strong -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2 -D_GLIBCXX_ASSERTIONS")
-set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
+set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g -D_GLIBCXX_ASSERTIONS")
 # With the checks for null pointers, g++ cannot compare the address of a function at compile time. The other checks that
 # are off mostly repeat those of the address sanitizer.
 set(CMAKE_CXX_FLAGS_ASAN "-Og -g1 -D_GLIBCXX_ASSERTIONS -fno-omit-frame-pointer -fsanitize=address,undefined \
@@ -47,11 +47,19 @@ if(SHOAL_CCACHE AND SHOAL_USE_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_C_COMPILER_LAUNCHER ${SHOAL_CCACHE})
 endif()
 
+# Sources are compiled in batches, because neighbours parse the same headers and instantiate the same templates. Sources
+# that share a batch also share their unnamed namespaces; `tools/tidy` names clashes before the compiler does.
+set(SHOAL_BATCH_KB 512 CACHE STRING "Sources compiled together, in KiB; 0: each file alone")
+
 add_compile_options(-Wall -Wextra -Werror=switch -Wno-unused-parameter -Wno-missing-field-initializers
-                    -Wno-subobject-linkage  # private types in a batch: the compiler takes its sources for headers
-                    -fno-semantic-interposition -ffunction-sections -fdata-sections
-                    -fpch-preprocess  # names the precompiled header in preprocessed text, which ccache reads
-                    --param=ggc-min-heapsize=524288)  # KiB before g++ collects its garbage: 4 % less time
+                    -ffunction-sections -fdata-sections)
+# Only g++ knows these options. The preset "editor" has no batches, so clangd accepts its commands.
+if(NOT SHOAL_BATCH_KB EQUAL 0)
+  add_compile_options(-Wno-subobject-linkage  # private types in a batch: the compiler takes its sources for headers
+                      -fno-semantic-interposition
+                      -fpch-preprocess  # names the precompiled header in preprocessed text, which ccache reads
+                      --param=ggc-min-heapsize=524288)  # KiB before g++ collects its garbage: 4 % less time
+endif()
 add_link_options(-Wl,--gc-sections -Wl,-z,relro,-z,now)
 include_directories(${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/generated)
 
@@ -146,13 +154,17 @@ function(shoal_register NAME PURE)
   set_property(GLOBAL PROPERTY SHOAL_PURE_${NAME} ${PURE})
 endfunction()
 
-# Sources are compiled in batches, because neighbours parse the same headers and instantiate the same templates. Sources
-# that share a batch also share their unnamed namespaces; `tools/tidy` names clashes before the compiler does.
-set(SHOAL_BATCH_KB 512 CACHE STRING "Sources compiled together, in KiB; 0: each file alone")
-
 # shoal_add_batches(TARGET source...): compiles the sources as a part of the target. Batches include their sources
 # relative to the repository's root, so that ccache finds them from any clone.
 function(shoal_add_batches TARGET)
+  if(SHOAL_BATCH_KB EQUAL 0)
+    # The rules that generate sources are in other folders than the target.
+    set(generated ${ARGN})
+    list(FILTER generated INCLUDE REGEX "^${PROJECT_BINARY_DIR}/")
+    set_source_files_properties(${generated} TARGET_DIRECTORY ${TARGET} PROPERTIES GENERATED ON)
+    target_sources(${TARGET} PRIVATE ${ARGN})
+    return()
+  endif()
   set(kb ${SHOAL_BATCH_KB})
   if("${TARGET}" STREQUAL libcontrollers)
     math(EXPR kb "${kb} / 5")  # after a change to a controller, its test runs within 30 s
@@ -168,7 +180,7 @@ function(shoal_add_batches TARGET)
   set(number 0)
   set(filled 0)
   foreach(source IN LISTS ARGN)
-    if(filled GREATER_EQUAL limit OR (SHOAL_BATCH_KB EQUAL 0 AND filled))
+    if(filled GREATER_EQUAL limit)
       math(EXPR number "${number} + 1")
       set(filled 0)
     endif()
