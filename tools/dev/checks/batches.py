@@ -1,5 +1,5 @@
-"""Rule of batches: the sources of one library are compiled together (tools/dev/cmake/shoal.cmake), so a name that
-one of them keeps to itself must not be in the way of its neighbours."""
+"""Rule of batches: the sources of one library are compiled together (tools/dev/cmake/shoal.cmake),
+so a name that one of them keeps to itself must not be in the way of its neighbours."""
 
 import re
 from collections import defaultdict
@@ -10,7 +10,8 @@ from source_tree import fault
 MARK = re.compile(r"[\n{}();]")
 NAMESPACE = re.compile(r"\bnamespace\b\s*(?P<name>[\w:]*)\s*$")
 TYPE = re.compile(
-    r"^(?:template\s*<.*>\s*)?(?:struct|class|union|enum(?:\s+(?:class|struct))?)\s+(?P<name>\w+)\b[^()=]*$",
+    r"^(?:template\s*<.*>\s*)?(?:struct|class|union|enum(?:\s+(?:class|struct))?)\s+(?"
+    r"P<name>\w+)\b[^()=]*$",
     re.DOTALL,
 )
 ALIAS = re.compile(r"^(?:template\s*<.*>\s*)?(?:using|namespace)\s+(?P<name>\w+)\s*=", re.DOTALL)
@@ -32,7 +33,8 @@ def library_table(tree):
 
 
 def library_of(file, table):
-    """The library of the nearest folder above the file that is in the table; its own folder when none is."""
+    """The library of the nearest folder above the file that is in the table; its own folder when
+    none is."""
     folder = file.folder
     while folder and folder not in table:
         folder = folder.rpartition("/")[0]
@@ -40,7 +42,8 @@ def library_of(file, table):
 
 
 def batch_of(file, table):
-    """The sources that may share a batch: those of one library, or of its tests. A main is compiled alone."""
+    """The sources that may share a batch: those of one library, or of its tests. A main is compiled
+    alone."""
     if file.stem.endswith(("_main", "_bench")) or file.stem == "main":
         return file.path, ""
     return library_of(file, table), "_test" if file.stem.endswith("_test") else ""
@@ -83,7 +86,8 @@ def statements(code):
 
 
 def own_names(file):
-    """(line, where, name, definition) of what this source defines for itself; a function's name has its arguments' types."""
+    """(line, where, name, definition) of what this source defines for itself; a function's name has
+    its arguments' types."""
     for line, namespaces, text in statements(file.code):
         where = "::".join(name for name in namespaces if name)
         unnamed = "" in namespaces
@@ -113,7 +117,8 @@ def own_names(file):
 
 
 def types_of(arguments):
-    """(const Key& key, int n = 1) as (const Key&, int): names and defaults do not tell functions apart."""
+    """(const Key& key, int n = 1) as (const Key&, int): names and defaults do not tell functions
+    apart."""
     depth, parts, part = 0, [], ""
     for char in arguments[1:-1]:
         depth += {"<": 1, "(": 1, ">": -1, ")": -1}.get(char, 0)
@@ -158,7 +163,8 @@ def names_of_headers(tree):
 
 
 def declaring_headers(headers, where, name):
-    """The headers whose declaration a private name would hide: in its namespace, or in an enclosing one."""
+    """The headers whose declaration a private name would hide: in its namespace, or in an enclosing
+    one."""
     parts = where.split("::")
     return set().union(
         *(headers.get(("::".join(parts[:length]), name), ()) for length in range(len(parts) + 1))
@@ -215,12 +221,14 @@ def clashing_names(tree):
                 file,
                 line,
                 f"{name} is also defined in {others}",
-                "These files are compiled together: share it through a header, or name what differs",
+                "These files are compiled together: share it through a header, "
+                "or name what differs",
             )
 
 
 def clashing_suites(tree):
-    """GoogleTest needs the suites of one program to have different names, unless they are in one folder."""
+    """GoogleTest needs the suites of one program to have different names, unless they are in one
+    folder."""
     table = library_table(tree)
     first = {}
     for file in tree.cpp():

@@ -2,15 +2,16 @@
 
     build_costs.py COSTS.tsv       written by tools/dev/checks/measure
 
-The unit is the mean CPU time for one fixed source file, so the budget does not depend on the machine's speed.
+The unit is the mean CPU time for one fixed source file, so the budget does not depend on the
+machine's speed.
 """
 
 import re
 import statistics
 import sys
 
-# The mean of two cold builds with g++ 12, which cost 816 and 846 units. Lower the baseline when the programs become
-# cheaper; to stay within the budget, remove something.
+# The mean of two cold builds with g++ 12, which cost 816 and 846 units. Lower the baseline when the
+# programs become cheaper; to stay within the budget, remove something.
 BASELINE_UNITS = 831
 BUDGET_UNITS = BASELINE_UNITS * 1.15
 SHOWN_MAX = 10
@@ -30,14 +31,17 @@ def main(path):
     for seconds, name in objects[:SHOWN_MAX]:
         print(f"build: {seconds:6.1f} s  {name.rpartition('/')[2].removesuffix('.o')}")
     print(
-        f"build: {programs:.0f} CPU-seconds for the programs and {tests:.0f} for the tests, in {len(objects)} objects"
+        f"build: {programs:.0f} CPU-seconds for the programs and {tests:.0f} for the tests, "
+        f"in {len(objects)} objects"
     )
     print(
-        f"build: the programs cost {programs / unit:.0f} units of {unit:.2f} s; the budget is {BUDGET_UNITS:.0f}"
+        f"build: the programs cost {programs / unit:.0f} units of {unit:.2f} s; "
+        f"the budget is {BUDGET_UNITS:.0f}"
     )
     if programs / unit > BUDGET_UNITS:
         sys.exit(
-            "build: the programs exceed their budget. Remove code, or thin the headers that the batches above include"
+            "build: the programs exceed their budget. Remove code, "
+            "or thin the headers that the batches above include"
         )
 
 

@@ -1,11 +1,13 @@
-"""Rule of errors: no decision depends on their text. It sees only direct matches, not those on a copy of the text."""
+"""Rule of errors: no decision depends on their text. It sees only direct matches, not those on a
+copy of the text."""
 
 import re
 
 from source_tree import fault
 
 MATCH = re.compile(
-    r'(?:\.|->)(?:message(?:\(\))?|what\(\))\s*(?:\.(?:r?find|starts_with|ends_with|contains)\(|[!=]= "[^"])'
+    r"(?:\.|->)(?:message(?:\(\))?|what\(\))\s*(?:\.(?:r?find|starts_with|ends_with|contains)\(|"
+    r'[!=]= "[^"])'
 )
 
 # The files that may match, by reason.

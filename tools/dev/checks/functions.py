@@ -1,8 +1,7 @@
-"""Finds C++ functions and their length without a parser: by braces, outside comments and strings."""
+"""Finds C++ functions without a parser: by braces, outside comments and strings."""
 
 import re
 from dataclasses import dataclass
-from functools import lru_cache
 
 SCOPE = re.compile(r"\b(namespace|class|struct|union|enum|extern)\b[^()]*$")
 MARK = re.compile(r"[\n{};]")
@@ -11,9 +10,8 @@ CONTROL = re.compile(r"^\s*(if|for|while|switch|catch|else|do|try)\b")
 
 @dataclass(frozen=True)
 class Function:
-    line: int  # of its first line, from 1
-    length: int
     name: str
+    code: str  # its head and its body
 
 
 def is_function_head(head):
@@ -23,34 +21,31 @@ def is_function_head(head):
     return ")" in head and not head.rstrip().endswith("=")
 
 
-@lru_cache(maxsize=None)
 def functions(code):
-    """Functions of a text whose comments and strings are blanked. Lambdas count in their function."""
+    """Functions of a text whose comments and strings are blanked. Lambdas count in their
+    function."""
     found = []
-    stack = []  # (is function, line of its head, name)
+    stack = []  # (is function, position of its head, head)
     head_start = 0
     inside = 0
-    line = 1
     for match in MARK.finditer(code):
         position, char = match.start(), match.group()
         if char == "\n":
-            line += 1
             start = head_start
             if code[start:position].lstrip().startswith("#") and code[position - 1] != "\\":
                 head_start = position + 1
         elif char == "{":
             head = code[head_start:position]
             is_function = inside == 0 and is_function_head(head)
-            first = line - head.lstrip().count("\n")
-            stack.append((is_function, first, head))
+            stack.append((is_function, head_start, head))
             inside += is_function
             head_start = position + 1
         elif char == "}":
             if stack:
-                is_function, first, head = stack.pop()
+                is_function, start, head = stack.pop()
                 if is_function:
                     inside -= 1
-                    found.append(Function(first, line - first + 1, name_of(head)))
+                    found.append(Function(name_of(head), code[start : position + 1]))
             head_start = position + 1
         elif char == ";":
             head_start = position + 1

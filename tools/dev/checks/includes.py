@@ -6,7 +6,8 @@ from collections import defaultdict
 from source_tree import fault
 
 LAYERS = ["schema", "storage", "actors", "node", "cluster-tests", "tools"]
-# cluster-tests and tools stand side by side: neither includes the other, except that fuzzers include all parsers.
+# cluster-tests and tools stand side by side: neither includes the other, except that fuzzers
+# include all parsers.
 RANK = {"schema": 0, "storage": 1, "actors": 2, "node": 3, "cluster-tests": 4, "tools": 4}
 DEAR = re.compile(r"^[<\"](boost/|openssl/|simdjson|rocksdb/|caf/|yaml\.h)")
 
@@ -31,7 +32,8 @@ def direction(tree):
             if own not in RANK or other not in RANK or own == other:
                 continue
             if other == "tools" and file.path.startswith("cluster-tests/fuzz/"):
-                continue  # the fuzzers have one table, which includes the parsers of the command-line tool
+                # the fuzzers have one table, which includes the parsers of the command-line tool
+                continue
             if RANK[other] >= RANK[own] and not file.path.startswith("cluster-tests/fuzz/"):
                 yield fault(
                     file,
@@ -42,8 +44,9 @@ def direction(tree):
 
 
 def sibling_edges(tree):
-    """For each pair of folders with a common parent, one #include that leads from the first to the second. The files
-    of the parent itself count as one more folder. Tests are left out, because nothing includes them."""
+    """For each pair of folders with a common parent, one #include that leads from the first to the
+    second. The files of the parent itself count as one more folder. Tests are left out, because
+    nothing includes them."""
     edges = {}
     for file in tree.cpp():
         if file.name.endswith("_test.cpp"):
@@ -118,7 +121,8 @@ def rocksdb_in_one_file(tree):
 
 
 def public_headers(tree):
-    """Headers that files of other folders include, themselves or through a public header of their folder."""
+    """Headers that files of other folders include, themselves or through a public header of their
+    folder."""
     includers = {}
     for file in tree.cpp():
         for _, name in file.includes:

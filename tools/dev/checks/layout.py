@@ -26,7 +26,8 @@ SUBFOLDERS_MAX = 12
 
 
 def blocks(code):
-    """Yields the number of lines within each namespace of shoal, its name, and the line that opens it."""
+    """Yields the number of lines within each namespace of shoal, its name, and the line that opens
+    it."""
     for opening in OPENING.finditer(code):
         depth = 1
         for brace in BRACE.finditer(code, opening.end()):

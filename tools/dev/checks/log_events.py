@@ -1,4 +1,5 @@
-"""Rule of the log: docs/reference/logs.md lists exactly the events that the code logs, with their levels and fields."""
+"""Rule of the log: docs/reference/logs.md lists exactly the events that the code logs, with their
+levels and fields."""
 
 import re
 from collections import defaultdict

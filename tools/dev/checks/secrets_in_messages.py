@@ -1,4 +1,5 @@
-"""Rule of schema/messages: a text whose name suggests a secret is marked, so that `shoal trace` omits it."""
+"""Rule of schema/messages: a text whose name suggests a secret is marked, so that `shoal trace`
+omits it."""
 
 import re
 
@@ -8,7 +9,8 @@ STRUCT = re.compile(r"struct (\w+)")
 FIELD = re.compile(r"\s*(?P<name>\w+) @\d+ :(?P<type>[^;$]*)(?P<annotations>[^;]*)")
 # Errors and outputs are here because they quote commands, variables and the values of fields.
 SUSPECT = re.compile(
-    r"(?i)(secret|token|password|credential|authorization|cookie|keypem|keys|env|environment|headers?"
+    r"(?i)(secret|token|password|credential|authorization|cookie|keypem|keys|env|environment|"
+    r"headers?"
     r"|body|command|args|message|error|output|url|query|annotations|extra)$"
 )
 # Fields that only have such a name.
@@ -39,5 +41,6 @@ def suspect_texts_are_marked(tree):
                     file,
                     number,
                     f"`shoal trace` would print {name}",
-                    "Add $Mail.secret, or list the field in tools/dev/checks/secrets_in_messages.py",
+                    "Add $Mail.secret, or list the field in tools/dev/checks/"
+                    "secrets_in_messages.py",
                 )

@@ -1,4 +1,5 @@
-"""The files tidy looks at, as values: path, text, and for C++ the text without comments and strings."""
+"""The files tidy looks at, as values: path, text, and for C++ the text without comments and
+strings."""
 
 import os
 import pathlib
@@ -33,6 +34,11 @@ def without_comments_and_strings(text):
     return TOKEN.sub(blank, text)
 
 
+def starts_like_a_script(path):
+    with open(path, "rb") as file:
+        return file.read(2) == b"#!"
+
+
 @dataclass(frozen=True)
 class SourceFile:
     path: str  # from the root, with /
@@ -51,8 +57,16 @@ class SourceFile:
         return self.suffix == ".hpp"
 
     @property
+    def is_python(self):
+        return self.suffix == ".py" or bool(re.match(r"#!.*\bpython3\b", self.text))
+
+    @property
+    def is_shell(self):
+        return self.suffix == ".sh" or bool(re.match(r"#!.*\b(ba)?sh\b", self.text))
+
+    @property
     def is_script(self):
-        return self.suffix in (".py", ".sh") or (self.suffix == "" and self.text.startswith("#!"))
+        return self.is_python or self.is_shell
 
     @property
     def name(self):
@@ -103,7 +117,7 @@ class SourceTree:
                 path = pathlib.Path(folder, name)
                 if path.is_symlink() or path.stat().st_size > 4_000_000:
                     continue
-                if path.suffix in CODE_SUFFIXES or (path.suffix == "" and os.access(path, os.X_OK)):
+                if path.suffix in CODE_SUFFIXES or starts_like_a_script(path):
                     text = path.read_text(encoding="utf-8", errors="replace")
                     files.append(SourceFile(path.relative_to(root).as_posix(), text))
         return SourceTree(files, paths)
@@ -115,7 +129,8 @@ class SourceTree:
         return [file for file in self.files if file.is_cpp or file.is_script]
 
     def pure_folders(self):
-        """Folders whose module is declared PURE. A folder without a CMakeLists.txt belongs to the one above it."""
+        """Folders whose module is declared PURE. A folder without a CMakeLists.txt belongs to the
+        one above it."""
         lists = {
             file.folder: re.sub(r"#[^\n]*", "", file.text)
             for file in self.files

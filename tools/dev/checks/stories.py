@@ -1,5 +1,5 @@
-"""Every scenario and every lesson has its test: the numbers of case_NN_words and bug_NN_words, in names
-of tests and of stories, have no gap.
+"""Every scenario and every lesson has its test: the numbers of case_NN_words and bug_NN_words, in
+names of tests and of stories, have no gap.
 
     tools/dev/checks/stories.py ROOT     exit code 1 when a number has no test
 """

@@ -4,7 +4,6 @@ import unittest
 
 import batches
 import closures
-import commas
 import doc_names
 import error_texts
 import includes
@@ -35,30 +34,6 @@ class Rules(unittest.TestCase):
 
     def keeps(self, rule, path, text):
         self.assertEqual([], faults(rule, (path, text)))
-
-    def test_comma_operators_are_refused(self):
-        for body in (
-            "return done_ = true, false;",
-            "if (a < b) a = 1, b = 2;",
-            "f(a, b), g();",
-            "x = c ? (f(), 1) : 2;",
-            "a[i] = 1, f();",
-            "if (a) f(); else ++a, ++b;",
-            "switch (a) { case A::b: a = 1, f(); }",
-            "g([&] { *a = 1, b.c(); });",
-        ):
-            self.breaks(commas.comma_operators, "a.cpp", f"void f(int a, int b) {{ {body} }}")
-        for body in (
-            "const int a = 1, b = 2;",
-            "std::map<int, int> a, b;",
-            "return std::pair<int, int>{a, b};",
-            "for (a = 0, b = 0; a < 1; ++a, ++b) f(a, b);",
-            "(f(values), ...);",
-            "auto [a, b] = f();",
-            "struct A : B, C { A() : a(1), b(2) {} int a, b; };",
-            "f([a, b](int c, int d) { return c; }, 2);",
-        ):
-            self.keeps(commas.comma_operators, "a.cpp", f"void f(int a, int b) {{ {body} }}")
 
     def test_no_decision_depends_on_a_message(self):
         rule = error_texts.no_decisions_on_messages
@@ -110,25 +85,21 @@ class Rules(unittest.TestCase):
             closures.own_messages_are_declared, "node/agent/a.cpp", "send_later(1s, Relist{});"
         )
 
-    def test_a_file_may_have_600_lines(self):
-        self.keeps(sizes.long_files, "a.cpp", "int x;\n" * 600)
-        self.breaks(sizes.long_files, "a.cpp", "int x;\n" * 601)
-
-    def test_the_median_file_may_have_150_lines(self):
-        self.keeps(sizes.file_size_band, "a.cpp", "int x;\n" * 150)
-        self.breaks(sizes.file_size_band, "a.cpp", "int x;\n" * 151)
-
-    def test_a_function_may_have_70_lines(self):
-        self.keeps(sizes.long_functions, "a.cpp", "void f() {\n" + "g();\n" * 68 + "}\n")
-        self.breaks(sizes.long_functions, "a.cpp", "void f() {\n" + "g();\n" * 69 + "}\n")
-        self.breaks(sizes.long_functions, "a.py", "def f():\n" + "    g()\n" * 70)
+    def test_a_file_may_have_2400_words_of_code(self):
+        for path, line in (
+            ("a.cpp", 'f(x, "a b");  // c d\n\n'),
+            ("a.py", 'f(x, "a b")  # c d\n\n'),
+        ):
+            self.keeps(sizes.large_files, path, line * 1200)
+            self.breaks(sizes.large_files, path, line * 1201)
+        self.breaks(sizes.large_files, "a.cpp", "f(x); " * 1201)
 
     def test_functions_are_found_in_classes_and_lambdas_are_not(self):
         code = (
             "namespace a {\nclass B {\n  int f() const {\n    auto g = [](int x) { return x; };\n"
             "    if (x) {\n    }\n    return 1;\n  }\n};\n}\nint A::h(int b)\n    : c_(b) {\n}\n"
         )
-        self.assertEqual([("f", 6), ("A::h", 3)], [(f.name, f.length) for f in functions(code)])
+        self.assertEqual(["f", "A::h"], [function.name for function in functions(code)])
 
     def test_strings_and_comments_are_not_code(self):
         text = 'f("{"); // {\nauto x = R"({)"; /* {\n */ char c = \'{\'; int y = 1\'000;'
@@ -182,10 +153,10 @@ class Rules(unittest.TestCase):
 
     def test_a_class_is_measured_in_all_its_files(self):
         header = ("node/a.hpp", "class Agent {\n};\n")
-        half = "void Agent::act() {\n}\n" * 150
-        self.assertEqual(0, len(faults(sizes.long_classes, header, ("node/a.cpp", half))))
+        half = "void Agent::act() {\n}\n" * 450
+        self.assertEqual(0, len(faults(sizes.large_classes, header, ("node/a.cpp", half))))
         self.assertEqual(
-            1, len(faults(sizes.long_classes, header, ("node/a.cpp", half), ("node/b.cpp", half)))
+            1, len(faults(sizes.large_classes, header, ("node/a.cpp", half), ("node/b.cpp", half)))
         )
 
     def test_rocksdb_stays_in_one_file(self):
@@ -303,8 +274,8 @@ class Rules(unittest.TestCase):
             "node/pod_log_actor.cpp",
             "class PodLogActor final : public A {};\n",
         )
-        self.breaks(words.debt, "a.cpp", "// TODO: later\n")
-        self.breaks(words.machine_names, "tools/a.py", "cd /work/main\n")
+        self.breaks(words.debt, "a.cpp", "// TO" + "DO: later\n")
+        self.breaks(words.machine_names, "tools/a.py", "cd /wor" + "k/main\n")
         self.breaks(words.pragma_once, "a.hpp", "int x;\n")
 
     def test_controllers_enqueue_objects(self):

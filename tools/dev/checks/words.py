@@ -15,7 +15,8 @@ MACHINES = re.compile(
 )
 MACHINES_ALLOWED = re.compile(r"^(schema|docs|cluster-tests)/")
 UNSAFE_AWAIT = re.compile(
-    r"(?<!operator )\bco_await\b[^;]*[{[?]|(\b(if|while|switch) \(\W*|(\?|&&|\|\|)[^;(){]*)co_await\b"
+    r"(?<!operator )\bco_await\b[^;]*[{[?]|(\b(if|while|switch) "
+    r"\(\W*|(\?|&&|\|\|)[^;(){]*)co_await\b"
 )
 # Threads and timers may "wake up". The type journal::Wake is declared outside of these folders.
 WAKE = re.compile(r"(?<!journal::)(?:(?<![A-Za-z])w|W)(?:akes?|oken)(?![a-z]|[ -]up)")
@@ -119,7 +120,8 @@ def awaits(tree):
             yield fault(
                 file,
                 file.code.count("\n", 0, match.start()) + 1,
-                "g++ 12 miscompiles co_await in a condition, and with a lambda or a braced initializer",
+                "g++ 12 miscompiles co_await in a condition, and with a lambda or a braced "
+                "initializer",
                 "Give the value a name in a statement of its own",
             )
 

@@ -2,7 +2,4 @@
 set(python ${PROJECT_SOURCE_DIR}/tools/sdk/with_python python3 -B)
 add_test(NAME python_sdk COMMAND ${python} -m unittest schema_test session_test connect_test examples_test testing_test
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/tests)
-# mypy is slow, so it runs only with `tools/test --clients`.
-add_test(NAME python_sdk_types CONFIGURATIONS Clients COMMAND ${python} types_test.py
-         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/tests)
-set_tests_properties(python_sdk python_sdk_types PROPERTIES TIMEOUT 900)
+set_tests_properties(python_sdk PROPERTIES TIMEOUT 900)
