@@ -1,9 +1,11 @@
-"""The cluster that an add-on runs in. A file in cases/ defines two functions, which raise an error if they fail:
+"""The cluster that an add-on runs in. A file in cases/ defines two functions, which raise an error
+if they fail:
 
     install(cluster)        adds the images and applies the manifests
     check(cluster, word)    gives the add-on new work whose names contain `word`, and waits for the result
 
-It may also define before_kill(cluster), which runs between the first check and the death of the leader's node.
+It may also define before_kill(cluster), which runs between the first check and the death of the
+leader's node.
 """
 
 import json
@@ -28,7 +30,8 @@ SourceFileLoader("images", str(ROOT / "tools/images")).exec_module(images)
 
 
 def conda_program(package, name):
-    """Returns the path of a program from conda-forge. `package` is NAME=VERSION; it is fetched once."""
+    """Returns the path of a program from conda-forge. `package` is NAME=VERSION; it is fetched
+    once."""
     prefix = ROOT / ".cache" / package.replace("=", "-")
     if not (prefix / "bin" / name).exists():
         images.output(
@@ -54,9 +57,11 @@ class AddonCluster(ContainerCluster):
         return self
 
     def add_image(self, name, recipe=None, programs=(), tag="1", **config):
-        """Adds an image with busybox, a recipe of tools/images, and programs of this machine in /bin.
+        """Adds an image with busybox, a recipe of tools/images, and programs of this machine in
+        /bin.
 
-        Nodes pull it as NAME:TAG from any registry, such as local.test. `config` has the fields of an OCI image configuration.
+        Nodes pull it as NAME:TAG from any registry, such as local.test. `config` has the fields of
+        an OCI image configuration.
         """
         os.umask(0o022)
         with tempfile.TemporaryDirectory() as root:
@@ -74,7 +79,8 @@ class AddonCluster(ContainerCluster):
         self.kubectl("apply", "-f", "-", input=manifests)
 
     def apply_on(self, node, manifests, namespace, selector):
-        """Applies manifests so that their first pod with these labels gets a given node. Nothing ties it to that node."""
+        """Applies manifests so that their first pod with these labels gets a given node. Nothing
+        ties it to that node."""
         others = [each for each in self.live if each != node]
         self.kubectl("cordon", *others)
         self.kubectl("apply", "--server-side", "-f", "-", input=manifests)
@@ -87,7 +93,8 @@ class AddonCluster(ContainerCluster):
         self.kubectl("uncordon", *others)
 
     def kustomize(self, *folders, **fields):
-        """Returns the manifests of these kustomizations. `fields` are those of a kustomization that includes them."""
+        """Returns the manifests of these kustomizations. `fields` are those of a kustomization that
+        includes them."""
         with tempfile.TemporaryDirectory() as top:
             Path(top, "kustomization.yaml").write_text(
                 json.dumps(

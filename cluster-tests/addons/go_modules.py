@@ -25,7 +25,8 @@ class Module:
         with suite.locked(folder):
             if not (folder / name).exists():
                 print(
-                    f"building {name} {self.version} into {folder}; this takes several minutes, once",
+                    f"building {name} {self.version} into {folder}; this takes several minutes, "
+                    "once",
                     file=sys.stderr,
                 )
                 suite.go(

@@ -19,7 +19,8 @@ ACCIDENTAL = re.compile(r"'\d+$| \[clone [^]]*\]|\[abi:\w+\]|\(anonymous namespa
 
 @functools.cache
 def function_name(symbol, library):
-    """Returns the name without parameters and template arguments. Code without a symbol is named after its file."""
+    """Returns the name without parameters and template arguments. Code without a symbol is named
+    after its file."""
     if symbol.startswith("0x"):
         return f"({pathlib.Path(library).name})"
     name = re.sub(r"operator(<=>|<<|>>|<=?|>=?|->|\(\))", "operator", ACCIDENTAL.sub("", symbol))
@@ -32,7 +33,8 @@ def function_name(symbol, library):
 def read_profile(lines):
     """Returns {metric: {function: count}} for a profile in callgrind's format.
 
-    A function's count excludes its callees. An allocation counts for the function that calls the allocator."""
+    A function's count excludes its callees. An allocation counts for the function that calls the
+    allocator."""
     counts = {metric: collections.Counter() for metric in METRICS}
     names, library, symbol, function, callee, after_call = {}, "", "", "", "", False
 

@@ -21,11 +21,15 @@ def quantity(value, unit):
 
 
 def text(x, y, words, size=13, color=TEXT, weight="normal"):
-    return f'<text x="{x}" y="{y}" font-size="{size}" fill="{color}" font-weight="{weight}">{html.escape(words)}</text>'
+    return (
+        f'<text x="{x}" y="{y}" font-size="{size}" fill="{color}" '
+        f'font-weight="{weight}">{html.escape(words)}</text>'
+    )
 
 
 def draw(title, rows, notes):
-    """Each row has a `title`, a `detail`, a `unit`, and two `values` by the name of their system."""
+    """Each row has a `title`, a `detail`, a `unit`, and two `values` by the name of their
+    system."""
     parts, top = [text(MARGIN, 32, title, 17, weight="bold")], 54
     for row in rows:
         parts += [
@@ -38,7 +42,8 @@ def draw(title, rows, notes):
                 max(1, round(BAR_WIDTH_MAX * value / max(row["values"].values()))),
             )
             parts += [
-                f'<rect x="{BARS_LEFT}" y="{y}" width="{width}" height="{BAR_HEIGHT}" fill="{COLORS[place]}"/>',
+                f'<rect x="{BARS_LEFT}" y="{y}" width="{width}" height="{BAR_HEIGHT}" '
+                f'fill="{COLORS[place]}"/>',
                 text(BARS_LEFT + width + 6, y + 14, f"{system}: {quantity(value, row['unit'])}"),
             ]
         top += ROW_HEIGHT
@@ -49,7 +54,8 @@ def draw(title, rows, notes):
     height = top + 8 + LINE_HEIGHT * len(notes)
     return "\n".join(
         [
-            f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}" '
+            f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" '
+            f'viewBox="0 0 {WIDTH} {height}" '
             'font-family="Helvetica, Arial, sans-serif">',
             '<rect width="100%" height="100%" fill="white"/>',
             *parts,

@@ -1,6 +1,7 @@
 """shoal and the control plane of Kubernetes behind one interface, on loopback addresses.
 
-A *member* is what one machine would run. Both systems sync their writes, and authorize with RBAC."""
+A *member* is what one machine would run. Both systems sync their writes, and authorize with
+RBAC."""
 
 import contextlib
 import json
@@ -40,7 +41,8 @@ def listens(url):
 
 
 class ControlPlane(contextlib.ExitStack):
-    """A context that kills its processes and deletes their files at its end. Members are numbered from 0."""
+    """A context that kills its processes and deletes their files at its end. Members are numbered
+    from 0."""
 
     def __init__(self, programs, size):
         super().__init__()
@@ -154,7 +156,10 @@ class Kubernetes(ControlPlane):
         return reference.build(optimized=True, commands=CONTROLLERS)
 
     def version(self):
-        return f"Kubernetes {version_of(self.programs / 'kube-apiserver')} with etcd {version_of(self.programs / 'etcd')}"
+        return (
+            f"Kubernetes {version_of(self.programs / 'kube-apiserver')} with etcd "
+            f"{version_of(self.programs / 'etcd')}"
+        )
 
     def url(self, member):
         return f"https://127.0.0.1:{self.ports[member]}"

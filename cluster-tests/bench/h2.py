@@ -1,5 +1,5 @@
-"""Uses h2load (Debian: nghttp2-client) as a load generator. It needs little CPU and logs the latency of each
-request."""
+"""Uses h2load (Debian: nghttp2-client) as a load generator. It needs little CPU and logs the
+latency of each request."""
 
 import os
 import re
@@ -11,7 +11,8 @@ TOKEN = "bench-token"
 
 
 def token_flags(folder, group="system:masters"):
-    """Writes a token file and returns the flags of shoald for it. h2load cannot present a client certificate."""
+    """Writes a token file and returns the flags of shoald for it. h2load cannot present a client
+    certificate."""
     path = os.path.join(folder, "tokens.csv")
     with open(
         os.open(path, os.O_CREAT | os.O_WRONLY | os.O_TRUNC, 0o600), "w", encoding="ascii"
@@ -31,7 +32,8 @@ class H2:
         self.folder, self.token = folder, token
 
     def run(self, urls, clients, requests, method=None, body=None, headers=(), prefix=()):
-        """Sends the requests to `urls` in turn. Returns {"rate", "p50_ms", "p99_ms", "failed", "requests"}."""
+        """Sends the requests to `urls` in turn. Returns {"rate", "p50_ms", "p99_ms", "failed",
+        "requests"}."""
         log = tempfile.NamedTemporaryFile(dir=self.folder)
         connections = max(1, clients // STREAMS)
         command = [

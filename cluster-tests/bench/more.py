@@ -1,4 +1,5 @@
-"""Further measurements of bench/store: restart time, snapshot transfer, write amplification and memory per object."""
+"""Further measurements of bench/store: restart time, snapshot transfer, write amplification and
+memory per object."""
 
 import contextlib
 import json
@@ -94,7 +95,8 @@ def raft_of(cluster, node):
 
 
 def restart(args):
-    """Measures the time from killing a follower's shoald until it has applied all earlier entries again."""
+    """Measures the time from killing a follower's shoald until it has applied all earlier entries
+    again."""
     with measured_cluster(args.name, 3, args.programs) as cluster:
         objects = fill(cluster, args, args.restart)
         leader = cluster.leader()["name"]
@@ -118,7 +120,8 @@ def restart(args):
 
 
 def settle(cluster):
-    """Waits until the servers are idle, which means that their flushes and compactions are finished."""
+    """Waits until the servers are idle, which means that their flushes and compactions are
+    finished."""
     for _ in range(60):
         before = sum(each.cpu_s() for each in cluster.servers())
         time.sleep(1)
@@ -151,7 +154,8 @@ def new_node(cluster, args):
 
 
 def snapshot(args):
-    """Measures how long a new node takes to receive the state, and the latency of writes before and meanwhile."""
+    """Measures how long a new node takes to receive the state, and the latency of writes before and
+    meanwhile."""
     value = 16 * 1024
     with measured_cluster(args.name, 3, args.programs) as cluster:
         objects = fill(cluster, args, args.snapshot_mb * 1_000_000 // value, value)
@@ -190,7 +194,8 @@ def wait_for(cluster, node, goal, began):
 
 
 def disk(args):
-    """Measures the bytes that three servers write to the disk for each byte of a value, including flushes."""
+    """Measures the bytes that three servers write to the disk for each byte of a value, including
+    flushes."""
     with measured_cluster(args.name, 3, args.programs) as cluster:
         before = sum(p.written_bytes() for p in cluster.servers())
         made = load(cluster, args, "--clients", 256, "--seconds", 20)["total"]

@@ -21,7 +21,8 @@ LABEL = re.compile(r'(\w+)="([^"]*)"')
 
 
 def histograms(metrics):
-    """Returns the sum and the buckets of each stage. Stages with several queues or threads have a row for each."""
+    """Returns the sum and the buckets of each stage. Stages with several queues or threads have a
+    row for each."""
     names, found = {metric: stage for stage, metric in STAGES.items()}, collections.Counter()
     for metric, part, text, value in SAMPLE.findall(metrics):
         if metric in names:

@@ -7,10 +7,11 @@
     client_story.py kill-leaders STORY... in a cluster of its own, whose leader is killed again and again
     client_story.py worker STORY...         in a cluster of its own, through a worker
 
-A story is text: blocks of "$ command" (continued by lines that begin with "> "), then "----", then what it
-prints on both streams, then an empty line. "$~ command" is asked again until it fits, for a while. A last
-line "exit N" states an exit code other than 0. <AGE>, <ANY>, <UID>, <TIME>, <IP>, <HASH> stand for what
-differs from run to run. Runs of spaces count as one, as the width of a column may differ too.
+A story is text: blocks of "$ command" (continued by lines that begin with "> "), then "----", then
+what it prints on both streams, then an empty line. "$~ command" is asked again until it fits, for a
+while. A last line "exit N" states an exit code other than 0. <AGE>, <ANY>, <UID>, <TIME>, <IP>,
+<HASH> stand for what differs from run to run. Runs of spaces count as one, as the width of a column
+may differ too.
 """
 
 import json
@@ -33,7 +34,8 @@ from harness.waiting import until
 HERE = pathlib.Path(__file__).resolve().parent
 SHOAL = os.environ.get("SHOAL", str(ROOT / "tools/shoal"))
 TOOLS = ("kubectl", "helm")  # scripts in tools/ that fetch the program
-# Keeps the name of this run's cluster between `up`, `run` and `down`, because other clusters may exist.
+# Keeps the name of this run's cluster between `up`, `run` and `down`, because other clusters may
+# exist.
 CLUSTER_FILE = pathlib.Path(os.environ.get("CLUSTER_FILE", "/tmp/shoal-clients.name"))
 PROGRAMS = os.environ.get(
     "PROGRAMS", ""
@@ -164,7 +166,8 @@ def random_name(prefix):
 
 
 def node_for_clients(cluster):
-    """Waits for a leader and for another node that is ready, and returns that node. It is a worker if one exists."""
+    """Waits for a leader and for another node that is ready, and returns that node. It is a worker
+    if one exists."""
 
     def find():
         nodes = list(cluster.status().values())
@@ -189,7 +192,8 @@ class LeaderKills(threading.Thread):
         self.spared = ""
 
     def choose_node(self):
-        """Returns the node that the next command talks to. It does not lead, and it is not killed."""
+        """Returns the node that the next command talks to. It does not lead, and it is not
+        killed."""
         with self.lock:
             node = node_for_clients(self.cluster)
             self.spared = node["name"]
@@ -237,7 +241,8 @@ class Session:
         )
         self.talk_to(node_for_clients(cluster))
         self.must_run(
-            f"kubectl delete namespace {space} --ignore-not-found && kubectl create namespace {space}"
+            f"kubectl delete namespace {space} --ignore-not-found && "
+            f"kubectl create namespace {space}"
         )
         for path in (
             "serviceaccounts/default",
@@ -295,7 +300,8 @@ def tell_in_own_cluster(runtime, stories):
 
 
 def tell_while_leaders_die(stories):
-    """Runs the stories while the leader is killed repeatedly. Clients must notice nothing but a delay."""
+    """Runs the stories while the leader is killed repeatedly. Clients must notice nothing but a
+    delay."""
     with cluster_named(random_name("kills")) as cluster:
         kills = LeaderKills(cluster)
         kills.start()

@@ -1,4 +1,5 @@
-"""Tests the notation of stories: which output matches, and that parsing and rendering a story preserves it."""
+"""Tests the notation of stories: which output matches, and that parsing and rendering a story
+preserves it."""
 
 import unittest
 
@@ -38,7 +39,8 @@ class Stories(unittest.TestCase):
 
     def test_a_cancelled_watch_in_the_log_of_a_client_is_left_out(self):
         log = (
-            'I1224 20:05:50.535108 7 reflector.go:664] "Warning: watch ended with error" type="/v1, Kind=ConfigMap" '
+            'I1224 20:05:50.535108 7 reflector.go:664] "Warning: '
+            'watch ended with error" type="/v1, Kind=ConfigMap" '
             'err="unable to decode an event from the watch stream: context canceled"'
         )
         self.assertEqual(["Error: late", ".", "a"], printed_lines(f"Error: late\n\n{log}\na\n"))

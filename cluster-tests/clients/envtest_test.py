@@ -1,4 +1,5 @@
-"""Starts the programs of tools/envtest in the way in which envtest of controller-runtime starts them.
+"""Starts the programs of tools/envtest in the way in which envtest of controller-runtime starts
+them.
 
 The expectations are those of envtest: how it calls the programs, which flags it looks for, what it
 waits for, and how it stops them.
@@ -153,8 +154,8 @@ class Environment(unittest.TestCase):
         return time.monotonic() - began
 
     def status(self, url):
-        """Returns the HTTP status of a URL. Like envtest's health check, it sends no credentials and accepts any
-        certificate."""
+        """Returns the HTTP status of a URL. Like envtest's health check, it sends no credentials
+        and accepts any certificate."""
         try:
             return urllib.request.urlopen(
                 url, timeout=1, context=ssl._create_unverified_context()

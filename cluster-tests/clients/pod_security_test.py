@@ -2,8 +2,9 @@
 
     pod_security_test.py SHOALD-BINARY
 
-The fixtures are part of the Go module k8s.io/pod-security-admission, in the version that the conformance suite uses.
-They are pods in the files test/testdata/LEVEL/VERSION/{pass,fail}/NAME.yaml.
+The fixtures are part of the Go module k8s.io/pod-security-admission, in the version that the
+conformance suite uses. They are pods in the files
+test/testdata/LEVEL/VERSION/{pass,fail}/NAME.yaml.
 """
 
 import http.client

@@ -31,14 +31,16 @@ def source_folder():
 
 
 def use_bash(root):
-    """The shell of Debian's busybox prefers its own applets, and drops variables with names such as a-b."""
+    """The shell of Debian's busybox prefers its own applets, and drops variables with names such as
+    a-b."""
     tool.install(shutil.which("bash"), "bin/bash", root)
     (root / "bin/sh").unlink()
     (root / "bin/sh").symlink_to("bash")
 
 
 def busybox(root):
-    """Tests that run `sh` need bash (see use_bash), and one that runs /bin/sh expects the messages of busybox."""
+    """Tests that run `sh` need bash (see use_bash), and one that runs /bin/sh expects the messages
+    of busybox."""
     tool.fill(root, {"folders": ["usr/bin"]})
     tool.install(shutil.which("bash"), "usr/bin/sh", root)
     return {"Cmd": ["sh"]}
@@ -111,7 +113,8 @@ def from_recipe(recipe):
     return fill
 
 
-# The key is the last part of an image's name. Each function fills a folder and returns the image's configuration.
+# The key is the last part of an image's name. Each function fills a folder and returns the image's
+# configuration.
 IMAGES = {
     "agnhost": agnhost,
     "busybox": busybox,
@@ -135,7 +138,8 @@ IMAGES = {
 
 
 def build_images(suite):
-    """Returns an image layout with every version that the suite asks for. It is rebuilt when a recipe changes."""
+    """Returns an image layout with every version that the suite asks for. It is rebuilt when a
+    recipe changes."""
     recipes = hashlib.sha256(pathlib.Path(__file__).read_bytes() + TOOL.read_bytes()).hexdigest()[
         :12
     ]

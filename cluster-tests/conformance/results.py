@@ -35,7 +35,8 @@ def named_in(line, names):
 
 
 def result_of(block, names):
-    """Returns the result that a block of lines describes, or None if it describes something else."""
+    """Returns the result that a block of lines describes, or None if it describes something
+    else."""
     header = HEADER.fullmatch(block[0]) if len(block) > 1 else None
     name = named_in(block[1], names) if header else None
     if not name:

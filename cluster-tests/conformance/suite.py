@@ -65,7 +65,8 @@ def locked(folder):
 
 
 def compile_suite(folder, jobs):
-    """Compiles into temporary files first, so that an interrupted build leaves nothing that looks complete."""
+    """Compiles into temporary files first, so that an interrupted build leaves nothing that looks
+    complete."""
     flags = ["-p", str(jobs)] if jobs else []
     for name, arguments in {
         "ginkgo": ["build", *flags, "-o", folder / "ginkgo.part", GINKGO],
@@ -96,7 +97,8 @@ def cache_folder(module=HERE):
 
 
 def build_suite(jobs):
-    """Returns the folder with ginkgo and e2e.test. They are compiled once for each content of go.mod."""
+    """Returns the folder with ginkgo and e2e.test. They are compiled once for each content of
+    go.mod."""
     folder = cache_folder()
     with locked(folder):
         if not all((folder / name).exists() for name in ("ginkgo", "e2e.test")):
@@ -110,8 +112,8 @@ def build_suite(jobs):
 
 
 def command_line(programs, names, kubeconfig, processes, timeout_m):
-    """Returns the command that runs exactly the named tests. It uses the suite's defaults, but does not wait for
-    components that a cluster of simulated nodes lacks."""
+    """Returns the command that runs exactly the named tests. It uses the suite's defaults, but does
+    not wait for components that a cluster of simulated nodes lacks."""
     alternatives = "|".join(map(re.escape, names))
     processes = max(processes, 2)  # with one process, the suite prints its results in another form
     return [

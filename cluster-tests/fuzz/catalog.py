@@ -7,7 +7,8 @@ from dataclasses import dataclass
 class Fuzzer:
     about: str
     bytes_max: int  # of an input
-    words: tuple = ()  # the dictionary: fragments that the engine inserts, one byte for each character
+    # the dictionary: fragments that the engine inserts, one byte for each character
+    words: tuple = ()
 
 
 def words(text):
@@ -38,15 +39,18 @@ CAPNP = (
     "\xff\xff\xff\xff\xff\xff\xff\x7f",
 )
 PATCH = words(
-    '"$patch":"delete" "$patch":"replace" "$retainKeys": $setElementOrder/ $deleteFromPrimitiveList/ '
+    '"$patch":"delete" "$patch":"replace" "$retainKeys": '
+    "$setElementOrder/ $deleteFromPrimitiveList/ "
     '/- ~0 ~1 "copy" "move" "test" "from":'
 )
 CEL = words(
-    "self oldSelf .? [? && || in .all(x, .exists_one(x, .map(x, has( dyn( type( optional. 1u b' r' ''' "
+    "self oldSelf .? [? && || in .all(x, .exists_one(x, .map(x, has( dyn( type( optional. "
+    "1u b' r' ''' "
     r"-9223372036854775808 1e308 \u00e9 %s %.9f"
 )
 SCHEMA = words(
-    '"items":{} "default": "enum":[ "nullable":true "additionalProperties": "oneOf":[ "not": "format": '
+    '"items":{} "default": "enum":[ "nullable":true "additionalProperties": "oneOf":[ "not": '
+    '"format": '
     '"x-kubernetes-list-type":"set" "x-kubernetes-int-or-string":true '
     '"x-kubernetes-embedded-resource":true "x-kubernetes-preserve-unknown-fields":true'
 )
@@ -103,7 +107,8 @@ FUZZERS = {
         ),
     ),
     "peers": Fuzzer(
-        "length prefixes, frames, hellos and messages of nodes; admin requests; joins and their tokens",
+        "length prefixes, frames, hellos and messages of nodes; admin requests; "
+        "joins and their tokens",
         2048,
         CAPNP,
     ),
@@ -202,7 +207,8 @@ FUZZERS = {
         ),
     ),
     "node": Fuzzer(
-        "container logs, CRI and shim messages, answers of webhooks and metrics servers, routes, HTML",
+        "container logs, CRI and shim messages, answers of webhooks and metrics servers, routes, "
+        "HTML",
         2048,
         (*JSON, " stdout P ", " stderr F ", "NaN", "+Inf", "# TYPE ", " href=", "%2f", "%0a"),
     ),

@@ -62,7 +62,8 @@ class Fuzzers(unittest.TestCase):
         mark.unlink(missing_ok=True)
         engine = (
             f'case "$*" in *timeout-1) {second_try};; esac\n{PROGRESS}[ -e {mark} ] && exit 0\n'
-            f"touch {mark} {slow}; echo 'ERROR: libFuzzer: timeout'; echo 'Test unit written to {slow}'; exit 70"
+            f"touch {mark} {slow}; echo 'ERROR: libFuzzer: timeout'; "
+            f"echo 'Test unit written to {slow}'; exit 70"
         )
         code, (result,) = self.run_script(FINDS_CANARY + engine, "dns", "--input-seconds", "1")
         return code, result["false_timeouts"], result["inputs"], slow.exists()
@@ -76,7 +77,10 @@ class Fuzzers(unittest.TestCase):
 
     def test_cpu_time_does_not_count_an_engine_that_waits(self):
         mark = self.folder / "started"
-        engine = f"{PROGRESS}[ -e {mark} ] || exec touch {mark}\n(ulimit -t 2; while :; do :; done); exit 0"
+        engine = (
+            f"{PROGRESS}[ -e {mark} ] || exec touch {mark}\n(ulimit -t 2; while :; do :; done); "
+            "exit 0"
+        )
         code, (result,) = self.run_script(
             FINDS_CANARY + engine, "dns", "--minutes", "0.025", "--cpu-time"
         )

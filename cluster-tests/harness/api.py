@@ -1,4 +1,5 @@
-"""An API client for tests. It authenticates with the certificate of a kubeconfig or a token, and keeps one connection open."""
+"""An API client for tests. It authenticates with the certificate of a kubeconfig or a token, and
+keeps one connection open."""
 
 import base64
 import contextlib
@@ -10,8 +11,9 @@ import ssl
 import tempfile
 import threading
 
-# Without a timeout of its own, a client waits longer than the 30 s after which a node answers that it has given up.
-# A request that is repeated anyway gets less time, so that a wait also looks at other things.
+# Without a timeout of its own, a client waits longer than the 30 s after which a node answers that
+# it has given up. A request that is repeated anyway gets less time, so that a wait also looks at
+# other things.
 AUTOMATIC, SINGLE_S, REPEATED_S = object(), 40, 5
 NO_CHECK_TIME = 0x200000  # one of the verify_flags of OpenSSL, for nodes with a false clock
 _THREAD = threading.local()
@@ -40,7 +42,8 @@ def repeated():
 
 
 def credentials_of(kubeconfig):
-    """Returns the CA bundle, the client certificate and the key of a kubeconfig that shoal has written, as PEM."""
+    """Returns the CA bundle, the client certificate and the key of a kubeconfig that shoal has
+    written, as PEM."""
     with open(kubeconfig) as file:
         text = file.read()
     return [
@@ -50,7 +53,8 @@ def credentials_of(kubeconfig):
 
 
 def tls_of(kubeconfig, as_admin=True):
-    """Returns a TLS context with the CA bundle of a kubeconfig that shoal has written, and its client certificate."""
+    """Returns a TLS context with the CA bundle of a kubeconfig that shoal has written, and its
+    client certificate."""
     authority, certificate, key = credentials_of(kubeconfig)
     context = ssl.create_default_context(cadata=authority.decode())
     context.check_hostname = False
@@ -78,7 +82,8 @@ class Api:
         return REPEATED_S if getattr(_THREAD, "repeats", False) else SINGLE_S
 
     def _connection(self):
-        """Like other clients, this one does not use a connection that the server has closed since the last request."""
+        """Like other clients, this one does not use a connection that the server has closed since
+        the last request."""
         if self.link is not None and self.link.sock is not None:
             closed = select.poll()
             closed.register(self.link.sock, select.POLLIN)
@@ -92,7 +97,8 @@ class Api:
         return self.link
 
     def call(self, method, path, body=None, kind="application/json"):
-        """Sends a request and returns the body of the response, parsed if it is JSON. Raises Refused or Unsure."""
+        """Sends a request and returns the body of the response, parsed if it is JSON. Raises
+        Refused or Unsure."""
         try:
             link = self._connection()
             text = None if body is None else json.dumps(body)
@@ -113,7 +119,8 @@ class Api:
         return self.call("GET", path)
 
     def watch(self, path):
-        """Yields the events of a watch, which has its own connection, until it ends. Raises Refused or Unsure."""
+        """Yields the events of a watch, which has its own connection, until it ends. Raises Refused
+        or Unsure."""
         link = http.client.HTTPSConnection(self.host, context=self.tls, timeout=self._timeout_s())
         with contextlib.closing(link):
             try:

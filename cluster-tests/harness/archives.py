@@ -60,7 +60,8 @@ class Image:
         }
 
     def docker_files(self, *names):
-        """The format of `docker save` before version 25, which links to a layer that it has written already."""
+        """The format of `docker save` before version 25, which links to a layer that it has written
+        already."""
         config = json.dumps(self.config).encode()
         files = {digest_of(config)[7:] + ".json": config}
         for number, layer in enumerate(self.layers):

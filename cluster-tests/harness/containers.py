@@ -88,7 +88,8 @@ class ContainerCluster(LocalCluster):
         )
 
     def in_network(self, function, node="n1"):
-        """Calls a function in the network namespace of a node. Its sockets stay in that namespace."""
+        """Calls a function in the network namespace of a node. Its sockets stay in that
+        namespace."""
         with inside(self.network(node)):
             return function()
 

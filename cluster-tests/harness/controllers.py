@@ -38,8 +38,9 @@ def run(*command, **options):
 
 
 def new_website(shoal, folder, language):
-    """Creates the controller website in an empty folder, builds it, and returns its program. C++ needs the target
-    shoal_sdk, which is built next to the folder of `shoal`, or else the package shoal-dev."""
+    """Creates the controller website in an empty folder, builds it, and returns its program. C++
+    needs the target shoal_sdk, which is built next to the folder of `shoal`, or else the package
+    shoal-dev."""
     run(shoal, "controller", "new", "website", "--lang", language, cwd=folder)
     if language == "python":
         return pathlib.Path(folder, "website/website.py")
@@ -84,7 +85,8 @@ class Background:
 
 
 class Registered:
-    """Creates the objects of `shoal controller manifests` except the Deployment, and starts replicas by hand."""
+    """Creates the objects of `shoal controller manifests` except the Deployment, and starts
+    replicas by hand."""
 
     def __init__(self, cluster, program, folder, *flags, environment=None):
         self.cluster, self.program, self.folder = cluster, program, pathlib.Path(folder)

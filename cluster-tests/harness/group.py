@@ -1,4 +1,5 @@
-"""A group of real shoald processes on this host, for tests that kill, stop and damage its members."""
+"""A group of real shoald processes on this host, for tests that kill, stop and damage its
+members."""
 
 import json
 import os
@@ -11,7 +12,7 @@ import threading
 import unittest
 
 from harness import api, shoald_node
-from harness.shoald_node import FAULTS, MAPS, Node, PEERS, RAFT
+from harness.shoald_node import FAULTS, MAPS, PEERS, RAFT, Node
 from harness.waiting import PATIENCE_S, until
 
 COMMAND_S = 30
@@ -21,7 +22,7 @@ SHOAL = ""
 def shoal(*words):
     """Runs the command `shoal` and returns the CompletedProcess."""
     return subprocess.run(
-        [SHOAL, *map(str, words)], capture_output=True, text=True, timeout=COMMAND_S
+        [SHOAL, *map(str, words)], capture_output=True, text=True, timeout=COMMAND_S, check=False
     )
 
 
@@ -51,7 +52,8 @@ class Writer(threading.Thread):
 
 
 class Group(unittest.TestCase):
-    """A base class for tests. setUp() creates a cluster with the node n1, and grow() adds more nodes."""
+    """A base class for tests. setUp() creates a cluster with the node n1, and grow() adds more
+    nodes."""
 
     node_class = Node
 
@@ -62,7 +64,8 @@ class Group(unittest.TestCase):
         self.client = self.start("n1", "--init").ready()
 
     def start(self, name, *flags):
-        """Starts or restarts a node. Without `flags`, it uses the flags of the node's previous start."""
+        """Starts or restarts a node. Without `flags`, it uses the flags of the node's previous
+        start."""
         if name not in self.nodes:
             self.nodes[name] = self.node_class(self.folder, name, self.host_of(name))
             self.addCleanup(self.nodes[name].end, signal.SIGKILL)
@@ -74,7 +77,8 @@ class Group(unittest.TestCase):
         return "127.0.0.1"
 
     def common_flags(self, name):
-        """Returns the flags that are added to every start of a node. Subclasses may override this."""
+        """Returns the flags that are added to every start of a node. Subclasses may override
+        this."""
         return ()
 
     def grow(self, count, *flags):
@@ -95,7 +99,8 @@ class Group(unittest.TestCase):
         )
 
     def await_links(self, names):
-        """Waits until each of these nodes reaches the others. Followers connect to each other later than to the leader."""
+        """Waits until each of these nodes reaches the others. Followers connect to each other later
+        than to the leader."""
         for name in names:
             self.until(
                 f"{name} reaches {names}",
@@ -123,19 +128,22 @@ class Group(unittest.TestCase):
         return self.links[name]
 
     def own_link(self, name, timeout_s=api.AUTOMATIC):
-        """Returns a new client of a node, for another thread or for a request that is expected to hang."""
+        """Returns a new client of a node, for another thread or for a request that is expected to
+        hang."""
         node = self.nodes[name]
         link = api.Api(f"https://{node.host}:{node.api_port}", self.client.tls, timeout_s)
         self.addCleanup(link.close)
         return link
 
     def statuses(self, at="n1"):
-        """Returns the Raft status of each reachable node by name, as the API of the node `at` reports it."""
+        """Returns the Raft status of each reachable node by name, as the API of the node `at`
+        reports it."""
         items = self.link(at).get(RAFT)["items"]
         return {item["metadata"]["name"]: item["status"] for item in items}
 
     def leader(self, at="n1"):
-        """Returns None during an election, and if the leader answers late. await_leader() waits for a name."""
+        """Returns None during an election, and if the leader answers late. await_leader() waits for
+        a name."""
         leading = [
             (status["term"], name)
             for name, status in self.statuses(at).items()
@@ -174,7 +182,8 @@ class Group(unittest.TestCase):
         )
 
     def inject(self, name, file, text):
-        """Plants a bug in a node that runs with --allow-faults. Deleting the returned file removes it."""
+        """Plants a bug in a node that runs with --allow-faults. Deleting the returned file removes
+        it."""
         fault = self.nodes[name].data / file
         fault.with_suffix(".new").write_text(text)
         return fault.with_suffix(".new").rename(fault)
@@ -207,7 +216,8 @@ class Group(unittest.TestCase):
         return ("--data-dir", node.data, "--node", name, "--at", f"{node.host}:{node.peer_port}")
 
     def status_of(self, name):
-        """Runs `shoal raft status` against a node's peer port. Returns the exit code, the status and the verdict."""
+        """Runs `shoal raft status` against a node's peer port. Returns the exit code, the status
+        and the verdict."""
         output = shoal("raft", "status", *self.asked_at(name), "-o", "json")
         if not output.stdout:  # the node has no identity yet
             return output.returncode, {}, output.stderr

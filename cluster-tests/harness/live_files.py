@@ -6,7 +6,8 @@ import pathlib
 
 
 def read_each(folder, read):
-    """Returns {path: read(path)} for all files below a folder, except those that are deleted meanwhile."""
+    """Returns {path: read(path)} for all files below a folder, except those that are deleted
+    meanwhile."""
     found = {}
     for parent, _, names in os.walk(folder):
         for path in (pathlib.Path(parent, name) for name in names):

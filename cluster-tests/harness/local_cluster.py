@@ -20,7 +20,8 @@ from harness.waiting import PATIENCE_S, CommandFailed, until
 
 API_PORT, PEER_PORT = 6443, 6444  # inside the network namespace of each node
 LIBC = ctypes.CDLL(None, use_errno=True)
-# The guard and the supervisors repair these failures, so only the logs show them. No fault may cause one.
+# The guard and the supervisors repair these failures, so only the logs show them. No fault may
+# cause one.
 CRASH = re.compile(
     r"event=check_failed|broken invariant at |signal=SIG(SEGV|ABRT|BUS|ILL|FPE)|terminate called|"
     r'event=child_died .*reason="signal (4|6|7|8|11)"|'
@@ -52,9 +53,10 @@ def inside(network):
 class LocalCluster:
     """The cluster runs between up() and down(), or within a `with`.
 
-    `flags` are passed to every shoald, and `options` to `shoal up`. The name of a private cluster is `name` (at most
-    12 characters) with the ID of this process, and only commands with its `environment` find it. Other clusters keep
-    their name, so that users can run `shoal` on them; up() replaces one that an earlier run has left behind."""
+    `flags` are passed to every shoald, and `options` to `shoal up`. The name of a private cluster
+    is `name` (at most 12 characters) with the ID of this process, and only commands with its
+    `environment` find it. Other clusters keep their name, so that users can run `shoal` on them;
+    up() replaces one that an earlier run has left behind."""
 
     def __init__(
         self, program, name, nodes=3, runtime="simulated", flags=(), options=(), private=True
@@ -82,7 +84,8 @@ class LocalCluster:
         self.down()
 
     def up(self):
-        """Starts the cluster. Sets `messages`, the standard error of `shoal up`, and the same attributes as attach()."""
+        """Starts the cluster. Sets `messages`, the standard error of `shoal up`, and the same
+        attributes as attach()."""
         if self.private:
             self.environment["SHOAL_LOCAL_STATE"] = tempfile.mkdtemp(prefix="shoal-test-")
         else:
@@ -101,8 +104,8 @@ class LocalCluster:
         return self
 
     def attach(self):
-        """Uses a cluster that another process has started, and that is not private. Sets `kubeconfig`, `folder`, `tls`,
-        `nodes` (by name) and `api` (a client of n1)."""
+        """Uses a cluster that another process has started, and that is not private. Sets
+        `kubeconfig`, `folder`, `tls`, `nodes` (by name) and `api` (a client of n1)."""
         self._read(self.attempt("status", "--wait", "0s", "-o", "json").stdout)
         return self
 
@@ -115,7 +118,8 @@ class LocalCluster:
         self.api = self.client("n1", timeout_s=60)
 
     def wait_until_usable(self):
-        """`shoal up` waits only for the API. Pods also need their service account, and nodes that have registered."""
+        """`shoal up` waits only for the API. Pods also need their service account, and nodes that
+        have registered."""
         if "--api-only" in self._words:
             return
         until(
@@ -169,7 +173,8 @@ class LocalCluster:
         ]
 
     def command(self, verb, *words):
-        """Returns the command line of `shoal VERB` for this cluster. Tests watch the recovery from a kill themselves."""
+        """Returns the command line of `shoal VERB` for this cluster. Tests watch the recovery from
+        a kill themselves."""
         if verb == "kill" and "--wait" not in words:
             words += ("--wait", 0)
         return [self.program, verb, "--name", self.name, *map(str, words)]
@@ -210,7 +215,8 @@ class LocalCluster:
         return Api(self.nodes[node]["api"], self.tls, timeout_s)
 
     def failover_client(self, timeout_s=5):
-        """Returns a client of the kubeconfig's first address, which forwards each connection to a live node."""
+        """Returns a client of the kubeconfig's first address, which forwards each connection to a
+        live node."""
         server = re.search(r"\bserver: (\S+)", pathlib.Path(self.kubeconfig).read_text()).group(1)
         return Api(server, self.tls, timeout_s)
 

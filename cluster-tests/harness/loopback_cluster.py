@@ -1,4 +1,5 @@
-"""Replicas and workers with the simulated runtime, each on its own loopback address. They need no namespaces and no root."""
+"""Replicas and workers with the simulated runtime, each on its own loopback address. They need no
+namespaces and no root."""
 
 import contextlib
 import os
@@ -9,12 +10,14 @@ import tempfile
 from harness.processes import Process
 from harness.shoald_node import Node
 
-# shoald derives the address ranges of simulated nodes from the third number of its own range. Each value covers this many.
+# shoald derives the address ranges of simulated nodes from the third number of its own range. Each
+# value covers this many.
 NODES_PER_RANGE = 512
 
 
 def total(metrics, series):
-    """Returns the sum of the samples whose name and labels match the regular expression `series`."""
+    """Returns the sum of the samples whose name and labels match the regular expression
+    `series`."""
     return sum(
         float(value) for value in re.findall(rf"^{series}(?:{{.*}})? (\S+)$", metrics, re.MULTILINE)
     )
@@ -31,7 +34,8 @@ class Host(Process):
         ]
 
     def sent_bytes(self):
-        """Returns the number of bytes that it has sent to other members. The program that saves backups is a client."""
+        """Returns the number of bytes that it has sent to other members. The program that saves
+        backups is a client."""
         return total(self.metrics(), r'etcd_network_peer_sent_bytes_total\{To="(?!client/).*"\}')
 
     def received_bytes(self):
@@ -67,7 +71,8 @@ class Worker(Host):
 
 
 class LoopbackCluster(contextlib.ExitStack):
-    """A context that kills its processes and deletes their files at its end. Remove a host from its list when you kill it."""
+    """A context that kills its processes and deletes their files at its end. Remove a host from its
+    list when you kill it."""
 
     def __init__(self, programs, prefix):
         super().__init__()

@@ -44,7 +44,8 @@ class Process:
         return (int(fields[11]) + int(fields[12])) / TICK_S
 
     def resident_mb(self, field="VmRSS"):
-        """With the field RssAnon, leaves out the pages of files, which processes share and the kernel can drop."""
+        """With the field RssAnon, leaves out the pages of files, which processes share and the
+        kernel can drop."""
         kib = next(
             line.split()[1]
             for line in self._file("status").splitlines()

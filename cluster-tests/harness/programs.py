@@ -1,4 +1,5 @@
-"""Finds the programs that a script starts. They are built if necessary, unless the user names a folder."""
+"""Finds the programs that a script starts. They are built if necessary, unless the user names a
+folder."""
 
 import os
 import pathlib
@@ -21,9 +22,9 @@ def add_programs_flag(parser, names):
 
 
 def find_programs(folder, names, release=False):
-    """Returns the folder that contains the programs `names`. If `folder` is None, builds them and returns the build
-    folder. Exits with a message if a program is missing or cannot be built. Benchmarks ask for a `release` build, and
-    get a warning if the programs come from another."""
+    """Returns the folder that contains the programs `names`. If `folder` is None, builds them and
+    returns the build folder. Exits with a message if a program is missing or cannot be built.
+    Benchmarks ask for a `release` build, and get a warning if the programs come from another."""
     script = os.path.basename(sys.argv[0])
     if folder is None:
         flags = ["--quiet", "--release"] if release else ["--quiet"]
@@ -40,7 +41,8 @@ def find_programs(folder, names, release=False):
     missing = [name for name in names if not os.access(os.path.join(folder, name), os.X_OK)]
     if missing:
         sys.exit(
-            f"{script}: {', '.join(missing)} not found in {folder}; build with tools/build {' '.join(missing)}"
+            f"{script}: {', '.join(missing)} not found in {folder}; "
+            f"build with tools/build {' '.join(missing)}"
         )
     if release and (kind := build_type(folder)) not in ("Release", None):
         print(
@@ -57,13 +59,15 @@ def optimized_programs():
     )
     if built.returncode != 0:
         sys.exit(
-            f"{os.path.basename(sys.argv[0])}: cannot build the optimized shoald; see the messages above"
+            f"{os.path.basename(sys.argv[0])}: cannot build the optimized shoald; "
+            "see the messages above"
         )
     return built.stdout.strip()
 
 
 def build_type(folder):
-    """Returns CMake's build type of a folder with programs, or None if it is not in a build folder."""
+    """Returns CMake's build type of a folder with programs, or None if it is not in a build
+    folder."""
     cache = pathlib.Path(folder).resolve().parent / "CMakeCache.txt"
     return (
         re.search(r"^CMAKE_BUILD_TYPE:\w+=(.*)", cache.read_text(), re.MULTILINE)[1]

@@ -1,4 +1,5 @@
-"""A script that starts programs of this repository must fail and name the program if one is missing."""
+"""A script that starts programs of this repository must fail and name the program if one is
+missing."""
 
 import os
 import subprocess

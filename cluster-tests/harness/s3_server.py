@@ -1,5 +1,5 @@
-"""S3 servers with one bucket. S3Server runs SeaweedFS, which checks the signature of every request. TlsBucket is a small
-server in this process, with certificates and faults that a test chooses."""
+"""S3 servers with one bucket. S3Server runs SeaweedFS, which checks the signature of every request.
+TlsBucket is a small server in this process, with certificates and faults that a test chooses."""
 
 import base64
 import contextlib
@@ -77,7 +77,8 @@ class S3Server:
             ),
             timeout_s=180,
         )
-        # The first object makes SeaweedFS create volumes. Soon after its start, that blocks further writes for over 10 s.
+        # The first object makes SeaweedFS create volumes. Soon after its start, that blocks further
+        # writes for over 10 s.
         until(
             "the S3 server has created its volumes",
             lambda: self.send("PUT", "/probe", "x") == "200",
@@ -115,6 +116,7 @@ class S3Server:
             ],
             capture_output=True,
             text=True,
+            check=False,
         ).stdout
 
     def stop(self):
@@ -205,7 +207,8 @@ class TlsBucket(http.server.ThreadingHTTPServer):
         """Replaces the certificate. With days=0, it has expired."""
         (self.folder / "s3.ext").write_text(f"subjectAltName={name}")
         self.openssl(
-            f"x509 -req -in s3.csr -CA s3-ca.pem -CAkey s3.key -extfile s3.ext -days {days} -out s3.pem"
+            f"x509 -req -in s3.csr -CA s3-ca.pem -CAkey s3.key -extfile s3.ext -days {days} -out "
+            "s3.pem"
         )
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(self.folder / "s3.pem", self.folder / "s3.key")
@@ -220,7 +223,8 @@ class TlsBucket(http.server.ThreadingHTTPServer):
 
     @contextlib.contextmanager
     def stalled(self):
-        """Uploads of restic's data wait until the block ends. Yields a function that says whether one is waiting."""
+        """Uploads of restic's data wait until the block ends. Yields a function that says whether
+        one is waiting."""
         waiting, ended = threading.Event(), threading.Event()
 
         def wait(key):

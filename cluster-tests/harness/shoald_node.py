@@ -24,9 +24,11 @@ SHOALD = ""
 
 
 def free_port():
-    """Returns a port between those of `shoal up` and of outgoing connections, and reserves it until this process ends.
+    """Returns a port between those of `shoal up` and of outgoing connections, and reserves it until
+    this process ends.
 
-    The reservation is an abstract socket. It keeps other tests from choosing the port while the node is not running."""
+    The reservation is an abstract socket. It keeps other tests from choosing the port while the
+    node is not running."""
     for port in random.sample(range(23_000, 32_000), 1000):
         with socket.socket(socket.AF_UNIX) as reservation, socket.socket() as probe:
             try:
@@ -40,7 +42,8 @@ def free_port():
 
 
 class Node:
-    """One shoald without a guard. It listens on reserved ports. The default `program` is the one that main() got."""
+    """One shoald without a guard. It listens on reserved ports. The default `program` is the one
+    that main() got."""
 
     def __init__(self, folder, name, host="127.0.0.1", program=None):
         self.host, self.program = host, program
@@ -79,7 +82,8 @@ class Node:
         return self
 
     def join_flags(self):
-        """Returns the flags with which another node joins through this one, which has founded the cluster."""
+        """Returns the flags with which another node joins through this one, which has founded the
+        cluster."""
         token = self.data / "join-token"
         self.until(token.exists)
         return "--join", f"{self.host}:{self.peer_port}", "--token-file", str(token)
@@ -90,7 +94,7 @@ class Node:
     def refused(self, *more):
         """Runs shoald until it exits, and returns the exit code and the standard error."""
         done = subprocess.run(
-            self.command(*more), capture_output=True, text=True, timeout=PATIENCE_S
+            self.command(*more), capture_output=True, text=True, timeout=PATIENCE_S, check=False
         )
         return done.returncode, done.stderr
 

@@ -33,7 +33,8 @@ class StorageCluster(PodCluster):
         assert done.returncode == 0, done.stderr
 
     def await_health(self, timeout_s=300):
-        """Waits for a new check that finds three copies and three monitors. Returns the status of the pool."""
+        """Waits for a new check that finds three copies and three monitors. Returns the status of
+        the pool."""
         began = time.time()
         return until(
             "the pool is healthy",
@@ -48,7 +49,8 @@ class StorageCluster(PodCluster):
         )
 
     def copy_logs(self, folder):
-        """Also saves the state of the pool and the logs of Ceph, because shoald's log does not say why a volume hangs."""
+        """Also saves the state of the pool and the logs of Ceph, because shoald's log does not say
+        why a volume hangs."""
         super().copy_logs(folder)
         for node in self.nodes:
             for log in pathlib.Path(f"{self.data_dir(node)}-volumes").glob(".ceph/*/*/ceph-*.log"):
@@ -81,7 +83,8 @@ class StorageCluster(PodCluster):
         return self.api.get(f"{REPLICATED}/{volume}")["status"]["writer"]
 
     def run_on(self, claim, script, timeout_s=300, **spec):
-        """Runs a script in a pod that has the claim at /data. It must succeed. Returns its output."""
+        """Runs a script in a pod that has the claim at /data. It must succeed. Returns its
+        output."""
         name = f"run-{time.monotonic_ns()}"
         container = {
             "name": "main",

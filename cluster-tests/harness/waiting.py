@@ -14,16 +14,16 @@ class CommandFailed(AssertionError):
     """A command has ended with an exit code other than 0."""
 
 
-# These errors may race with the change that is awaited: a request is refused or gets no answer, a command fails or
-# prints nothing, a file is missing, or a field is not set yet.
+# These errors may race with the change that is awaited: a request is refused or gets no answer, a
+# command fails or prints nothing, a file is missing, or a field is not set yet.
 NOT_YET = (Refused, Unsure, CommandFailed, json.JSONDecodeError, FileNotFoundError, LookupError)
 
 
 def until(what, read, accept=bool, timeout_s=PATIENCE_S, every_s=0.02):
     """Calls read() until accept() is true for its result, and returns that result.
 
-    The errors NOT_YET of read() count as "not yet", and so does a LookupError in accept(). Raises AssertionError after
-    `timeout_s`."""
+    The errors NOT_YET of read() count as "not yet", and so does a LookupError in accept(). Raises
+    AssertionError after `timeout_s`."""
     deadline = time.monotonic() + timeout_s
     while True:
         try:
@@ -44,7 +44,8 @@ def until(what, read, accept=bool, timeout_s=PATIENCE_S, every_s=0.02):
 
 @contextlib.contextmanager
 def killed_if_late(process, timeout_s=PATIENCE_S):
-    """Kills the process if the block takes longer than `timeout_s`. This ends a read from its pipes."""
+    """Kills the process if the block takes longer than `timeout_s`. This ends a read from its
+    pipes."""
     limit = threading.Timer(timeout_s, process.kill)
     limit.start()
     try:

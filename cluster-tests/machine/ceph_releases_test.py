@@ -1,6 +1,8 @@
-"""Replicated volumes on machines with Ceph 20, 18, 16 and 18. Needs `--nodes 3 --debian testing,13,12,13`.
+"""Replicated volumes on machines with Ceph 20, 18, 16 and 18. Needs `--nodes 3 --debian
+testing,13,12,13`.
 
-The monitor with the lowest address leads first, so the newer release writes the maps that the older one must read."""
+The monitor with the lowest address leads first, so the newer release writes the maps that the older
+one must read."""
 
 import json
 import os
@@ -41,7 +43,8 @@ class CephReleases(unittest.TestCase):
         self.assertEqual(set(nodes.split()), set("abcd") - {name})
 
     def write_and_back_up_on(self, names):
-        """Each node uses its own releases of Ceph's client, e2fsck and restic on what the previous one has written."""
+        """Each node uses its own releases of Ceph's client, e2fsck and restic on what the previous
+        one has written."""
         fleet = self.fleet
         archive = fleet.busybox_archive("app:1", "trap exit TERM; httpd -f -p 8080 & wait")
         fleet.shoal(
@@ -65,7 +68,8 @@ class CephReleases(unittest.TestCase):
             )
             fleet.shoal("volume", "backup", "--timeout", "5m")
         self.assertEqual(fleet.kubectl("exec", "deployment/app", "--", "cat", "/data/note"), names)
-        # The e2fsck of Ubuntu 22.04 refuses this feature, which the mkfs.ext4 of testing enables by default.
+        # The e2fsck of Ubuntu 22.04 refuses this feature, which the mkfs.ext4 of testing enables by
+        # default.
         writer = next(each for each in fleet.machines if each.name == names[-1])
         self.assertNotIn(
             "orphan_file", writer.run("dumpe2fs -h /var/lib/shoal-volumes/.replicated/*/fuse/image")
@@ -84,7 +88,8 @@ class CephReleases(unittest.TestCase):
         before = until("three monitors", quorum, lambda names: len(names) == 3, every_s=1)
         [old] = [name for name in before if name.startswith(machine.name)]
         machine.run(
-            f"cd /var/lib/shoal-volumes/.ceph/*/mon; ceph --conf ceph.conf --name mon. --admin-socket= mon rm {old}"
+            "cd /var/lib/shoal-volumes/.ceph/*/mon; ceph --conf ceph.conf --name mon. "
+            f"--admin-socket= mon rm {old}"
         )
         until(
             f"the successor of {old}",

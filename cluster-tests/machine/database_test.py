@@ -1,6 +1,8 @@
-"""PostgreSQL on a replicated volume of installed machines loses no commit: in trials, in a restore, and under drawn faults.
+"""PostgreSQL on a replicated volume of installed machines loses no commit: in trials, in a restore,
+and under drawn faults.
 
-The trials and the checks are those of cluster-tests/storage. The journals and the report go to $OUT, or to a new folder."""
+The trials and the checks are those of cluster-tests/storage. The journals and the report go to
+$OUT, or to a new folder."""
 
 import contextlib
 import os
@@ -146,7 +148,8 @@ class Postgres(unittest.TestCase):
         for number, fault in enumerate(TRIALS, 1):
             result = trial(self.cluster, self.database, fault)
             print(
-                f"[{number}/{len(TRIALS)}] {fault} on {result['node']}: the next commit came after {result['seconds']} s",
+                f"[{number}/{len(TRIALS)}] {fault} on {result['node']}: "
+                f"the next commit came after {result['seconds']} s",
                 file=sys.stderr,
             )
             self.assertTrue(result["passed"], result)

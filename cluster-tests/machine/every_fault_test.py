@@ -1,4 +1,5 @@
-"""Each type of fault takes effect and ends on an installed node with cgroup v2. The script `run` starts these tests.
+"""Each type of fault takes effect and ends on an installed node with cgroup v2. The script `run`
+starts these tests.
 
 The node must show evidence for each fault. Where cgroups matter, the tests also ask the kernel."""
 
@@ -25,7 +26,10 @@ TYPES = re.findall(
 NUMBERS = itertools.count()
 
 # The pod writes, and sends packets to port 53, so that each fault has something to disturb.
-BUSY = f"trap exit TERM; while :; do echo x >> /v/log; busybox nc -w 1 {ADDRESS} 53 </dev/null; sleep 1; done"
+BUSY = (
+    f"trap exit TERM; while :; do echo x >> /v/log; busybox nc -w 1 {ADDRESS} 53 </dev/null; "
+    "sleep 1; done"
+)
 POD = {"pod": {"name": "busy"}}
 OF_PODS = {
     "FreezePod": POD,
@@ -64,7 +68,10 @@ OF_LINKS = {"DelayLink": {"delay": "50ms"}, "FlapLink": {}, "CutLink": {}}
 # These commands print something exactly while the fault is active. $POD is the pod's cgroup.
 FROZEN = "grep 'frozen 1' $POD/cgroup.events"
 STRESSED = "for pid in $(pidof shoal-stress); do grep -rx --include cgroup.procs $pid $POD; done"
-TRACED = "for pid in $(cat $(find $POD -name cgroup.procs)); do grep '^TracerPid:.[1-9]' /proc/$pid/status; done"
+TRACED = (
+    "for pid in $(cat $(find $POD -name cgroup.procs)); do grep '^TracerPid:.[1-9]' "
+    "/proc/$pid/status; done"
+)
 FILTERED = "nft list tables | grep shoal-fault"
 IN_THE_KERNEL = {
     "FreezePod": FROZEN,
@@ -117,7 +124,8 @@ class Faults:
             )
 
     def check(self, type, spec):
-        """A fault needs a duration if it keeps the node from answering. The test ends the others, except for kills."""
+        """A fault needs a duration if it keeps the node from answering. The test ends the others,
+        except for kills."""
         name, api = f"f{next(NUMBERS)}", self.node.api
         until(
             "n1 allows faults",

@@ -1,7 +1,8 @@
 """Machines in a private network without internet, and a workstation that makes a cluster of them.
 
-`run --nodes 3` runs each fleet_*_test.py as the workstation: in its network, with its ssh settings, and with the
-`shoal` of the package in PATH. The names a to d lead to the machines, and app.example.com to the API address.
+`run --nodes 3` runs each fleet_*_test.py as the workstation: in its network, with its ssh settings,
+and with the `shoal` of the package in PATH. The names a to d lead to the machines, and
+app.example.com to the API address.
 """
 
 import concurrent.futures
@@ -48,8 +49,8 @@ def all_machines():
 
 
 def start_workstation(images, packages, nodes):
-    """Creates what is missing. The machines get the `images` in turn; if they have others, they are discarded.
-    `packages` has a file for each architecture."""
+    """Creates what is missing. The machines get the `images` in turn; if they have others, they are
+    discarded. `packages` has a file for each architecture."""
     links = dict(zip((each.image for each in all_machines()), itertools.cycle(images)))
     if any(link.resolve() != image.resolve() for link, image in links.items()):
         stop_all()
@@ -210,7 +211,8 @@ class Fleet:
 
     @contextlib.contextmanager
     def measuring(self):
-        """Real machines have their own CPUs. For a few seconds, the host prefers them to its other work."""
+        """Real machines have their own CPUs. For a few seconds, the host prefers them to its other
+        work."""
 
         def multiply(factor):
             for file, usual in cpu_weights().items():
@@ -232,7 +234,8 @@ class Fleet:
         in_parallel(Machine.power_on, self.machines)
 
     def restore_on_new_machines(self, server, *more):
-        """Replaces all machines, restores the last backup from the S3Server, and creates the cluster with these further flags."""
+        """Replaces all machines, restores the last backup from the S3Server, and creates the
+        cluster with these further flags."""
         key = max((HOME / ".kube").glob("*recovery-key"), key=os.path.getmtime).rename(
             STATE / "recovery-key"
         )
@@ -257,7 +260,8 @@ class Fleet:
         )
 
     def ensure_cluster(self):
-        """Keeps a cluster that is intact, and gives it the current package. Otherwise, creates a new one."""
+        """Keeps a cluster that is intact, and gives it the current package. Otherwise, creates a
+        new one."""
         if self.kubeconfig.exists() and self.API_ADDRESS in self.kubeconfig.read_text():
             in_parallel(Machine.power_on, self.machines)
             in_parallel(self.install, self.machines)
@@ -281,7 +285,8 @@ class Fleet:
             machine.run("dpkg --force-unsafe-io --install /tmp/shoal.deb; rm /tmp/shoal.deb")
 
     def repackage(self, version, edit=lambda folder: None, original=package):
-        """Returns the path of a package with another version, whose unpacked files `edit` may change."""
+        """Returns the path of a package with another version, whose unpacked files `edit` may
+        change."""
         package = STATE / f"{original.stem}-{version}.deb"
         with tempfile.TemporaryDirectory() as work:
             folder = Path(work, "files")
@@ -292,7 +297,8 @@ class Fleet:
         return package
 
     def busybox_archive(self, name, command):
-        """Returns the path of an OCI archive with the image `name`. `command` is a list, or a shell script."""
+        """Returns the path of an OCI archive with the image `name`. `command` is a list, or a shell
+        script."""
         archive = Path(tempfile.mkdtemp(dir=STATE), "image.tar")
         words = ["sh", "-c", command] if isinstance(command, str) else command
         with tempfile.TemporaryDirectory() as work:
@@ -320,7 +326,8 @@ class Fleet:
 
 
 class ClusterTest(unittest.TestCase):
-    """Each test begins with a cluster of all machines but the spare one. It may see the objects of earlier tests."""
+    """Each test begins with a cluster of all machines but the spare one. It may see the objects of
+    earlier tests."""
 
     @classmethod
     def setUpClass(cls):

@@ -1,4 +1,5 @@
-"""`shoal create` on a machine that lacks the dependencies of the package, so that apt has to fetch them."""
+"""`shoal create` on a machine that lacks the dependencies of the package, so that apt has to fetch
+them."""
 
 import functools
 import http.server

@@ -1,4 +1,5 @@
-"""Backups of a cluster of machines: on by default, in S3, and restored after the loss of all machines."""
+"""Backups of a cluster of machines: on by default, in S3, and restored after the loss of all
+machines."""
 
 import json
 import os

@@ -12,7 +12,8 @@ from fleet import Fleet, in_parallel
 from harness.waiting import PATIENCE_S, killed_if_late, until
 from machine import PASSWORD
 
-# Prints everything that a node could leave on a machine. containerd keeps empty folders and its database.
+# Prints everything that a node could leave on a machine. containerd keeps empty folders and its
+# database.
 TRACES = r"""
 find /etc /opt /root /run /tmp /usr/local /var /dev/shm \( -path /run/systemd -o -path /run/log -o -path /run/user \
   -o -path /run/sudo -o -path /var/lib/sudo -o -path /run/motd.dynamic \
@@ -158,7 +159,8 @@ class Create(BareMachines):
         self.assert_cluster("a")
 
     def test_ctrl_c_at_any_moment(self):
-        """Each run is interrupted shortly after a line of its progress, and must not fail before that."""
+        """Each run is interrupted shortly after a line of its progress, and must not fail before
+        that."""
         command = ["shoal", "create", *self.all, "--api-address", self.fleet.API_ADDRESS]
         moments = [
             (text, delay_s)
@@ -340,7 +342,8 @@ class InitJoinReset(BareMachines):
         line = self.a.run("shoal init --service-cluster-ip-range 10.200.0.0/20")
         self.assertRegex(
             line,
-            r"\Ashoal join 10\.88\.0\.11:7443 --token \S+ .*service-cluster-ip-range=10\.200\.0\.0/20",
+            r"\Ashoal join 10\.88\.0\.11:7443 --token \S+ "
+            r".*service-cluster-ip-range=10\.200\.0\.0/20",
         )
         self.assert_fails(self.a.attempt("shoal init --vxlan"), "is a node already")
         config = self.b.run("cat /etc/shoal/*")
@@ -414,7 +417,8 @@ class InitJoinReset(BareMachines):
         self.install(*self.machines)
         self.a.run("mkdir /srv/foreign; echo kept > /srv/foreign/file")
         self.a.copy(self.fleet.busybox_archive("foreign:1", ["true"]), "/srv/foreign.tar")
-        # The archive's index is garbage after the import, and containerd would collect it at some later time.
+        # The archive's index is garbage after the import, and containerd would collect it at some
+        # later time.
         self.a.run("""export CONTAINERD_NAMESPACE=k8s.io; ctr images import /srv/foreign.tar
                       ctr leases create --id collect; ctr leases delete --sync collect""")
         before = self.traces()
@@ -442,7 +446,8 @@ class InitJoinReset(BareMachines):
         self.assert_cluster()
 
         self.b.attempt(
-            "shoal reset --yes & until [ -e /var/lib/shoal-setup/resetting ]; do sleep 0.01; done; kill -9 $!"
+            "shoal reset --yes & until [ -e /var/lib/shoal-setup/resetting ]; do sleep 0.01; "
+            "done; kill -9 $!"
         )
         self.assert_fails(self.b.attempt("shoal init"), "`shoal reset` was interrupted")
         for machine in (*self.machines, self.a):

@@ -1,4 +1,5 @@
-"""A cluster without shoal on the workstation: install.sh, and `shoal create` and `shoal upgrade apply` on a node."""
+"""A cluster without shoal on the workstation: install.sh, and `shoal create` and `shoal upgrade
+apply` on a node."""
 
 import functools
 import http.server
@@ -20,7 +21,10 @@ INSTALL_SYMBOLS = f"""mkdir -p symbols/DEBIAN; version=$({VERSION})
       'Maintainer: m' 'Description: d' > symbols/DEBIAN/control
     dpkg-deb --build symbols; dpkg --install symbols.deb"""
 # The names, types, modes and link targets of the package's files, without its documentation.
-FILES = "dpkg-query -L shoal | grep -v -e /share/doc/ -e /share/man/ | sort | xargs -d '\\n' stat -c '%A %N'"
+FILES = (
+    "dpkg-query -L shoal | grep -v -e /share/doc/ -e /share/man/ | sort | "
+    "xargs -d '\\n' stat -c '%A %N'"
+)
 
 
 class Releases(http.server.SimpleHTTPRequestHandler):

@@ -11,7 +11,8 @@ class PowerLoss(WithApplication):
     def gap_after_power_loss(self, machine):
         """Returns the longest time between two answers, and how often kubectl has paused by itself.
 
-        A request that the lost machine has received cannot be saved. kubectl repeats it, always after one second."""
+        A request that the lost machine has received cannot be saved. kubectl repeats it, always
+        after one second."""
         failures, pauses = [], []
 
         def get():

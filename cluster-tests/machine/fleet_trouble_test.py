@@ -1,4 +1,5 @@
-"""The trouble of one node is not an outage: a machine gets another address, or two nodes lose only each other."""
+"""The trouble of one node is not an outage: a machine gets another address, or two nodes lose only
+each other."""
 
 import contextlib
 import http.client

@@ -21,7 +21,8 @@ APPLICATION = """httpd -p 8080 -h /bin
 
 
 class Load(threading.Thread):
-    """Calls `request` in a loop. `failures` are the errors of calls whose one retry has failed too."""
+    """Calls `request` in a loop. `failures` are the errors of calls whose one retry has failed
+    too."""
 
     def __init__(self, request):
         super().__init__(daemon=True)
@@ -69,7 +70,8 @@ class WithApplication(ClusterTest):
         return until("one owner of the API address", owners, lambda found: len(found) == 1)[0]
 
     def leader(self):
-        """Waits until all nodes serve and follow the same leader. A Node stays Ready during a short restart."""
+        """Waits until all nodes serve and follow the same leader. A Node stays Ready during a short
+        restart."""
 
         def leaders():
             for each in self.fleet.machines:

@@ -110,7 +110,8 @@ class Guest:
         until("the end of QEMU", lambda: not self.pids())
 
     def ssh(self, *words):
-        """Returns a command line that must run in CACHE, because the path of a socket cannot be long."""
+        """Returns a command line that must run in CACHE, because the path of a socket cannot be
+        long."""
         image = self.setting("image")
         options = [
             f"UserKnownHostsFile={image}/known_hosts",
@@ -161,5 +162,5 @@ class Guest:
     def reboot(self, command="systemctl reboot"):
         previous = self.boot_id()
         self.run(f"(sleep 1; {command}) > /dev/null 2>&1 &")
-        subprocess.run(self.ssh("-O", "exit"), cwd=CACHE, capture_output=True)
+        subprocess.run(self.ssh("-O", "exit"), cwd=CACHE, capture_output=True, check=False)
         self.wait_for_boot(previous)

@@ -4,7 +4,7 @@ import tempfile
 
 from guest import ADDRESS
 from harness.api import Api, tls_of
-from harness.containers import BUSYBOX, ContainerCluster, DEFAULT, is_ready
+from harness.containers import BUSYBOX, DEFAULT, ContainerCluster, is_ready
 from harness.programs import ROOT
 from harness.waiting import until
 from systems import CACHE, output
@@ -18,7 +18,8 @@ options.SystemdCgroup = true
 
 
 def install(guest, package):
-    """Installs or upgrades the package. Also imports an image, because the guest cannot pull any."""
+    """Installs or upgrades the package. Also imports an image, because the guest cannot pull
+    any."""
     guest.copy(package, "shoal.deb")
     guest.run("dpkg --force-confold --install shoal.deb")
     if guest.run("find . -name config.toml"):
@@ -35,7 +36,8 @@ def install(guest, package):
 
 
 class InstalledNode(ContainerCluster):
-    """Replaces the guest's node with a new one. Has the functions of ContainerCluster that use only the API."""
+    """Replaces the guest's node with a new one. Has the functions of ContainerCluster that use only
+    the API."""
 
     def __init__(self, guest, settings, containerd_settings):
         self.guest, self.kubeconfig = guest, CACHE / "kubeconfig"
@@ -46,7 +48,8 @@ class InstalledNode(ContainerCluster):
             self.api.close()
         lines = "\n".join([f"advertise = {ADDRESS}", "init = true", *settings])
         guest.run(
-            f"systemctl stop shoal; rm -rf {DATA}; echo '{lines}' | cat shoald.conf - > /etc/shoal/shoald.conf"
+            f"systemctl stop shoal; rm -rf {DATA}; echo '{lines}' | "
+            "cat shoald.conf - > /etc/shoal/shoald.conf"
         )
         self.configure_containerd(containerd_settings)
         guest.run("systemctl enable --now shoal")
@@ -59,7 +62,8 @@ class InstalledNode(ContainerCluster):
 
     def configure_containerd(self, settings):
         self.guest.run(
-            f"echo '{settings}' | cat config.toml - > /etc/containerd/config.toml; systemctl restart containerd"
+            f"echo '{settings}' | cat config.toml - > /etc/containerd/config.toml; "
+            "systemctl restart containerd"
         )
 
     def connect(self):

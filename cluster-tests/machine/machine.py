@@ -1,4 +1,5 @@
-"""A server for tests, with its own disk, network card, cgroups, systemd and sshd: a container, or an emulated arm64 machine."""
+"""A server for tests, with its own disk, network card, cgroups, systemd and sshd: a container, or
+an emulated arm64 machine."""
 
 import os
 import shlex
@@ -84,7 +85,8 @@ def make_cgroup(path):
 
 
 def cpu_weights():
-    """Returns the file with the CPU weight of each machine and of the workstation, and its usual value."""
+    """Returns the file with the CPU weight of each machine and of the workstation, and its usual
+    value."""
     return {
         file: usual
         for hierarchy in hierarchies()
@@ -153,7 +155,8 @@ class Machine:
         ]
 
     def run(self, script, **options):
-        """Runs a shell script as root in /root, and returns its output. Raises OSError if a command fails."""
+        """Runs a shell script as root in /root, and returns its output. Raises OSError if a command
+        fails."""
         return output(*self.command("sh", "-ec", "cd\n" + script), **options)
 
     def attempt(self, script, **options):
@@ -227,13 +230,15 @@ class Machine:
         )
 
     def power_off(self):
-        """Pulls the plug: no packet leaves the machine any more. Returns that moment, by time.monotonic().
+        """Pulls the plug: no packet leaves the machine any more. Returns that moment, by
+        time.monotonic().
 
         Unlike after a real loss of power, all writes reach the disk."""
         pid = self.pid()
         ip, port = ["ip", "-n", NAME], f"to-{self.name}"
-        # The bridge forgets the machine first. Otherwise, a SYN that arrives while the link goes down reaches no other
-        # machine, so no node can rescue it, and a test would measure TCP's retransmission after one second.
+        # The bridge forgets the machine first. Otherwise, a SYN that arrives while the link goes
+        # down reaches no other machine, so no node can rescue it, and a test would measure TCP's
+        # retransmission after one second.
         unplug = f"link set {port} type bridge_slave learning off fdb_flush\nlink set {port} down\n"
         subprocess.run(
             [*ip, "-force", "-batch", "-"],
@@ -262,7 +267,8 @@ class Machine:
 
 
 class EmulatedMachine(Machine):
-    """An arm64 machine in QEMU, with Debian's kernel and cgroup v2, but without Ceph. Its commands need the network."""
+    """An arm64 machine in QEMU, with Debian's kernel and cgroup v2, but without Ceph. Its commands
+    need the network."""
 
     BOOT_TIMEOUT_S = COMMAND_TIMEOUT_S
 
@@ -288,7 +294,8 @@ class EmulatedMachine(Machine):
         card = f"to-{self.name}"
         mac = "02:00:" + bytes(map(int, self.address.split("."))).hex(":")
         settings = (
-            f"root=/dev/vda rw mitigations=off cryptomgr.notests net.ifnames=0 systemd.hostname={self.name} "
+            "root=/dev/vda rw mitigations=off cryptomgr.notests net.ifnames=0 "
+            f"systemd.hostname={self.name} "
             f"ip={self.address}::{GATEWAY}:255.255.255.0::eth0:off"
         )
         # Newer CPU models authenticate pointers, which is slow to emulate.

@@ -1,4 +1,5 @@
-"""Tests that need a whole machine: cgroup v2, swap, systemd and reboots. The script `run` starts them."""
+"""Tests that need a whole machine: cgroup v2, swap, systemd and reboots. The script `run` starts
+them."""
 
 import json
 import re
@@ -103,7 +104,8 @@ class AnyRuntime:
         }
         self.wait_files(wanted)
         guest.run(
-            "systemctl stop shoal; systemctl daemon-reload; systemctl daemon-reexec; systemd-run --wait true"
+            "systemctl stop shoal; systemctl daemon-reload; systemctl daemon-reexec; "
+            "systemd-run --wait true"
         )
         self.assertEqual(wanted, self.read(wanted))
 
@@ -189,7 +191,8 @@ class AnyRuntime:
             }
         )
         script = (
-            "test -s /var/run/secrets/kubernetes.io/serviceaccount/token && echo start >> /v/f; sync /v/f; "
+            "test -s /var/run/secrets/kubernetes.io/serviceaccount/token && echo start >> /v/f; "
+            "sync /v/f; "
             f"trap 'trap \"\" TERM; echo stop >> /v/f; exit' TERM; cat /v/f; {SERVE}"
         )
         hook = {
@@ -317,7 +320,8 @@ class Netem(NodeTest):
             name: self.node.api.get(f"{DEFAULT}/pods/{name}")["status"]["podIP"] for name in names
         }
         network = guest.run(
-            f"for n in /run/netns/*; do nsenter --net=$n ip address | grep -qF {ips['own']}/ && echo $n; done; true"
+            f"for n in /run/netns/*; do nsenter --net=$n ip address | grep -qF {ips['own']}/ && "
+            "echo $n; done; true"
         ).strip()
 
         def is_slow(name):
@@ -325,7 +329,8 @@ class Netem(NodeTest):
             return (
                 float(
                     guest.run(
-                        f"nsenter --net={network} bash -c 'TIMEFORMAT=%R; time (: </dev/tcp/{ips[name]}/1)' 2>&1 | tail -1 || true"
+                        f"nsenter --net={network} bash -c 'TIMEFORMAT=%R; time (: "
+                        f"</dev/tcp/{ips[name]}/1)' 2>&1 | tail -1 || true"
                     )
                 )
                 >= 2
@@ -449,7 +454,8 @@ class Nfs(NodeTest):
 
 
 class KernelNbd(unittest.TestCase):
-    """Runs the steps of shoal-ceph by hand, with one monitor and one disk, because the machine is slow."""
+    """Runs the steps of shoal-ceph by hand, with one monitor and one disk, because the machine is
+    slow."""
 
     VOLUMES, POOL = "/var/tmp/volumes", "11111111-2222-4333-8444-555555555555"
     KEY = "AQAAAAAAAAAAABAAAAAAAAAAAAAAAAAAAAAAAA=="
@@ -491,8 +497,9 @@ class KernelNbd(unittest.TestCase):
         self.repeat(
             "run_disk", reported=json.loads(guest.run(f"cat {folder}/record.json"))["uuid"], **disk
         )
-        # In Ceph 16, a placement group with one disk stays "laggy" forever once its read lease has expired, so the lease
-        # must outlast the test. A real pool serves requests only with two disks or more.
+        # In Ceph 16, a placement group with one disk stays "laggy" forever once its read lease has
+        # expired, so the lease must outlast the test. A real pool serves requests only with two
+        # disks or more.
         for command in (
             "config set osd osd_pool_default_read_lease_ratio 1000",
             "osd crush reweight osd.0 1",

@@ -35,7 +35,8 @@ echo "* $(cat etc/ssh/ssh_host_ed25519_key.pub)" > ../known_hosts
 [ ! -e vmlinuz ] || cp vmlinuz initrd.img ..
 mke2fs -q -t ext4 -m 0 -E lazy_itable_init=0 -d . ../disk 24G
 """
-# Installs the dependencies in $0. It changes a copy of the disk, because machines may be using the original.
+# Installs the dependencies in $0. It changes a copy of the disk, because machines may be using the
+# original.
 SATISFY = """
 cp --sparse=always ../disk ../disk.new
 mount -o loop,nobarrier ../disk.new .
@@ -65,7 +66,13 @@ class Failed(CommandFailed, OSError):
 
 def output(*command, timeout=COMMAND_TIMEOUT_S, stdin=subprocess.DEVNULL, **options):
     result = subprocess.run(
-        command, capture_output=True, text=True, timeout=timeout, stdin=stdin, **options
+        command,
+        capture_output=True,
+        text=True,
+        timeout=timeout,
+        stdin=stdin,
+        check=False,
+        **options,
     )
     if result.returncode != 0:
         raise Failed(
@@ -95,7 +102,8 @@ def architecture_of(package):
 
 
 def dependencies_of(package, storage=True):
-    """Returns relations such as `libc6 (>= 2.34)`. With `storage`, also those of the package shoal-storage."""
+    """Returns relations such as `libc6 (>= 2.34)`. With `storage`, also those of the package
+    shoal-storage."""
     needs = output("dpkg-deb", "--show", "--showformat", "${Depends}, ${Recommends}", package)
     if storage:
         needs += (
@@ -122,7 +130,8 @@ def apt_sources(codename):
             "apt knows no source of Debian packages; this test needs Debian, after apt-get update"
         )
     own = platform.freedesktop_os_release()["VERSION_CODENAME"]
-    # The index of testing expires after a week, and a mirror may be older. apt still checks its signature.
+    # The index of testing expires after a week, and a mirror may be older. apt still checks its
+    # signature.
     start = "deb [check-valid-until=no] " if codename == CODENAMES["testing"] else "deb "
     return sorted({start + line.replace(f" {own}", f" {codename}") for line in lines})
 
@@ -161,9 +170,11 @@ def install_debian(image, codename, architecture, packages, configure):
 
 
 def system_image(release, architecture, packages, configure, dependencies):
-    """Returns a folder with the file `disk`, the keys of ssh, and all installed packages in mirror/.
+    """Returns a folder with the file `disk`, the keys of ssh, and all installed packages in
+    mirror/.
 
-    `configure` is a script that runs in the root folder of the new system. New `dependencies` are added to an existing image."""
+    `configure` is a script that runs in the root folder of the new system. New `dependencies` are
+    added to an existing image."""
     digest = hashlib.sha256(f"{sorted(packages)}{configure}".encode()).hexdigest()[:12]
     image = CACHE / f"{CODENAMES[release]}-{architecture}-{digest}"
     with turn(f"{image}.lock"):

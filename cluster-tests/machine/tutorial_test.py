@@ -1,6 +1,7 @@
 """Runs the commands of docs/tutorials/platform.md, on a workstation without shoal.
 
-The text before each block of the page says where it runs. The test does what the page asks for in words, such as cutting the power."""
+The text before each block of the page says where it runs. The test does what the page asks for in
+words, such as cutting the power."""
 
 import os
 import re
@@ -21,8 +22,14 @@ from machine import GATEWAY, STATE
 from systems import output
 
 BLOCK = re.compile(r"On (`a`|the workstation).*?^```\n(.*?)^```$", re.DOTALL | re.MULTILINE)
-SERVER = "trap exit TERM; mkdir -p /data; echo welcome > /data/index.html; httpd -f -p 8080 -h /data & wait"
-UBUNTU = 'PRETTY_NAME="Ubuntu 24.04 LTS"\nNAME=Ubuntu\nID=ubuntu\nID_LIKE=debian\nVERSION_ID="24.04"\nVERSION_CODENAME=noble'
+SERVER = (
+    "trap exit TERM; mkdir -p /data; echo welcome > /data/index.html; httpd -f -p 8080 -h /data & "
+    "wait"
+)
+UBUNTU = (
+    'PRETTY_NAME="Ubuntu 24.04 LTS"\nNAME=Ubuntu\nID=ubuntu\nID_LIKE=debian\nVERSION_ID="24.04"\n'
+    "VERSION_CODENAME=noble"
+)
 PATIENCE_S = 300
 
 

@@ -1,4 +1,5 @@
-"""Tests `shoal test-operator` with single plans. The script `run` checks the whole search. Argument: SHOAL-BINARY"""
+"""Tests `shoal test-operator` with single plans. The script `run` checks the whole search.
+Argument: SHOAL-BINARY"""
 
 import json
 import os

@@ -1,4 +1,5 @@
-"""Tests join tokens, kubeconfigs, and how commands find a cluster that is not local. They must work on every node.
+"""Tests join tokens, kubeconfigs, and how commands find a cluster that is not local. They must work
+on every node.
 
 access_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -13,7 +14,7 @@ import subprocess
 
 from harness import api, group
 from harness.live_files import files_with
-from harness.shoald_node import Node, USAGE
+from harness.shoald_node import USAGE, Node
 from harness.waiting import PATIENCE_S, until
 
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
@@ -30,6 +31,7 @@ def shoal(*words, kubeconfig=None, before=()):
         text=True,
         timeout=PATIENCE_S,
         env=environment,
+        check=False,
     )
 
 

@@ -1,4 +1,5 @@
-"""The API address with real packets, and `shoal node`. The switch between the nodes is the client's machine.
+"""The API address with real packets, and `shoal node`. The switch between the nodes is the client's
+machine.
 
 api_address_test.py SHOAL-BINARY
 """
@@ -35,7 +36,8 @@ class ApiAddress(unittest.TestCase):
         self.cluster.api.call("POST", SETTINGS, {"metadata": {"name": "shoal-api"}, "data": data})
 
     def connect(self, place="switch", name=None, timeout_s=2):
-        """Returns a TLS connection to the address. The certificate must contain `name`, or else the address."""
+        """Returns a TLS connection to the address. The certificate must contain `name`, or else the
+        address."""
         with inside(self.cluster.networks[place]):
             link = socket.create_connection((self.address, 6443), timeout=timeout_s)
         return self.enterContext(self.tls.wrap_socket(link, server_hostname=name or self.address))
@@ -74,7 +76,8 @@ class ApiAddress(unittest.TestCase):
         )
 
     def await_refusal(self, reason, *words):
-        """The command gives another reason while a node is no voter yet, answers late, or knows no leader."""
+        """The command gives another reason while a node is no voter yet, answers late, or knows no
+        leader."""
 
         def refusal():
             done = self.node(*words)
@@ -155,7 +158,8 @@ class ApiAddress(unittest.TestCase):
                 blocked,
                 "/usr/sbin/nft",
                 "add table inet wall; add chain inet wall input "
-                f"{{ type filter hook input priority 0; }}; add rule inet wall input tcp dport {port} drop",
+                f"{{ type filter hook input priority 0; }}; add rule inet wall input tcp dport "
+                f"{port} drop",
             )
             owner = self.owner(other_than=blocked)
             until(

@@ -1,4 +1,5 @@
-"""Scheduled backups and the support bundle. The class Bucket needs SeaweedFS, so only `tools/test --clients` runs it.
+"""Scheduled backups and the support bundle. The class Bucket needs SeaweedFS, so only `tools/test
+--clients` runs it.
 
 backup_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """

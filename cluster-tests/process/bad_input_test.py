@@ -1,5 +1,5 @@
-"""Tests a node with invalid options, directories, tokens and peers, and with full disks. Each case must end in a clear
-error, and no stored data may be lost.
+"""Tests a node with invalid options, directories, tokens and peers, and with full disks. Each case
+must end in a clear error, and no stored data may be lost.
 
     bad_input_test.py SHOALD-BINARY [NAMES OF TESTS]
 """
@@ -19,7 +19,7 @@ import unittest
 from harness import api, shoald_node
 from harness.live_files import read_each
 from harness.privileges import needs_root
-from harness.shoald_node import MAPS, Node, PEERS, USAGE
+from harness.shoald_node import MAPS, PEERS, USAGE, Node
 from harness.waiting import PATIENCE_S
 
 PODS = "/api/v1/namespaces/default/pods"
@@ -77,7 +77,7 @@ class BadInput(unittest.TestCase):
                     command = node.command()
                     command[command.index(flags[0]) + 1] = flags[1]
                     done = subprocess.run(
-                        command, capture_output=True, text=True, timeout=PATIENCE_S
+                        command, capture_output=True, text=True, timeout=PATIENCE_S, check=False
                     )
                     self.assertEqual(USAGE, done.returncode, done.stderr)
                     for word in words:
@@ -98,7 +98,8 @@ class BadInput(unittest.TestCase):
         node = self.node("n1")
         node.start("--init").ready().call("POST", MAPS, {"metadata": {"name": "applied-again"}})
         node.end(signal.SIGKILL)
-        # The node blocks in these pipes until the test closes them: before it applies an entry, and before it serves.
+        # The node blocks in these pipes until the test closes them: before it applies an entry, and
+        # before it serves.
         applying, certificate = node.data / "apply-fault", node.data / "certificate"
         os.mkfifo(applying)
         os.mkfifo(certificate)
@@ -246,7 +247,8 @@ class BadInput(unittest.TestCase):
         self.addCleanup(node.end, signal.SIGKILL)
 
     def leave(self, node, free_bytes):
-        """Fills the node's disk until `free_bytes` are left. Returns the file that takes up the space."""
+        """Fills the node's disk until `free_bytes` are left. Returns the file that takes up the
+        space."""
         space = os.statvfs(node.data)
         ballast = node.data / "ballast"
         ballast.write_bytes(bytes(space.f_bavail * space.f_frsize - free_bytes))

@@ -1,4 +1,5 @@
-"""`shoal chaos run` judges the user's application, and notices deaths that no fault explains. Needs root.
+"""`shoal chaos run` judges the user's application, and notices deaths that no fault explains. Needs
+root.
 
 chaos_application_test.py SHOAL-BINARY
 """
@@ -153,7 +154,8 @@ class ChaosApplication(unittest.TestCase):
         )
         broken = folder / "broken"
         _, verdicts = self.run_chaos(
-            "{limits: {recovery: 10s}, steps: [{fault: KillActor, node: n1, actor: controllers, duration: 1m}]}",
+            "{limits: {recovery: 10s}, steps: [{fault: KillActor, node: n1, actor: controllers, "
+            "duration: 1m}]}",
             "--probe",
             f"sh {folder}/probe every=500ms errors<90%",
             at_first_fault=broken.touch,

@@ -1,6 +1,7 @@
 """`shoal chaos run`, `stop` and `check` on a local cluster of three replicas and a worker.
 
-A busy machine can violate the properties that have a time limit, so this test expects only the others to hold.
+A busy machine can violate the properties that have a time limit, so this test expects only the
+others to hold.
 
     chaos_run_test.py SHOAL-BINARY
 """
@@ -48,7 +49,8 @@ class ChaosRun(unittest.TestCase):
         self.folder = pathlib.Path(folder.name)
 
     def start(self, step, *options):
-        """Starts a run. The tests pass --force, so that it also begins while a busy node is late."""
+        """Starts a run. The tests pass --force, so that it also begins while a busy node is
+        late."""
         day = self.folder / "day.yaml"
         day.write_text(f"limits: {{recovery: {PATIENCE_S}s}}\nsteps:\n- {step}\n")
         run = subprocess.Popen(
@@ -98,7 +100,8 @@ class ChaosRun(unittest.TestCase):
 
     def test_1_a_run_is_judged_and_can_be_checked_again(self):
         run = self.start(
-            "{fault: KillActor, actor: proposer, moment: {handling: Propose}, after: 1s, duration: 3m}\n"
+            "{fault: KillActor, actor: proposer, moment: {handling: Propose}, after: 1s, "
+            "duration: 3m}\n"
             "- {fault: CrashProcess, node: worker, actor: upstream, duration: 3m}",
             "--force",
         )
@@ -124,10 +127,14 @@ class ChaosRun(unittest.TestCase):
 
     def test_1_an_exploration_is_shrunk_to_the_fault_that_matters(self):
         # The probe fails while a clock jumps. The limits keep the other faults harmless.
-        probe = f"! {ROOT}/tools/kubectl --kubeconfig {self.cluster.kubeconfig} get faults | grep -q 'JumpClock.*Active' timeout=60s"
+        probe = (
+            f"! {ROOT}/tools/kubectl --kubeconfig {self.cluster.kubeconfig} get faults | "
+            "grep -q 'JumpClock.*Active' timeout=60s"
+        )
         day = self.folder / "day.yaml"
         day.write_text(
-            f"limits: {{nodes: 0, recovery: {PATIENCE_S}s}}\nsteps: [{{fault: JumpClock, offset: 1s, duration: 4s}}]"
+            f"limits: {{nodes: 0, recovery: {PATIENCE_S}s}}\n"
+            f"steps: [{{fault: JumpClock, offset: 1s, duration: 4s}}]"
         )
         found = self.cluster.attempt(
             "chaos", "explore", day, "--probe", probe, "--force", "--out", self.folder

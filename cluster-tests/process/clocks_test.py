@@ -51,7 +51,8 @@ class Certificates(FalseClocks):
         return [ssl.cert_time_to_seconds(found[end]) for end in ("notBefore", "notAfter")]
 
     def is_served(self, offset_s):
-        """Returns whether the node serves a client that shares its clock and uses the current admin.kubeconfig."""
+        """Returns whether the node serves a client that shares its clock and uses the current
+        admin.kubeconfig."""
         node = self.nodes["n1"]
         try:
             shown = ssl.get_server_certificate((node.host, node.api_port))
@@ -234,7 +235,8 @@ class Durations(FalseClocks):
             ),
         )
         self.until("the pod is gone", lambda: not self.client.get(PODS)["items"])
-        # A comparison of two clocks would evict the pod at once, or SKEW_S later. Taints have whole seconds.
+        # A comparison of two clocks would evict the pod at once, or SKEW_S later. Taints have whole
+        # seconds.
         self.assertGreater(time.monotonic() - killed, TOLERATION_S - 1)
         self.assertLess(time.monotonic() - killed, SKEW_S / 2)
         self.until("the loss is reported", lambda: self.events("NodeNotReady") == ["n3"])

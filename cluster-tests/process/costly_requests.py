@@ -17,8 +17,8 @@ MERGE, STRATEGIC = "application/merge-patch+json", "application/strategic-merge-
 JSON_PATCH, APPLY = "application/json-patch+json", "application/apply-patch+yaml"
 BYTES = 3_000_000
 
-# `status` is the answer that the node must give. None allows any answer below 500. Kubernetes too answers
-# 500 if the node ports run out, or if an applied list has duplicates.
+# `status` is the answer that the node must give. None allows any answer below 500. Kubernetes too
+# answers 500 if the node ports run out, or if an applied list has duplicates.
 Request = collections.namedtuple("Request", "name method path body kind status")
 
 
@@ -491,10 +491,12 @@ def definitions():
         "definition, as large as a real one",
         DEFINITIONS,
         (
-            "metadata: {name: reals.example.com}\nspec:\n  group: example.com\n  scope: Namespaced\n"
-            "  names: {plural: reals, kind: Real}\n  versions:\n    - name: v1\n      served: true\n      storage: true\n"
-            "      schema:\n        openAPIV3Schema:\n          type: object\n          properties:\n"
-            + lines
+            "metadata: {name: reals.example.com}\nspec:\n  group: example.com\n"
+            "  scope: Namespaced\n"
+            "  names: {plural: reals, kind: Real}\n  versions:\n    - name: v1\n"
+            "      served: true\n      storage: true\n"
+            "      schema:\n        openAPIV3Schema:\n          type: object\n"
+            "          properties:\n" + lines
         ),
         YAML,
         201,

@@ -2,8 +2,9 @@
 
     costly_requests_test.py SHOALD-BINARY [NAMES OF TESTS]
 
-It prints the CPU time and the memory that the node needs for each request. docs/reference/limits.md lists the limits.
-SHOAL_TEST_ONLY=TEXT sends only the requests that have TEXT in their name, and those that create objects.
+It prints the CPU time and the memory that the node needs for each request. docs/reference/limits.md
+lists the limits. SHOAL_TEST_ONLY=TEXT sends only the requests that have TEXT in their name, and
+those that create objects.
 """
 
 import http.client
@@ -17,13 +18,14 @@ import tempfile
 import unittest
 
 import costly_requests
+from costly_requests import APPS, CORE, THINGS, container, each, named, pod, template
 from harness import shoald_node
 from harness.processes import Process
 from harness.shoald_node import Node
 from harness.waiting import PATIENCE_S
-from costly_requests import APPS, CORE, THINGS, container, each, named, pod, template
 
-# CPU time does not grow much on a busy machine. Work that grows with the square of these inputs takes minutes.
+# CPU time does not grow much on a busy machine. Work that grows with the square of these inputs
+# takes minutes.
 CPU_MAX_S = 10
 GROWTH_MAX_MIB = 400
 
@@ -131,7 +133,8 @@ class Requests(MeasuredNode):
 
 
 class Objects(MeasuredNode):
-    """Objects that the API accepts, and that the scheduler, controllers and the node then work on."""
+    """Objects that the API accepts, and that the scheduler, controllers and the node then work
+    on."""
 
     def setUp(self):
         super().setUp()

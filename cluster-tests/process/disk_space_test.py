@@ -1,7 +1,8 @@
-"""Three nodes on small disks that fill up: deleting objects makes room for others, and nothing is lost.
+"""Three nodes on small disks that fill up: deleting objects makes room for others, and nothing is
+lost.
 
-If compactions fall far behind the writes, one may need more space than is left. shoald then ends with code 74, and its
-guard starts it again, as this test does."""
+If compactions fall far behind the writes, one may need more space than is left. shoald then ends
+with code 74, and its guard starts it again, as this test does."""
 
 import base64
 import os
@@ -64,7 +65,8 @@ class DiskSpace(group.Group):
                 return {name for name in found if name.startswith(prefix)}
 
     def persist(self, what, attempt):
-        """Retries attempt() until it gets an answer, and returns its result. Restarts nodes in the meantime."""
+        """Retries attempt() until it gets an answer, and returns its result. Restarts nodes in the
+        meantime."""
         results = []
 
         def succeeds():
@@ -88,8 +90,8 @@ class DiskSpace(group.Group):
         return self.persist(f"{at} answers", read_state)
 
     def change(self, method, path, body, done):
-        """Sends a request until it is answered. Returns None on success, or the reason for the refusal. `done` is the
-        status that a retry gets if an earlier attempt took effect."""
+        """Sends a request until it is answered. Returns None on success, or the reason for the
+        refusal. `done` is the status that a retry gets if an earlier attempt took effect."""
 
         def attempt():
             try:
@@ -105,8 +107,9 @@ class DiskSpace(group.Group):
         return self.persist(f"{method} {path} has an answer", attempt)
 
     def create(self, name):
-        """Also waits for all replicas. The log of such a disk keeps only three of these objects, and a replica that falls
-        further behind needs a snapshot, for which a full disk has no room."""
+        """Also waits for all replicas. The log of such a disk keeps only three of these objects,
+        and a replica that falls further behind needs a snapshot, for which a full disk has no
+        room."""
         refused = self.change(
             "POST", MAPS, {"metadata": {"name": name}, "data": {"text": TEXT}}, 409
         )
@@ -131,7 +134,8 @@ class DiskSpace(group.Group):
         self.assertIsNone(self.change("DELETE", f"{MAPS}/{name}", None, 404))
 
     def refill(self, prefix, count):
-        """Creates `count` objects and retries those that are refused. Returns the elapsed seconds."""
+        """Creates `count` objects and retries those that are refused. Returns the elapsed
+        seconds."""
         began = time.monotonic()
         for number in range(count):
             self.until(

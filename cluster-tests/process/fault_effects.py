@@ -1,4 +1,5 @@
-"""Injects faults into a local cluster, and reads their effects from the kernel, without asking shoald."""
+"""Injects faults into a local cluster, and reads their effects from the kernel, without asking
+shoald."""
 
 import contextlib
 import os
@@ -48,7 +49,8 @@ def text_of(path):
 
 
 def processes_in(cgroup):
-    """Returns (start time, pid, program, state, parent) of the live processes below a cgroup, the oldest first."""
+    """Returns (start time, pid, program, state, parent) of the live processes below a cgroup, the
+    oldest first."""
     found = []
     for folder, _, _ in os.walk(cgroup):
         for pid in text_of(f"{folder}/cgroup.procs").split():
@@ -118,7 +120,8 @@ class NodeState:
         self.filter = PacketFilter(cluster.network(name))
 
     def processes(self):
-        """Returns {"shoald": (pid, state), ...}. A child has the name of its parent for a moment, so the oldest counts."""
+        """Returns {"shoald": (pid, state), ...}. A child has the name of its parent for a moment,
+        so the oldest counts."""
         all = processes_in(hierarchy("pids") / self.cgroup / "daemon")[::-1]
         return {
             name: (pid, state)

@@ -2,8 +2,9 @@
 
     fencing_test.py SHOAL-BINARY [Fencing | FencingWithContainerd]
 
-Each fault hits a node of its own, all at the same time. Every node runs a StatefulSet whose pod writes its uid into a
-file of this machine, again and again. If two pods ran at the same time, their uids would alternate.
+Each fault hits a node of its own, all at the same time. Every node runs a StatefulSet whose pod
+writes its uid into a file of this machine, again and again. If two pods ran at the same time, their
+uids would alternate.
 """
 
 import itertools
@@ -108,7 +109,8 @@ class Fencing(local_nodes.LocalNodes):
     def await_pods(self):
         """Waits until each pod writes on its node, and returns their incarnations.
 
-        On a busy machine, a node can be late without any fault. The scheduler then avoids it, or its leases expire."""
+        On a busy machine, a node can be late without any fault. The scheduler then avoids it, or
+        its leases expire."""
 
         def incarnations():
             found = {}
@@ -131,7 +133,8 @@ class Fencing(local_nodes.LocalNodes):
         return self.until("each pod runs on its node", incarnations)
 
     def survives_restart(self, name, which):
-        """Kills a process of the pod's node. Returns False if the restart took so long that the lease may have expired."""
+        """Kills a process of the pod's node. Returns False if the restart took so long that the
+        lease may have expired."""
         node = SURVIVORS[name]
         before = self.await_pods()[name]
         old = self.cluster.status()[node]
@@ -146,7 +149,8 @@ class Fencing(local_nodes.LocalNodes):
             replaced = self.cluster.status()[node]
             self.assertEqual((replaced["state"], replaced["guard_pid"]), ("running", old["pid"]))
         length = self.runs(name)[-1][1]
-        if not was_quick:  # 50 lines take as long as a lease; after a quick restart, the end of the test checks that
+        # 50 lines take as long as a lease; after a quick restart, the end of the test checks that
+        if not was_quick:
             self.until(
                 f"{name} goes on",
                 lambda: self.runs(name)[-1][1] > length + 50 or self.incarnation(name) != before,

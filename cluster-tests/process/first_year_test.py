@@ -1,5 +1,6 @@
-"""The first year of a cluster, with only the commands of docs/how-to/install.md and docs/how-to/operations.md: it is founded, grows, gets
-new machines, is lost completely, and is restored on another machine.
+"""The first year of a cluster, with only the commands of docs/how-to/install.md and
+docs/how-to/operations.md: it is founded, grows, gets new machines, is lost completely, and is
+restored on another machine.
 
     FALSE_CLOCK=false_clock.so first_year_test.py SHOALD-BINARY SHOAL-BINARY
 """
@@ -14,12 +15,15 @@ import tempfile
 import unittest
 
 from harness import api, group
-from harness.shoald_node import Node, USAGE
+from harness.shoald_node import USAGE, Node
 
 TWO_DAYS_S = 2 * 24 * 3600
 NODES = "/api/v1/nodes"
 SECRETS = "/api/v1/namespaces/default/secrets"
-SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io/service-name=web"
+SLICES = (
+    "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io/"
+    "service-name=web"
+)
 REPLICAS = 6
 
 
@@ -146,7 +150,8 @@ class FirstYear(unittest.TestCase):
         }
 
     def await_service(self, on):
-        """Waits until all replicas are ready endpoints, and all ready endpoints are on machines that exist."""
+        """Waits until all replicas are ready endpoints, and all ready endpoints are on machines
+        that exist."""
         link = self.api_of(on)
 
         def is_served():

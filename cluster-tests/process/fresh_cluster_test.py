@@ -1,4 +1,5 @@
-"""`shoal chaos test` and `shoal chaos shrink` install an application in clusters of their own. Needs root.
+"""`shoal chaos test` and `shoal chaos shrink` install an application in clusters of their own.
+Needs root.
 
 fresh_cluster_test.py SHOAL-BINARY
 """
@@ -54,7 +55,8 @@ metadata: {name: widgets.example.test}
 spec: {group: example.test, scope: Namespaced, names: {kind: Widget, plural: widgets},
        versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}
 """
-# slow ignores SIGTERM, a budget protects the only pod of db, and the port of full leaves no room for a second pod.
+# slow ignores SIGTERM, a budget protects the only pod of db, and the port of full leaves no room
+# for a second pod.
 SLOW = "---\n".join(
     [
         *(
@@ -67,7 +69,8 @@ SLOW = "---\n".join(
                 ("Deployment", "full", 1, "{containerPort: 81, hostPort: 8181}"),
             ]
         ),
-        "{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: db}, spec: {minAvailable: 1, selector: {matchLabels: {app: db}}}}\n",
+        "{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: db}, spec: "
+        "{minAvailable: 1, selector: {matchLabels: {app: db}}}}\n",
     ]
 )
 GRACEFUL_DAY = """\
@@ -101,7 +104,8 @@ class FreshCluster(unittest.TestCase):
         archives.write_archive(self.folder / "web.tar", image.docker_files("web:1"))
 
     def chaos(self, *words, send=None, at="", timeout_s=10 * PATIENCE_S):
-        """Returns the exit code, stdout and stderr. Sends a signal to the command's group when it prints `at`."""
+        """Returns the exit code, stdout and stderr. Sends a signal to the command's group when it
+        prints `at`."""
         errors = ""
         with (
             tempfile.TemporaryFile("w+") as output,

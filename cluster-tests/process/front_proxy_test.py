@@ -15,7 +15,7 @@ import tempfile
 import unittest
 
 from harness import shoald_node
-from harness.shoald_node import Node, USAGE
+from harness.shoald_node import USAGE, Node
 from harness.waiting import PATIENCE_S
 
 HEADERS = {"X-User": "ann", "X-Uid": "7", "X-Group": "dev", "X-Extra-Example.com%2Fteam": "red"}

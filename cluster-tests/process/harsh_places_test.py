@@ -1,5 +1,5 @@
-"""Tests members with a clock that is wrong by years, or with a disk that is too small. Each node must report the
-problem and must never return wrong data.
+"""Tests members with a clock that is wrong by years, or with a disk that is too small. Each node
+must report the problem and must never return wrong data.
 
     FALSE_CLOCK=false_clock.so harsh_places_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -23,7 +23,8 @@ STATE_BYTES = 40 << 20
 
 class WrongClocks(group.Group):
     def off_by(self, name, years):
-        """Shifts a node's wall clock from its next start on. Its monotonic clock is not affected."""
+        """Shifts a node's wall clock from its next start on. Its monotonic clock is not
+        affected."""
         self.assertTrue(FALSE_CLOCK, "FALSE_CLOCK must name libfalse_clock.so, as ctest sets it")
         node = self.nodes[name]
         node.environment = dict(
@@ -31,8 +32,8 @@ class WrongClocks(group.Group):
         )
 
     def led_by(self, name):
-        """Returns the leader that a node reports. Uses the peer port, because a wrong clock makes the API's certificate
-        invalid."""
+        """Returns the leader that a node reports. Uses the peer port, because a wrong clock makes
+        the API's certificate invalid."""
         return self.status_of(name)[1].get("leader")
 
     def change_leader(self):

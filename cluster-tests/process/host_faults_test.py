@@ -2,8 +2,8 @@
 
     host_faults_test.py SHOAL-BINARY
 
-The effects are read from the kernel. Most faults last until the test deletes them, so that nothing depends on the speed
-of the machine. faults_end checks that they also end on time.
+The effects are read from the kernel. Most faults last until the test deletes them, so that nothing
+depends on the speed of the machine. faults_end checks that they also end on time.
 """
 
 import contextlib
@@ -46,7 +46,8 @@ class HostFaults(local_nodes.LocalNodes):
         return name
 
     def status(self, name, accept):
-        """Waits until accept(status) is true. Returns the status, with its counters as further fields."""
+        """Waits until accept(status) is true. Returns the status, with its counters as further
+        fields."""
 
         def read():
             status = self.links["n2"].get(f"{FAULTS}/{name}")["status"]
@@ -138,7 +139,8 @@ class HostFaults(local_nodes.LocalNodes):
         self.until("the processes are gone", lambda: not any(map(process_runs, pids)))
 
     def check_until_seen(self, type, holds, **spec):
-        """For faults that only their deadline can end. A busy machine may miss a short one, and gets a longer one."""
+        """For faults that only their deadline can end. A busy machine may miss a short one, and
+        gets a longer one."""
         for duration_s in (0.7, 3, 10, 60):
             name, seen = self.begin(type, f"{duration_s}s", **spec), False
             limit = time.monotonic() + duration_s
@@ -208,7 +210,8 @@ class HostFaults(local_nodes.LocalNodes):
             self.until("the cut has ended", lambda: connects(own.network, service, 80))
 
     def check_volumes_and_containers(self):
-        """The writer keeps a file open, and reports to another volume what happens to its writes."""
+        """The writer keeps a file open, and reports to another volume what happens to its
+        writes."""
         script = """exec 3>>/data/log; echo x >/data/fixed
             while sleep 0.05; do
               (echo x | busybox dd >&3 && echo appended; echo x | busybox dd of=/data/fixed conv=notrunc,fsync && echo overwritten) >/out/new 2>&1

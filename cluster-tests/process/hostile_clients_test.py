@@ -49,7 +49,8 @@ def varint(value):
 
 
 def deep_definition():
-    """A CustomResourceDefinition in protobuf: spec.versions.schema.openAPIV3Schema.not.not.not..."""
+    """A CustomResourceDefinition in protobuf:
+    spec.versions.schema.openAPIV3Schema.not.not.not..."""
     message = b""
     for number in reversed([2, 2, 7, 4, 1] + [28] * 20_000):
         message = varint(number << 3 | 2) + varint(len(message)) + message
@@ -73,7 +74,8 @@ class HostileClientsTest(unittest.TestCase):
         return int(re.search(r"VmHWM:\s+(\d+)", status).group(1)) // 1024
 
     def check_unharmed(self, growth_mib):
-        """Checks that a new client can write and watch, and that peak memory has grown by less than `growth_mib`."""
+        """Checks that a new client can write and watch, and that peak memory has grown by less than
+        `growth_mib`."""
         events = self.ask("GET", MAPS + "?watch=1&fieldSelector=metadata.name=polite")
         self.assertEqual(self.ask("POST", MAPS, '{"metadata": {"name": "polite"}}').status, 201)
         self.assertEqual(json.loads(events.readline())["type"], "ADDED")

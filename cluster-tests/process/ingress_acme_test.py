@@ -24,7 +24,8 @@ ACME = {"kubernetes.io/tls-acme": "true"}
 
 
 class Acme(ingress_test.WithBackend):
-    """Pebble runs on the switch. Its certificates are valid for 12 s, and it rejects a fifth of all nonces."""
+    """Pebble runs on the switch. Its certificates are valid for 12 s, and it rejects a fifth of all
+    nonces."""
 
     NODES = 3
 

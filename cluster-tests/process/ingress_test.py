@@ -1,4 +1,5 @@
-"""Ingresses and Gateways, with Python's HTTP client in front of the nodes and its HTTP server behind them.
+"""Ingresses and Gateways, with Python's HTTP client in front of the nodes and its HTTP server
+behind them.
 
 ingress_test.py SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -25,7 +26,7 @@ import unittest
 
 from harness import api
 from harness.local_cluster import inside
-from harness.pod_cluster import CORE, NETWORKING, PodCluster, SLICES
+from harness.pod_cluster import CORE, NETWORKING, SLICES, PodCluster
 from harness.waiting import until
 
 GATEWAYS = "/apis/gateway.networking.k8s.io/v1"
@@ -178,7 +179,8 @@ class WithBackend(unittest.TestCase):
             return socket.create_connection((self.cluster.ips[node], port), timeout=60)
 
     def ask(self, host, path="/app", tls=None, node="n1", body=None, headers=(), port=None):
-        """Returns the status, and the body or the target of a redirect. The status is 0 if the connection fails."""
+        """Returns the status, and the body or the target of a redirect. The status is 0 if the
+        connection fails."""
         with contextlib.closing(http.client.HTTPConnection(host)) as client:
             try:
                 link = self.connect(port or (443 if tls else 80), node)
@@ -197,7 +199,8 @@ class WithBackend(unittest.TestCase):
         )  # until then, the previous process may get the next request
 
     def haproxy(self, node="n1"):
-        """Waits until only one process listens on port 80. Returns its status, as in /proc/PID/status."""
+        """Waits until only one process listens on port 80. Returns its status, as in
+        /proc/PID/status."""
 
         def find():
             pids = re.findall(
@@ -211,7 +214,8 @@ class WithBackend(unittest.TestCase):
         return until("one HAProxy listens", find)
 
     def define_gateway_api(self):
-        """Installs minimal CRDs, or the published ones if GATEWAY_API_CRDS names their file or folder."""
+        """Installs minimal CRDs, or the published ones if GATEWAY_API_CRDS names their file or
+        folder."""
         if published := os.environ.get("GATEWAY_API_CRDS"):
             subprocess.run(
                 [
@@ -815,7 +819,8 @@ class Failover(WithBackend):
     NODES = 3
 
     def hold(self, host, server, path, body=None):
-        """Repeats a request until `server` has it and holds it. Returns the future of its answer."""
+        """Repeats a request until `server` has it and holds it. Returns the future of its
+        answer."""
 
         def is_held():
             path_now = f"{path}/{len(Echo.paths)}"
@@ -890,7 +895,8 @@ class Failover(WithBackend):
         )
 
     def check_declared_death(self, host, doomed):
-        """Checks that requests in flight survive when only shoald is down and its node is declared dead."""
+        """Checks that requests in flight survive when only shoald is down and its node is declared
+        dead."""
         answers = [self.hold(host, doomed, "/app/post", "x"), self.hold(host, doomed, "/app/get")]
         with self.cluster.without_shoald("n3"):
             until(

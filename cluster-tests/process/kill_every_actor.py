@@ -1,4 +1,5 @@
-"""Kills every actor once while a client writes. Then kills shoald itself, whose pods must keep running.
+"""Kills every actor once while a client writes. Then kills shoald itself, whose pods must keep
+running.
 
 kill_every_actor.py SHOAL-BINARY
 """
@@ -73,8 +74,8 @@ def deployment(replicas, *command):
 
 
 class Writer(threading.Thread):
-    """Creates ConfigMaps one after another. Each attempt has a unique label and the server generates the name, so an
-    attempt that takes effect twice leaves two objects."""
+    """Creates ConfigMaps one after another. Each attempt has a unique label and the server
+    generates the name, so an attempt that takes effect twice leaves two objects."""
 
     def __init__(self, client):
         super().__init__(daemon=True)
@@ -120,7 +121,8 @@ class KillEveryActor(unittest.TestCase):
         self.cluster = LocalCluster(SHOAL, "kills", 3, "process").up()
         self.addCleanup(self.cluster.down)
         self.nodes = self.cluster.nodes
-        # Kill the actors of the leader, because the loss of its Raft actor disturbs the cluster most.
+        # Kill the actors of the leader, because the loss of its Raft actor disturbs the cluster
+        # most.
         self.victim = self.cluster.leader()["name"]
         self.asked, self.other = [name for name in sorted(self.nodes) if name != self.victim]
         self.api = self.client(self.asked)
@@ -179,9 +181,11 @@ class KillEveryActor(unittest.TestCase):
         return time.monotonic() - killed_at
 
     def victims(self):
-        """Returns the actors to kill: all actors of the victim except its root, and the controllers of all nodes.
+        """Returns the actors to kill: all actors of the victim except its root, and the controllers
+        of all nodes.
 
-        The actor of a single object stops when it is idle, so only those of this test's Deployment are included."""
+        The actor of a single object stops when it is idle, so only those of this test's Deployment
+        are included."""
         name = DEPLOYMENT.rsplit("/", 1)[1]
         return [
             path
@@ -234,7 +238,8 @@ class KillEveryActor(unittest.TestCase):
         slowest = max(times, key=times.get)
         print(
             f"{len(times)} actors killed, the slowest back after {times[slowest] * 1000:.0f} ms: "
-            f"{slowest}; {len(writer.acknowledged)} writes acknowledged in {writer.attempts} attempts, "
+            f"{slowest}; {len(writer.acknowledged)} writes acknowledged in {writer.attempts} "
+            "attempts, "
             f"longest pause {writer.pause_max_s * 1000:.0f} ms",
             file=sys.stderr,
         )
@@ -242,7 +247,8 @@ class KillEveryActor(unittest.TestCase):
         time.sleep(REPLACED_S)  # a node that counted as dead for a while would lose its pods
         self.assertEqual(pods, self.pods())
         self.assertEqual(pids, pids_of(word))
-        # Check that all actors still work: one more pod passes through controllers, scheduler and agents.
+        # Check that all actors still work: one more pod passes through controllers, scheduler and
+        # agents.
         more = {"spec": {"replicas": 7}}
         self.api.call("PATCH", DEPLOYMENT, more, "application/merge-patch+json")
         until("a seventh pod", lambda: self.ready_replicas() == 7)
@@ -319,7 +325,8 @@ class KillEveryActor(unittest.TestCase):
             return int((file.read().split() or ["0"])[0])
 
     def kill_process(self, node, meanwhile):
-        """Kills a node's shoald. Returns the longest gap between two answers of its API, in seconds."""
+        """Kills a node's shoald. Returns the longest gap between two answers of its API, in
+        seconds."""
         before = self.nodes[node]["pid"]
         client, last = self.client(node, 5), [0.0]
         done, gap = threading.Event(), [0.0]

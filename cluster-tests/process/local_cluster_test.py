@@ -1,4 +1,5 @@
-"""Tests `shoal up`, `kill` and `down` with stand-ins for shoald and its guard, and checks that nothing is left behind.
+"""Tests `shoal up`, `kill` and `down` with stand-ins for shoald and its guard, and checks that
+nothing is left behind.
 
 local_cluster_test.py SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -27,7 +28,7 @@ def shoal(*words, state, as_nobody=False, check=True):
     environment = dict(os.environ, SHOAL_LOCAL_STATE=state)
     identity = {"user": NOBODY, "group": NOBODY, "extra_groups": []} if as_nobody else {}
     result = subprocess.run(
-        [SHOAL, *words], env=environment, capture_output=True, text=True, **identity
+        [SHOAL, *words], env=environment, capture_output=True, text=True, check=False, **identity
     )
     if check and result.returncode != 0:
         raise AssertionError(f"shoal {' '.join(words)}: {result.returncode}\n{result.stderr}")
@@ -35,7 +36,8 @@ def shoal(*words, state, as_nobody=False, check=True):
 
 
 def connects(port):
-    """Returns whether a node accepts the forwarded connection. The forwarder closes it if the node refuses."""
+    """Returns whether a node accepts the forwarded connection. The forwarder closes it if the node
+    refuses."""
     with socket.create_connection(("127.0.0.1", port), timeout=5) as link:
         link.settimeout(0.3)
         try:
@@ -51,7 +53,8 @@ def port_of(node):
 
 
 def traces(name):
-    """Returns the namespaces, cgroups, mounts and processes that remain of the cluster with this name."""
+    """Returns the namespaces, cgroups, mounts and processes that remain of the cluster with this
+    name."""
     found = [str(path) for path in pathlib.Path("/run/netns").glob(f"shoal-{name}-*")]
     found += [str(path) for path in pathlib.Path("/sys/fs/cgroup").glob(f"*/shoal/{name}")]
     found += [str(path) for path in pathlib.Path("/sys/fs/cgroup").glob(f"shoal/{name}")]
@@ -142,7 +145,8 @@ class LocalCluster(unittest.TestCase):
         self.assertEqual("killed", self.node("n1")["state"])
         self.assertFalse(connects(port_of(dead)))
         self.assertTrue(connects(port_of(self.node("n2"))))
-        # The address of the cluster leads to a live node, even if the forwarder tries the dead one first.
+        # The address of the cluster leads to a live node, even if the forwarder tries the dead one
+        # first.
         self.assertTrue(connects(port_of(dead) - 1))
 
     def test_the_next_command_cleans_up_after_a_killed_run(self):
@@ -196,7 +200,8 @@ class AsRoot(LocalCluster):
         self.shoal("kill", "--node", "n2", "--wait", "0")
         address = self.node("n2")["address"]
         program = (
-            f"import socket,time; t=time.monotonic()\ntry: socket.create_connection(('{address}',6443))\n"
+            f"import socket,time; t=time.monotonic()\ntry: socket.create_connection(('{address}',"
+            "6443))\n"
             "except ConnectionRefusedError: print(time.monotonic()-t)"
         )
         out = self.shoal("enter", "--node", "n1", "--", sys.executable, "-c", program).stdout

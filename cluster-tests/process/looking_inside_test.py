@@ -28,7 +28,8 @@ def encoded(text):
 
 
 def forms_of(text):
-    """The text itself, in hexadecimal, and in base64 at each of the three offsets that it can have."""
+    """The text itself, in hexadecimal, and in base64 at each of the three offsets that it can
+    have."""
     return [
         text,
         text.encode().hex(),
@@ -186,7 +187,8 @@ class LookingInside(ProxyCase):
             },
         )
         self.must_create(APPS + "/deployments", deployment(pod_spec()))
-        # These carry the secrets. A stalled client may miss some, so the work is repeated until all were seen.
+        # These carry the secrets. A stalled client may miss some, so the work is repeated until all
+        # were seen.
         carriers = {
             "DoWrite",
             "DoRead",
@@ -283,7 +285,8 @@ class LookingInside(ProxyCase):
                 writers,
             ):
                 return True
-        # A controller that has just taken over its shard finds objects by a scan, which has no cause. Try another pod.
+        # A controller that has just taken over its shard finds objects by a scan, which has no
+        # cause. Try another pod.
         if web["status"].get("readyReplicas") == web["spec"]["replicas"] < 20:
             self.patch(
                 APPS + "/deployments/web", {"spec": {"replicas": web["spec"]["replicas"] + 1}}

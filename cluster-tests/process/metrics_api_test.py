@@ -1,4 +1,5 @@
-"""metrics.k8s.io and the kubelet API, with pods whose usage the simulated runtime takes from annotations.
+"""metrics.k8s.io and the kubelet API, with pods whose usage the simulated runtime takes from
+annotations.
 
 metrics_api_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -99,7 +100,8 @@ class MetricsApi(ProxyCase):
             for page in ("resource", "cadvisor"):
                 self.assertRegex(
                     self.ask(f"{proxy}/metrics/{page}").text,
-                    rf'\ncontainer_memory_working_set_bytes{{container="main",.*pod="{node}"}} 1048576 \d{{13}}\n',
+                    rf'\ncontainer_memory_working_set_bytes{{container="main",.*pod="{node}"}} '
+                    rf"1048576 \d{{13}}\n",
                 )
         for path, status, text in (
             ("n2/proxy/healthz", 200, "ok"),

@@ -1,4 +1,5 @@
-"""Nodes that restart with another address must find each other. The test runs in its own network namespace.
+"""Nodes that restart with another address must find each other. The test runs in its own network
+namespace.
 
 moved_nodes_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -51,7 +52,8 @@ class MovedNodes(group.Group):
         self.start(name, *flags)
 
     def check_together(self, written):
-        """Checks that each node accepts writes, has all objects, and knows the current addresses of all nodes."""
+        """Checks that each node accepts writes, has all objects, and knows the current addresses of
+        all nodes."""
         for name in self.nodes:
             self.until(f"{name} writes", lambda: self.write(name, f"{written}-{name}"))
         wanted = {"before"} | {f"{written}-{name}" for name in self.nodes}
@@ -71,7 +73,8 @@ class MovedNodes(group.Group):
         }
 
     def check_links_stay(self):
-        """Checks that the links are stable: both nodes of a pair may connect, but they keep one connection."""
+        """Checks that the links are stable: both nodes of a pair may connect, but they keep one
+        connection."""
         self.await_links(list(self.nodes))
         before = {name: node.log.stat().st_size for name, node in self.nodes.items()}
         time.sleep(QUIET_S)

@@ -209,7 +209,8 @@ class NameServerChecks:
         until("an answer comes from the cache", needs_no_query)
 
     def test_an_absent_name_server_refuses_nothing(self):
-        """The nftables rule simulates a node without shoald and its guard, where no socket has this address."""
+        """The nftables rule simulates a node without shoald and its guard, where no socket has this
+        address."""
         self.cluster.run(
             "n2",
             "/usr/sbin/nft",

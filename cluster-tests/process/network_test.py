@@ -6,8 +6,8 @@ Pod a runs on n1, pods b and c on n2. The switch between the nodes is a client o
 """
 
 import contextlib
-import functools
 import errno
+import functools
 import os
 import signal
 import socket
@@ -20,7 +20,7 @@ import unittest
 
 from harness import api
 from harness.local_cluster import inside
-from harness.pod_cluster import CORE, NETWORKING, PodCluster, SLICES
+from harness.pod_cluster import CORE, NETWORKING, SLICES, PodCluster
 from harness.processes import pids_of
 from harness.waiting import until
 from name_server_checks import DNS, DOMAIN, NameServerChecks
@@ -144,7 +144,8 @@ class WithPods(unittest.TestCase):
             return ask(link, (self.ips.get(host, host), port), connect_s)
 
     def expect(self, place, host, port, result):
-        """`result` is REFUSED, DROPPED, or the names of the server and of the client that it sees."""
+        """`result` is REFUSED, DROPPED, or the names of the server and of the client that it
+        sees."""
         wanted = (result[0], self.ips.get(result[1], ""))
         until(
             f"{place} to {host}:{port} gives {wanted}",
@@ -289,6 +290,7 @@ class Network(WithPods, NameServerChecks):
                 capture_output=True,
                 text=True,
                 timeout=120,
+                check=False,
             )
         self.assertIn("the pod range 10.244.0.0/22 is another node's", result.stderr)
 

@@ -31,6 +31,7 @@ class NodeFlagsTest(group.Group):
             capture_output=True,
             text=True,
             timeout=PATIENCE_S,
+            check=False,
         )
         self.assertEqual(shoald_node.USAGE, done.returncode)
         self.assertIn("or pass --runtime process", done.stderr)
@@ -210,7 +211,7 @@ class NodeFlagsTest(group.Group):
         command = [KUBECTL, "--kubeconfig", first.data / "admin.kubeconfig", "get", "--raw", PODS]
         self.until(
             "kubectl trusts n1",
-            lambda: subprocess.run(command, capture_output=True).returncode == 0,
+            lambda: subprocess.run(command, capture_output=True, check=False).returncode == 0,
         )
 
 

@@ -1,5 +1,6 @@
-"""Tests a log entry that crashes the node that applies it. If only one node crashes, it is rebuilt from the others. If
-all nodes crash, they stop before the entry, still serve reads, and continue when an operator skips it.
+"""Tests a log entry that crashes the node that applies it. If only one node crashes, it is rebuilt
+from the others. If all nodes crash, they stop before the entry, still serve reads, and continue
+when an operator skips it.
 
     poisoned_entry_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -28,7 +29,8 @@ class PoisonedEntry(group.Group):
         return ("--allow-faults",)
 
     def eventually(self, condition):
-        """Waits for a condition. Meanwhile, restarts nodes that have crashed, as the guard would."""
+        """Waits for a condition. Meanwhile, restarts nodes that have crashed, as the guard
+        would."""
 
         def read_state():
             for name, node in self.nodes.items():

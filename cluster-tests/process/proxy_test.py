@@ -49,7 +49,8 @@ DOCUMENTS = {
 
 
 class Echo(http.server.BaseHTTPRequestHandler):
-    """Serves DOCUMENTS and /page, redirects paths that end with /moved, and describes every other request."""
+    """Serves DOCUMENTS and /page, redirects paths that end with /moved, and describes every other
+    request."""
 
     protocol_version = "HTTP/1.1"
 
@@ -123,6 +124,7 @@ class ProxyCase(group.Group):
             capture_output=True,
             text=True,
             timeout=300,
+            check=False,
         )
         return done.stdout + done.stderr
 

@@ -1,4 +1,5 @@
-"""`shoal push` on four nodes without containers: formats, bad archives, permissions, and the loss of a node.
+"""`shoal push` on four nodes without containers: formats, bad archives, permissions, and the loss
+of a node.
 
 python3 push_test.py PATH_OF_SHOAL [arguments of unittest]
 """
@@ -201,7 +202,8 @@ class Push(unittest.TestCase):
         self.assertNotIn("nodes", status)
         with self.assertRaises(Refused):
             api.get(
-                f"{GROUP}/namespaces/bob/imageblobs/{digest_of(secret.layers[0])}?size={len(secret.layers[0])}&offset=0"
+                f"{GROUP}/namespaces/bob/imageblobs/{digest_of(secret.layers[0])}?"
+                f"size={len(secret.layers[0])}&offset=0"
             )
 
     def test_the_limit_of_a_namespace(self):

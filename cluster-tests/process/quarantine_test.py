@@ -1,4 +1,5 @@
-"""Tests objects that crash or stall shoald. Each is quarantined after two failures, and the rest goes on.
+"""Tests objects that crash or stall shoald. Each is quarantined after two failures, and the rest
+goes on.
 
 quarantine_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -178,7 +179,10 @@ class Quarantine(GuardedGroup):
 
     def test_failures_under_new_names_put_the_namespace_on_hold_until_it_is_released(self):
         def messages(reason):
-            path = f"/api/v1/namespaces/default/events?fieldSelector=reason={reason},involvedObject.kind=Namespace"
+            path = (
+                f"/api/v1/namespaces/default/events?fieldSelector=reason={reason},"
+                "involvedObject.kind=Namespace"
+            )
             return [each["message"] for each in self.client.get(path)["items"]]
 
         for number in range(3):
@@ -215,7 +219,8 @@ class Signals(GuardedGroup):
 
     @staticmethod
     def spinning_thread(pid):
-        """Returns the thread that has computed for more than half a second. A signal to its id reaches it first."""
+        """Returns the thread that has computed for more than half a second. A signal to its id
+        reaches it first."""
         for task in pathlib.Path(f"/proc/{pid}/task").iterdir():
             try:
                 user_ticks = int((task / "stat").read_text().rpartition(")")[2].split()[11])

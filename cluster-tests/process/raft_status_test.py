@@ -1,5 +1,5 @@
-"""Checks that `shoal raft status` and the API report the true state of Raft: with a leader, without a quorum, with
-stopped nodes, and with a node that lags.
+"""Checks that `shoal raft status` and the API report the true state of Raft: with a leader, without
+a quorum, with stopped nodes, and with a node that lags.
 
     raft_status_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -47,7 +47,8 @@ class RaftStatus(group.Group):
             complete = all(
                 set(through_api) == set(self.nodes) for *_, through_api in found.values()
             )
-            # A follower that misses heartbeats forgets its leader for a moment, also without a new term.
+            # A follower that misses heartbeats forgets its leader for a moment, also without a new
+            # term.
             seen = [
                 one
                 for _, status, _, through_api in found.values()
@@ -131,7 +132,8 @@ class RaftStatus(group.Group):
             until(f"{name} knows it", lambda: self.status_of(name)[0] == 0)
 
     def test_a_paused_leader_soon_stops_reporting_itself_as_leader(self):
-        # Both come from one report. After a further election, the term could be that of the successor.
+        # Both come from one report. After a further election, the term could be that of the
+        # successor.
         term, old = until(
             "a node leads",
             lambda: max(
@@ -189,13 +191,15 @@ class RaftStatus(group.Group):
         )
 
     def follower_with(self, fault, **fields):
-        """Injects a fault into a follower other than n1, which setUp() has started without --allow-faults."""
+        """Injects a fault into a follower other than n1, which setUp() has started without
+        --allow-faults."""
         name = next(each for each in ("n2", "n3") if each != self.await_leader())
         self.create_fault("n1", "disk", type=fault, node=name, **fields)
         return name
 
     def await_finding(self, at, state, text):
-        """Writes, and asks one node for `shoal status`, until the verdict has this finding. Returns its node."""
+        """Writes, and asks one node for `shoal status`, until the verdict has this finding. Returns
+        its node."""
         numbers = itertools.count()
 
         def find():

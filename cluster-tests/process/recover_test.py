@@ -1,5 +1,6 @@
-"""Tests the permanent loss of a quorum. `shoal recover` must plan without changing any file, start a new cluster epoch
-from the remaining disks, and report what is lost. The old members must then be refused.
+"""Tests the permanent loss of a quorum. `shoal recover` must plan without changing any file, start
+a new cluster epoch from the remaining disks, and report what is lost. The old members must then be
+refused.
 
     recover_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
     SHOAL_RECOVERY_ROUNDS=20 recover_test.py ...      runs 20 rounds instead of two
@@ -17,7 +18,7 @@ import subprocess
 from harness import group
 from harness.group import shoal
 from harness.privileges import needs_root
-from harness.shoald_node import MAPS, Node, USAGE
+from harness.shoald_node import MAPS, USAGE, Node
 from harness.waiting import PATIENCE_S, until
 
 ROUNDS = int(os.environ.get("SHOAL_RECOVERY_ROUNDS", "2"))
@@ -32,7 +33,8 @@ MEANWHILE_S = 0.2  # maximum time for which the writer continues before the kill
 
 
 def bytes_of(folder):
-    """Returns the hash, the mode and the modification time of every file below a folder, by name."""
+    """Returns the hash, the mode and the modification time of every file below a folder, by
+    name."""
     found = {}
     for path in sorted(folder.rglob("*")):
         facts = path.lstat()
@@ -46,7 +48,8 @@ class Recover(group.Group):
         return [self.nodes[name].data for name in names]
 
     def plan(self, names):
-        """Runs `shoal recover` without --yes, checks that it changes no file, and returns the plan."""
+        """Runs `shoal recover` without --yes, checks that it changes no file, and returns the
+        plan."""
         before = [bytes_of(folder) for folder in self.data(names)]
         output = shoal("recover", "-o", "json", *self.data(names))
         self.assertEqual(0, output.returncode, output.stderr)
@@ -73,8 +76,8 @@ class Recover(group.Group):
             self.assertIn(str(self.nodes[name].data), plan["plan"])
 
     def lives_on(self, chosen, kept, acknowledged):
-        """Checks that the recovered cluster has the writes of the remaining disks without gaps, and accepts new
-        ones."""
+        """Checks that the recovered cluster has the writes of the remaining disks without gaps, and
+        accepts new ones."""
         node = self.start(chosen)
         self.links.pop(chosen, None)
         link = self.link(chosen)
@@ -87,7 +90,8 @@ class Recover(group.Group):
             len(there), acknowledged + 1
         )  # the last write may have been committed without an answer
         link.call("POST", MAPS, {"metadata": {"name": f"after-{len(there)}"}})
-        # The node writes a kubeconfig just after its API has started, because the old one may be lost.
+        # The node writes a kubeconfig just after its API has started, because the old one may be
+        # lost.
         node.until(lambda: (node.data / "admin.kubeconfig").exists())
         code, status, _ = self.status_of(chosen)
         self.assertEqual(
@@ -96,7 +100,8 @@ class Recover(group.Group):
         return link
 
     def old_members_are_refused(self, names, link):
-        """Restarts the old members with their old flags and ports. Each one must exit and report the reason."""
+        """Restarts the old members with their old flags and ports. Each one must exit and report
+        the reason."""
         for name in names:
             self.start(name)
         for name in names:
@@ -110,7 +115,8 @@ class Recover(group.Group):
         link.call("POST", MAPS, {"metadata": {"name": f"still-{len(self.names(link))}"}})
 
     def returns(self, name, chosen, link):
-        """Lets an old member rejoin with an empty data directory and a token, as the plan advises."""
+        """Lets an old member rejoin with an empty data directory and a token, as the plan
+        advises."""
         shutil.rmtree(self.nodes[name].data)
         token = self.nodes[chosen].data / "join-token"
         self.nodes[chosen].until(token.exists)
@@ -122,7 +128,8 @@ class Recover(group.Group):
         until(f"{name} serves", lambda: self.names(joined) == self.names(link))
 
     def round(self, count, dead, seed):
-        """Kills `dead` voters while a client writes, stops the others, and recovers the cluster from their disks."""
+        """Kills `dead` voters while a client writes, stops the others, and recovers the cluster
+        from their disks."""
         dice = random.Random(seed)
         self.grow(count)
         writer = group.Writer(self.own_link("n1"), "w")
@@ -269,7 +276,8 @@ class Recover(group.Group):
             int(re.search(r"(\d+) MiB are needed", shoal("recover", "--yes", node.data).stderr)[1])
             << 20
         )
-        # The disk grows, because the size of the databases varies, and the ballast may be smaller than `needed`.
+        # The disk grows, because the size of the databases varies, and the ballast may be smaller
+        # than `needed`.
         size = DISK_BYTES - ROOMS[-1] + needed
         subprocess.run(["mount", "-o", f"remount,size={size}", str(node.data)], check=True)
         output = shoal("recover", "--yes", node.data)

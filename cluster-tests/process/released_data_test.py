@@ -3,7 +3,8 @@
     FALSE_CLOCK=false_clock.so released_data_test.py SHOALD-BINARY SHOAL-BINARY
     released_data_test.py SHOALD-BINARY SHOAL-BINARY --record VERSION      adds the data of these programs
 
-Never replace the archive of a published release. Its keys belong to a cluster that has existed only for the recording.
+Never replace the archive of a published release. Its keys belong to a cluster that has existed only
+for the recording.
 """
 
 import contextlib
@@ -139,7 +140,8 @@ def without_new_fields(found, recorded):
 
 class ReleasedData(unittest.TestCase):
     def releases(self):
-        """Yields the folder and the record of each. Programs get the day of the recording, so that no certificate has expired."""
+        """Yields the folder and the record of each. Programs get the day of the recording, so that
+        no certificate has expired."""
         self.assertTrue((ARCHIVES / "0.1.0.tar.xz").exists())
         for file in sorted(ARCHIVES.glob("*.tar.xz")):
             folder = pathlib.Path(

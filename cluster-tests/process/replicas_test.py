@@ -1,5 +1,5 @@
-"""Stops and kills nodes in turn while clients write to all of them. No acknowledged write may be lost, and the
-snapshots of all replicas at the same index must be identical.
+"""Stops and kills nodes in turn while clients write to all of them. No acknowledged write may be
+lost, and the snapshots of all replicas at the same index must be identical.
 
     replicas_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
     SHOAL_REPLICAS_SEED=7 replicas_test.py ...      kills other nodes at other times
@@ -64,7 +64,8 @@ class Replicas(group.Group):
         return json.loads(output.stdout)["index"], content
 
     def of_one_index(self):
-        """Returns snapshots of all nodes at the same index. Retries if a write happens between two of them."""
+        """Returns snapshots of all nodes at the same index. Retries if a write happens between two
+        of them."""
         for number in range(50):
             taken = {name: self.snapshot_of(name, number) for name in self.nodes}
             if len({index for index, _ in taken.values()}) == 1:

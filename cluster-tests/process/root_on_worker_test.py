@@ -1,6 +1,8 @@
-"""Plays root on the worker w1, with its files, its memory and a modified peer. SECURITY.md states the result.
+"""Plays root on the worker w1, with its files, its memory and a modified peer. SECURITY.md states
+the result.
 
-Each refusal has a control: the same search or request succeeds for w1's own objects, or on a replica.
+Each refusal has a control: the same search or request succeeds for w1's own objects, or on a
+replica.
 
     root_on_worker_test.py SHOALD-BINARY SHOAL-BINARY
 """
@@ -37,7 +39,10 @@ COLLECTIONS = {
     "secrets": f"{CORE}/secrets",
     "leases": "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases",
 }
-AUDIT_POLICY = "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata, verbs: [create, update]}]}"
+AUDIT_POLICY = (
+    "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata, verbs: [create, "
+    "update]}]}"
+)
 
 
 def memory_of(node):
@@ -137,7 +142,8 @@ class RootOnWorker(group.Group):
         self.check_messages_of_replicas()
 
     def set_up_nodes(self):
-        """n1 and n2 are replicas. Each worker runs one pod, with a Secret and a variable that contain marks."""
+        """n1 and n2 are replicas. Each worker runs one pod, with a Secret and a variable that
+        contain marks."""
         first = self.nodes["n1"].join_flags()
         token = self.save(
             "token",
@@ -226,7 +232,8 @@ class RootOnWorker(group.Group):
         return done
 
     def request(self, action, node="w1"):
-        """Returns the NodeAnswer. action() is called again after a race, which includes a new epoch of the node."""
+        """Returns the NodeAnswer. action() is called again after a race, which includes a new epoch
+        of the node."""
 
         def attempt():
             answer = decode(
@@ -470,7 +477,8 @@ class RootOnWorker(group.Group):
             until("the record is written", lambda: self.update_record(wanted))
 
     def update_record(self, wanted):
-        """Returns False if the leader has written the record meanwhile, for example to declare w1 dead."""
+        """Returns False if the leader has written the record meanwhile, for example to declare w1
+        dead."""
         try:
             self.ask(
                 "member",
@@ -526,7 +534,8 @@ class RootOnWorker(group.Group):
         self.assertEqual((w1["zone"], w1["worker"], w2.get("zone", "")), ("last", True, ""))
 
     def check_messages_of_replicas(self):
-        """These would write anything, report deaths, kill actors and inject faults. Only a replica may send them."""
+        """These would write anything, report deaths, kill actors and inject faults. Only a replica
+        may send them."""
         victim = self.members("n2")["n2"]
         fault = {
             "metadata": {"name": "drift", "uid": "drift"},

@@ -47,7 +47,8 @@ class RotationTest(group.Group):
         return self.secrets("n1")
 
     def secrets(self, at):
-        """Returns the first answer without retrying it: a node must never omit a Secret because it lacks a key."""
+        """Returns the first answer without retrying it: a node must never omit a Secret because it
+        lacks a key."""
         items = until(f"{at} answers", lambda: self.link(at).get(SECRETS))["items"]
         return {one["metadata"]["uid"]: one["data"] for one in items}
 
@@ -139,7 +140,8 @@ class RotationTest(group.Group):
         self.addCleanup(refused.close)
         refused.request("GET", MAPS)
         answer = refused.getresponse()
-        # On a kept connection, a node that learns an authority late would refuse its clients forever.
+        # On a kept connection, a node that learns an authority late would refuse its clients
+        # forever.
         self.assertEqual((answer.status, answer.getheader("Connection")), (401, "close"))
         self.start("n3")
         self.join("n4")

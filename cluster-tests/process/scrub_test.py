@@ -1,5 +1,5 @@
-"""Corrupts the disk of a running follower and of a running leader. Each node must detect the damage, exit, and restore
-its data from the other nodes.
+"""Corrupts the disk of a running follower and of a running leader. Each node must detect the
+damage, exit, and restore its data from the other nodes.
 
     scrub_test.py SHOALD-BINARY [NAMES OF TESTS]
 """
@@ -7,10 +7,10 @@ its data from the other nodes.
 import os
 import signal
 
+import wiped_node_test
 from harness import shoald_node
 from harness.shoald_node import DISK_FAILED, MAPS
 from harness.waiting import PATIENCE_S
-import wiped_node_test
 
 COUNT = 40  # ConfigMaps in one batch of writes
 
@@ -32,7 +32,8 @@ class Scrub(wiped_node_test.WipedNode):
         self.written = first + COUNT
 
     def flush_all(self):
-        """Restarts all nodes. A graceful stop flushes the state to SST files, and the next start flushes the log."""
+        """Restarts all nodes. A graceful stop flushes the state to SST files, and the next start
+        flushes the log."""
         for name, node in self.nodes.items():
             node.end(signal.SIGTERM)
             self.start(name)

@@ -1,4 +1,5 @@
-"""A node's data directory must never contain the plain text of a Secret, whether the node runs or is stopped.
+"""A node's data directory must never contain the plain text of a Secret, whether the node runs or
+is stopped.
 
 secrets_at_rest_test.py SHOALD-BINARY
 """
@@ -15,7 +16,8 @@ SPACE = "/api/v1/namespaces/default/"
 
 
 def files_with(folder, text):
-    """Returns the files that contain the text. Skips its first 8 bytes, after which packed encoding inserts a byte."""
+    """Returns the files that contain the text. Skips its first 8 bytes, after which packed encoding
+    inserts a byte."""
     return live_files.files_with(folder, text[8:])
 
 

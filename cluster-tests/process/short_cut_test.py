@@ -1,4 +1,5 @@
-"""Cuts a node off for some seconds. Only replaceable pods may be replaced (docs/reference/failover.md)."""
+"""Cuts a node off for some seconds. Only replaceable pods may be replaced
+(docs/reference/failover.md)."""
 
 import pathlib
 import shutil
@@ -14,7 +15,8 @@ STAYING = {"bare", "job", "stateful", "recreate"}
 
 class ShortCut(local_nodes.LocalNodes):
     def template(self, name, **spec):
-        """Returns a template for pods that prefer n3. Each pod logs its starts, hooks and SIGTERMs to its own file."""
+        """Returns a template for pods that prefer n3. Each pod logs its starts, hooks and SIGTERMs
+        to its own file."""
         note = f">> {self.out}/$POD"
         script = f"trap 'sleep 3; echo term {note}; exit' TERM; echo start {note}; sleep 999 & wait"
         preferred = {

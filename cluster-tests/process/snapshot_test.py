@@ -1,5 +1,6 @@
-"""Saves a cluster while a client writes, verifies the file, and restores it into a new cluster. Altered and truncated
-files must be refused, and watches from the old cluster must be told to start again.
+"""Saves a cluster while a client writes, verifies the file, and restores it into a new cluster.
+Altered and truncated files must be refused, and watches from the old cluster must be told to start
+again.
 
     snapshot_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -14,7 +15,7 @@ import subprocess
 from harness import group
 from harness.group import shoal
 from harness.privileges import needs_root
-from harness.shoald_node import MAPS, Node, PEERS, USAGE
+from harness.shoald_node import MAPS, PEERS, USAGE, Node
 from harness.waiting import PATIENCE_S, until
 
 BEFORE = 60
@@ -22,7 +23,8 @@ GONE = 410
 
 
 def watch_from(link, version):
-    """Resumes a watch at `version`. Returns the code of its error, or the type of its first event."""
+    """Resumes a watch at `version`. Returns the code of its error, or the type of its first
+    event."""
     channel = http.client.HTTPSConnection(link.host, context=link.tls, timeout=60)
     try:
         channel.request("GET", f"{MAPS}?watch=1&resourceVersion={version}&timeoutSeconds=50")
@@ -46,7 +48,8 @@ class Snapshot(group.Group):
         return json.loads(output.stdout)
 
     def refused(self, command, file, *words):
-        """Checks that a command refuses the file with a one-line error that names it. Returns the error."""
+        """Checks that a command refuses the file with a one-line error that names it. Returns the
+        error."""
         output = shoal("snapshot", command, file, *words)
         self.assertEqual(1, output.returncode, output.stdout)
         self.assertIn(file.name, output.stderr)
@@ -78,7 +81,8 @@ class Snapshot(group.Group):
                 old_version = self.check_restored(name, began, summary, old_version)
 
     def check_restored(self, name, began, summary, old_version):
-        """Restores with the identity of n1, but under the name of the saved node. Returns the last version."""
+        """Restores with the identity of n1, but under the name of the saved node. Returns the last
+        version."""
         node = Node(self.folder, name)
         self.addCleanup(node.end, signal.SIGKILL)
         node.api_port = self.nodes["n1"].api_port

@@ -1,5 +1,5 @@
-"""A write must be checked against the current state of the cluster, not against the replica that receives it. A replica
-can lag slightly in a healthy cluster, and far after it was cut off.
+"""A write must be checked against the current state of the cluster, not against the replica that
+receives it. A replica can lag slightly in a healthy cluster, and far after it was cut off.
 
     stale_replica_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -37,7 +37,8 @@ class StaleReplica(group.Group):
             self.link(f"n{(i + 1) % 3 + 1}").call("DELETE", f"{MAPS}/v")
 
     def first_after_a_pause(self, name, others_write, *request):
-        """Pauses a node while others write. The first request that it handles afterwards must succeed."""
+        """Pauses a node while others write. The first request that it handles afterwards must
+        succeed."""
         answers = []
         link = self.link(name)
         asking = threading.Thread(target=lambda: answers.append(link.call(*request)))

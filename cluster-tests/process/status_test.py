@@ -74,7 +74,8 @@ class Status(unittest.TestCase):
                 subprocess.run(["nft", script], check=True)
 
         nft(
-            f"table bridge test {{ chain c {{ type filter hook {hook} priority 0; {packets} drop; }}; }}"
+            f"table bridge test {{ chain c {{ type filter hook {hook} priority 0; {packets} drop; "
+            f"}}; }}"
         )
         self.addCleanup(nft, "delete table bridge test")
 

@@ -2,9 +2,11 @@
 
     unclean_machines_test.py SHOAL-BINARY [NAMES OF TESTS]
 
-tools/test --long runs only the class Handled. The others wait for periodic checks, and take about five minutes.
-Pod a runs on n1, pod b on n2. The switch between the nodes is a client outside the cluster.
-cluster-tests/process/containers/node_contract_test.py has the test for the CNI files of other programs.
+tools/test --long runs only the class Handled. The others wait for periodic checks, and take about
+five minutes. Pod a runs on n1, pod b on n2. The switch between the nodes is a client outside the
+cluster.
+cluster-tests/process/containers/node_contract_test.py has the test for the CNI files of other
+programs.
 """
 
 import contextlib
@@ -132,7 +134,8 @@ class Machines(unittest.TestCase):
         return False
 
     def segment_size(self, place, host, port):
-        """A virtual switch passes segments that are too large, so a download alone does not show their size."""
+        """A virtual switch passes segments that are too large, so a download alone does not show
+        their size."""
         with self.open(place) as link:
             link.connect((self.ips[host], port))
             return link.getsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG)
@@ -317,7 +320,8 @@ class OneAtATime(Machines):
         self.nft(
             "n1",
             "ip deaf",
-            f"table ip deaf {{ chain c {{ type filter hook input priority 0; ip daddr {DNS} drop; }}; }}",
+            f"table ip deaf {{ chain c {{ type filter hook input priority 0; ip daddr {DNS} drop; "
+            f"}}; }}",
         )
         self.expect_condition("n1", "DnsProblem")
         self.assertEqual(

@@ -1,5 +1,6 @@
-"""Tests a rolling upgrade. The feature level must not rise until the last member runs the new version, or while an
-operator holds it. No write may be lost, and the old version must be refused once the level has risen.
+"""Tests a rolling upgrade. The feature level must not rise until the last member runs the new
+version, or while an operator holds it. No write may be lost, and the old version must be refused
+once the level has risen.
 
     upgrade_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -15,7 +16,7 @@ import threading
 import unittest
 
 from harness import api, shoald_node
-from harness.shoald_node import MAPS, Node, RAFT, USAGE
+from harness.shoald_node import MAPS, RAFT, USAGE, Node
 
 SHOAL = ""
 BEFORE = ("--feature-level-max", "1")  # makes shoald behave like the old version
@@ -126,6 +127,7 @@ class Upgrade(unittest.TestCase):
             capture_output=True,
             text=True,
             timeout=60,
+            check=False,
         )
         self.assertEqual(0, done.returncode, done.stderr)
         return json.loads(done.stdout)

@@ -1,5 +1,5 @@
-"""Backups of volumes and pushed images, with restic, the replica n1 and the worker n2. The class RealServer needs
-SeaweedFS, so only `tools/test --clients` runs it.
+"""Backups of volumes and pushed images, with restic, the replica n1 and the worker n2. The class
+RealServer needs SeaweedFS, so only `tools/test --clients` runs it.
 
     volume_backup_test.py SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -226,7 +226,10 @@ class RealServer(VolumeBackups, unittest.TestCase):
         self.create_data("db", "n2")
         self.shoal("volume", "backup")
         repository = self.repository()
-        text = f"restic {repository['metadata']['name'].rsplit('-', 1)[1]} {repository['data']['salt']}"
+        text = (
+            f"restic {repository['metadata']['name'].rsplit('-', 1)[1]} "
+            f"{repository['data']['salt']}"
+        )
         key = pathlib.Path(self.cluster.data_dir("n1"), "identity/data.key").read_bytes()
         folder = json.loads(self.shoal("volume", "list", "default/db", "-o", "json"))[0]["folder"]
         environment = {

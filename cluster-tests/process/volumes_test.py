@@ -166,7 +166,8 @@ class Volumes(unittest.TestCase):
 
 class TokenVolumes(unittest.TestCase):
     def test_a_running_pod_gets_a_new_token_after_a_rotation(self):
-        """Each pod has the name of its node. n2 is a worker, which asks n1 for tokens and writes through it."""
+        """Each pod has the name of its node. n2 is a worker, which asks n1 for tokens and writes
+        through it."""
         cluster = PodCluster(SHOAL, "tok", 2, workers=1)
         self.addCleanup(cluster.down)
         pods = ("n1", "n2")

@@ -1,5 +1,5 @@
-"""Tests webhooks on a real node. They change and refuse objects of clients and controllers, and a webhook that does not
-answer delays no other requests.
+"""Tests webhooks on a real node. They change and refuse objects of clients and controllers, and a
+webhook that does not answer delays no other requests.
 
     webhooks_test.py SHOALD-BINARY [NAMES OF TESTS]
 """

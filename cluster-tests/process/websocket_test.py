@@ -9,7 +9,6 @@ import re
 import ssl
 
 import websocket
-
 from harness import group
 from harness.shoald_node import MAPS
 

@@ -1,4 +1,5 @@
-"""A node whose disk was wiped is restarted with its usual flags, and rejoins the cluster under its old name.
+"""A node whose disk was wiped is restarted with its usual flags, and rejoins the cluster under its
+old name.
 
 wiped_node_test.py SHOALD-BINARY [NAMES OF TESTS]
 """
@@ -42,7 +43,8 @@ class WipedNode(group.Group):
         (self.nodes["n1"].data / "join-token").unlink(missing_ok=True)
 
     def check_is_back(self, name, at):
-        """Restarts a node. Checks that it rejoins with a new member ID and serves the data of the cluster."""
+        """Restarts a node. Checks that it rejoins with a new member ID and serves the data of the
+        cluster."""
         before = self.ids(at)[name]
         self.start(name)
         self.nodes[at].until(lambda: self.ids(at)[name] != before)

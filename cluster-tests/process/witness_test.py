@@ -1,5 +1,5 @@
-"""Tests two nodes with a witness: writes continue if either node dies, and the witness never stores the state. Also
-tests that a snapshot of a running node is consistent while writes continue.
+"""Tests two nodes with a witness: writes continue if either node dies, and the witness never stores
+the state. Also tests that a snapshot of a running node is consistent while writes continue.
 
     witness_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -18,7 +18,7 @@ import unittest
 
 from harness import api, shoald_node
 from harness.live_files import files_with
-from harness.shoald_node import MAPS, Node, RAFT, USAGE
+from harness.shoald_node import MAPS, RAFT, USAGE, Node
 from harness.waiting import until
 
 SHOAL = ""
@@ -68,7 +68,9 @@ class Witness(unittest.TestCase):
         return {one["metadata"]["name"] for one in link.get(MAPS)["items"]}
 
     def shoal(self, *words):
-        return subprocess.run([SHOAL, *words], capture_output=True, text=True, timeout=60)
+        return subprocess.run(
+            [SHOAL, *words], capture_output=True, text=True, timeout=60, check=False
+        )
 
     def test_writes_continue_when_either_node_dies(self):
         links = {name: self.link(name) for name in ("n1", "n2")}
@@ -216,7 +218,8 @@ class Witness(unittest.TestCase):
         self.restore(files[-1], *saved[-1])
 
     def restore(self, file, began, summary):
-        """Restores the file. It must contain all writes from before the save, and later writes without gaps."""
+        """Restores the file. It must contain all writes from before the save, and later writes
+        without gaps."""
         data = pathlib.Path(self.folder, "n9")
         output = self.shoal(
             "snapshot", "restore", file, "--recovery-key", file + ".key", "--data-dir", str(data)

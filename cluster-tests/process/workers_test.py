@@ -1,4 +1,5 @@
-"""A cluster of three replicas and one worker, whose pod outlasts everything that happens to the worker.
+"""A cluster of three replicas and one worker, whose pod outlasts everything that happens to the
+worker.
 
 workers_test.py SHOAL-BINARY
 """
@@ -28,7 +29,8 @@ class Workers(local_nodes.LocalNodes):
         return re.findall(r"event=upstream node=(\w+)", self.log(WORKER))[-1]
 
     def run_pod(self):
-        """Runs a pod that prints a Secret, through the worker's own API port. Returns its name and its processes."""
+        """Runs a pod that prints a Secret, through the worker's own API port. Returns its name and
+        its processes."""
         name, link = f"app-{next(self.numbers)}", self.links[WORKER]
         script = f"echo $WORD; sleep 1000; : {self.name} {name}"
         manifest = {

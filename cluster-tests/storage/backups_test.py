@@ -126,7 +126,10 @@ class Backups(unittest.TestCase):
         until(f"{claim} answers", lambda: self.query(node, "SELECT 1"), **SLOW)
 
     def attachment(self, volume):
-        return f"{self.cluster.data_dir(self.cluster.writer_of(volume)['node'])}-volumes/.replicated/{volume}"
+        return (
+            f"{self.cluster.data_dir(self.cluster.writer_of(volume)['node'])}-volumes/.replicated/"
+            f"{volume}"
+        )
 
     def fsfreeze(self, option, volume):
         """Returns whether it has changed a volume on n2."""
@@ -180,7 +183,8 @@ class Backups(unittest.TestCase):
         )  # a second one would not fit
         self.start_database("db", "n1")
         self.output_of(self.start_client("n1", "pgbench", "--initialize"))
-        # restic cannot buffer this table. So it reads the log only after some uploads, and long after pgbench's tables.
+        # restic cannot buffer this table. So it reads the log only after some uploads, and long
+        # after pgbench's tables.
         self.query(
             "n1",
             "CREATE EXTENSION amcheck; CREATE EXTENSION pgcrypto;"

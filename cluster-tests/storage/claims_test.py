@@ -1,4 +1,5 @@
-"""Claims, snapshots and backups of the class replicated, with Ceph on three replicas and the worker n4.
+"""Claims, snapshots and backups of the class replicated, with Ceph on three replicas and the worker
+n4.
 
 claims_test.py SHOAL-BINARY [NAMES OF TESTS]
 """

@@ -11,7 +11,8 @@ from harness.local_cluster import inside
 from harness.postgres import PORT, postgres_pod, program_folder
 from harness.waiting import CommandFailed, until
 
-# pgbench's own transaction, with one more row. The line is printed only after the server has acknowledged the commit.
+# pgbench's own transaction, with one more row. The line is printed only after the server has
+# acknowledged the commit.
 TRANSACTION = r"""
 \set account random(1, 100000)
 \set delta random(-5000, 5000)
@@ -24,14 +25,16 @@ INSERT INTO commits VALUES (:id)
 COMMIT;
 \shell echo committed :id :server :began
 """
-# A machine that loses power closes no connection. Without probes, a client that awaits an answer notices that after two hours.
+# A machine that loses power closes no connection. Without probes, a client that awaits an answer
+# notices that after two hours.
 CONNECTION = "dbname=postgres keepalives_idle=1 keepalives_interval=1"
 # `server` is the time at which it has started. All times are from the clock of this machine.
 Commit = collections.namedtuple("Commit", "id node server began acknowledged")
 
 
 class Database:
-    """Each node has a client that connects whenever it can. So a server that was replaced still gets requests."""
+    """Each node has a client that connects whenever it can. So a server that was replaced still
+    gets requests."""
 
     def __init__(self, cluster, image=None):
         self.cluster, self.commits, self.clients, self.stopping = cluster, [], {}, threading.Event()
@@ -169,7 +172,8 @@ class Database:
         except CommandFailed as error:
             return str(error)
         balanced = self.query(
-            "SELECT (SELECT sum(abalance) FROM pgbench_accounts) = (SELECT sum(bbalance) FROM pgbench_branches)"
+            "SELECT (SELECT sum(abalance) FROM pgbench_accounts) = (SELECT sum(bbalance) FROM "
+            "pgbench_branches)"
         )
         return "" if balanced == ["t"] else "the balances differ"
 
@@ -178,6 +182,7 @@ class Database:
         until("PostgreSQL answers", lambda: self.query("SELECT 1"), timeout_s=600, every_s=1)
         lost, twice, damage = self.lost_rows(), self.second_writers(), self.damage()
         print(
-            f"PostgreSQL: {len(self.commits)} commits, {lost} lost, {twice} by a replaced server; {damage or 'no damage'}"
+            f"PostgreSQL: {len(self.commits)} commits, {lost} lost, {twice} by a replaced server; "
+            f"{damage or 'no damage'}"
         )
         return bool(self.commits) and not (lost or twice or damage)

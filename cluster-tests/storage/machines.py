@@ -39,7 +39,8 @@ def cut_power(mount):
     folder = os.open(mount, os.O_RDONLY)
     fcntl.ioctl(folder, EXT4_IOC_SHUTDOWN, struct.pack("I", WITHOUT_FLUSH))
     os.close(folder)
-    # Its last unmount would still write old metadata, possibly over a new mount. So the device loses all its sectors.
+    # Its last unmount would still write old metadata, possibly over a new mount. So the device
+    # loses all its sectors.
     with open(device_of(mount), "r+b") as device:
         info = bytearray(fcntl.ioctl(device, LOOP_GET_STATUS64, bytes(LOOP_INFO_BYTES)))
         struct.pack_into("Q", info, SIZE_LIMIT_OFFSET, 1)
@@ -103,7 +104,8 @@ def start_with_pid(pid, command, **options):
 
 
 class Machines(StorageCluster):
-    """After use_own_disks(), each node has its files on its own ext4, so that a power cut can lose what was not synced."""
+    """After use_own_disks(), each node has its files on its own ext4, so that a power cut can lose
+    what was not synced."""
 
     def use_own_disks(self):
         for node in self.nodes:
@@ -174,8 +176,8 @@ class Machines(StorageCluster):
             self.run(
                 receiver,
                 "nft",
-                "table ip cut { chain in { type filter hook prerouting priority -400; ip saddr { %s } drop; }; }"
-                % ", ".join(self.ips[each] for each in names),
+                "table ip cut { chain in { type filter hook prerouting priority -400; "
+                "ip saddr { %s } drop; }; }" % ", ".join(self.ips[each] for each in names),
             )
         try:
             yield
@@ -200,7 +202,8 @@ class Machines(StorageCluster):
             call("fsfreeze", "--unfreeze", f"/proc/{guard}/root{path}")
 
     def restart_disks_with_same_pid(self, node, keeps_environment):
-        """Kills all disks at once, so that Ceph marks none down. That of this node returns with its PID. The caller must kill it."""
+        """Kills all disks at once, so that Ceph marks none down. That of this node returns with its
+        PID. The caller must kill it."""
         (pid,) = (pid for pid, name in self.programs(node).items() if name == "ceph-osd")
         command, variables = (
             pathlib.Path(f"/proc/{pid}/{each}").read_text().split("\0")[:-1]

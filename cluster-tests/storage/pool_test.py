@@ -165,7 +165,8 @@ class Pool(unittest.TestCase):
             )
 
         restart(keeps_environment=True, copies=3, timeout_s=120)
-        # Ceph 16 takes the second run without shoal's environment for the first. Peering is then stuck until shoal restarts it.
+        # Ceph 16 takes the second run without shoal's environment for the first. Peering is then
+        # stuck until shoal restarts it.
         restart(keeps_environment=False, copies=3, timeout_s=120)
         restart(keeps_environment=False, copies=2, timeout_s=300)
 

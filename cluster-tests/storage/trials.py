@@ -16,7 +16,8 @@ PAUSE_S = 30
 PHASES = ["Releasing", "Fencing", "Assigned", "Connected", "Mounted"]
 
 
-# Each fault gets the cluster, the database and its node. It repairs the machines, and returns the seconds until a commit.
+# Each fault gets the cluster, the database and its node. It repairs the machines, and returns the
+# seconds until a commit.
 
 
 def outage(database, began, new_server=True):
@@ -24,7 +25,8 @@ def outage(database, began, new_server=True):
 
 
 def longest_gap(database, began):
-    # A fault may hold up most objects, but not the current log. If the pod moves, the old server never answers.
+    # A fault may hold up most objects, but not the current log. If the pod moves, the old server
+    # never answers.
     until(
         "a checkpoint", lambda: database.query("SELECT pg_switch_wal(); CHECKPOINT", timeout_s=20)
     )
@@ -75,7 +77,8 @@ def break_link(of_writer, cluster, database, node):
 
 
 def sicken_disk(sickness, role, cluster, database, node):
-    """The disk below Ceph and shoald is sick on the writer, on the node that checks the pool, or on another one."""
+    """The disk below Ceph and shoald is sick on the writer, on the node that checks the pool, or on
+    another one."""
     checker = cluster.api.get(POOL)["status"]["host"]
     victim = {
         "writer": node,
@@ -119,8 +122,9 @@ def slow_down_all_disks(cluster, database, _):
 def damage_disk(cluster, database, node):
     """Damages one copy of a file on another volume, and reads the file."""
     claim, text = f"damaged-{time.monotonic_ns()}", f"{random.getrandbits(60):015x}"
-    # Five reads must fail, and Ceph reads only the primary copy of each object of 4 MiB. A disk can be the primary for as few as
-    # 6 of the 32 placement groups; of 128 objects, it then serves fewer than five once in ten million trials.
+    # Five reads must fail, and Ceph reads only the primary copy of each object of 4 MiB. A disk can
+    # be the primary for as few as 6 of the 32 placement groups; of 128 objects, it then serves
+    # fewer than five once in ten million trials.
     cluster.claim(claim, "768Mi")
     written = cluster.run_on(
         claim, f"yes {text} | head -c 512M > /data/file; sync -f /data; md5sum /data/file"

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Runs a program that others publish. It is fetched once into .cache/ and checked by its digest. A program of the
 # same name on PATH may have any version, so it is never used. tools/kubectl and tools/helm source this file.
 root=$(cd "$(dirname "$0")/.." && pwd)

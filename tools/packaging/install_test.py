@@ -1,4 +1,5 @@
-"""install.sh and sign-release, with a server on loopback. Stand-ins note what apt-get and shoal are asked to do."""
+"""install.sh and sign-release, with a server on loopback. Stand-ins note what apt-get and shoal are
+asked to do."""
 
 import functools
 import http.server
@@ -15,7 +16,8 @@ REAL_PROGRAMS = (
     "cat chmod curl dpkg-deb grep echo mktemp mv openssl rm sed sha256sum tar timeout xargs".split()
 )
 STAND_INS = {
-    "apt-get": "for last; do :; done; [ $1 = update ] || echo $1 $(dpkg-deb -f $last Architecture) >> calls; exit ${APT:-0}",
+    "apt-get": "for last; do :; done; [ $1 = update ] || echo $1 $(dpkg-deb -f $last Architecture) >> "
+    "calls; exit ${APT:-0}",
     "dpkg": '[ $1 = --print-architecture ] || exec /usr/bin/dpkg "$@"; echo ${ARCH:-amd64}',
     "dpkg-query": "echo $PRESENT",
     "getconf": "echo glibc ${GLIBC:-2.35}",
@@ -61,7 +63,8 @@ class Install(unittest.TestCase):
 
     def sign_with_new_key(self):
         self.shell(
-            f"openssl genpkey -algorithm ed25519 -out key; '{HERE}/sign-release' release {self.url} key"
+            f"openssl genpkey -algorithm ed25519 -out key; '{HERE}/sign-release' release "
+            f"{self.url} key"
         )
 
     def pipe(self, words, machine):
@@ -121,7 +124,8 @@ class Install(unittest.TestCase):
         self.refuses("shoal upgrade apply", PRESENT="installed 1", NODE="yes")
         self.assertEqual(self.calls("download", USER_ID="1000"), [])
         self.shell(
-            "cmp shoal_amd64.deb release/shoal_amd64.deb; cmp shoal_arm64.deb release/shoal_arm64.deb"
+            "cmp shoal_amd64.deb release/shoal_amd64.deb; cmp shoal_arm64.deb "
+            "release/shoal_arm64.deb"
         )
 
     def test_a_changed_release(self):

@@ -1,4 +1,5 @@
-"""Checks the packages that tools/package makes of $SHOAL_BUILD_DIR, or else the file $SHOAL_PACKAGE and its neighbours."""
+"""Checks the packages that tools/package makes of $SHOAL_BUILD_DIR, or else the file $SHOAL_PACKAGE
+and its neighbours."""
 
 import os
 import re
@@ -8,7 +9,8 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-# The libraries of Ubuntu 22.04, the oldest system for which the package is made. Later systems provide the same names.
+# The libraries of Ubuntu 22.04, the oldest system for which the package is made. Later systems
+# provide the same names.
 OLDEST = {
     "libarchive13": "3.6.0",
     "libbz2-1.0": "1.0.8",
@@ -91,6 +93,7 @@ class Contents(unittest.TestCase):
             env=os.environ | {"GIT_DIR": "/absent"},
             capture_output=True,
             text=True,
+            check=False,
         )
         self.assertIn("cannot tell the commit", ended.stderr)
         self.assertFalse((FILES / "other.deb").exists())
@@ -104,7 +107,9 @@ class Contents(unittest.TestCase):
             ["/tmp"],
         ):
             self.assertEqual(
-                subprocess.run([ROOT / "tools/package", *words], capture_output=True).returncode,
+                subprocess.run(
+                    [ROOT / "tools/package", *words], capture_output=True, check=False
+                ).returncode,
                 2,
                 words,
             )

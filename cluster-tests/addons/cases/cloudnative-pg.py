@@ -1,7 +1,7 @@
 """CloudNativePG runs three instances of PostgreSQL, while a client on each node inserts rows.
 
-The primary stays the primary when its node is cut off for 6 seconds. Then it moves to the leader's node, so the death of that node
-causes a failover. No acknowledged row may be lost.
+The primary stays the primary when its node is cut off for 6 seconds. Then it moves to the leader's
+node, so the death of that node causes a failover. No acknowledged row may be lost.
 """
 
 import platform
@@ -11,9 +11,9 @@ import struct
 from datetime import datetime, timezone
 
 from addon_cluster import SLOW_S, images
+from go_modules import Module
 from harness.containers import DEFAULT
 from harness.waiting import until
-from go_modules import Module
 
 CUT_S = 6
 LIBRARY = "usr/lib/postgresql/15"
@@ -164,7 +164,8 @@ def check(cluster, _word):
 
 
 def wait_until_operator_is_idle(cluster):
-    """A request on an open connection would outlast the cut. A new connection fails after 2 s, and the operator has to decide."""
+    """A request on an open connection would outlast the cut. A new connection fails after 2 s, and
+    the operator has to decide."""
     operator = cluster.ready_pod(*OPERATOR)["status"]["podIP"]
     established = re.compile(f"{struct.unpack('=I', socket.inet_aton(operator))[0]:08X}:\\w+ 01 ")
     command = (

@@ -1,11 +1,12 @@
-"""Flux deploys an application from a Git repository inside the cluster, repairs it, and prunes it when a commit replaces it.
+"""Flux deploys an application from a Git repository inside the cluster, repairs it, and prunes it
+when a commit replaces it.
 
 The kustomize controller runs on the leader's node, so another pod has to take over its lease.
 """
 
 from addon_cluster import SLOW_S
-from harness.waiting import until
 from go_modules import Module
+from harness.waiting import until
 
 # Flux speaks only the smart protocol of Git, which git-http-backend serves as a CGI program.
 GIT_IMAGE = {
@@ -72,7 +73,8 @@ DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"
 
 
 def install_controller(cluster, name, node):
-    """Each controller has a namespace of its own, because its manifests grant its roles to the default service account."""
+    """Each controller has a namespace of its own, because its manifests grant its roles to the
+    default service account."""
     module = Module(f"github.com/fluxcd/{name}")
     cluster.add_image(
         f"fluxcd/{name}",
@@ -92,7 +94,8 @@ def install(cluster):
     follower, _, leader = cluster.three_voters()
     cluster.add_image("git", GIT_IMAGE)
     cluster.apply_on(follower, GIT_SERVER, "default", "app=git")
-    # The source controller has the strategy Recreate, so it would wait for its node for five minutes.
+    # The source controller has the strategy Recreate, so it would wait for its node for five
+    # minutes.
     install_controller(cluster, "source-controller", follower)
     install_controller(cluster, "kustomize-controller", leader)
     cluster.ready_pod("default", "app=git")

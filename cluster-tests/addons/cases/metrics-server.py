@@ -1,8 +1,9 @@
-"""metrics-server reads the kubelet API of all nodes, and feeds `kubectl top` and an autoscaler. It runs on the leader's node."""
+"""metrics-server reads the kubelet API of all nodes, and feeds `kubectl top` and an autoscaler. It
+runs on the leader's node."""
 
 from addon_cluster import SLOW_S
-from harness.waiting import until
 from go_modules import Module
+from harness.waiting import until
 
 # Each pod uses its limit, which is four times the target.
 BUSY = """
@@ -31,7 +32,8 @@ DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"
 
 
 def require_metrics_server(cluster, api_service):
-    """Nodes can measure pods themselves. The checks prove something only if an APIService turns that off."""
+    """Nodes can measure pods themselves. The checks prove something only if an APIService turns
+    that off."""
     cluster.kubectl("apply", "--server-side", "-f", api_service)
     cluster.apply(BUSY.replace("NAME", "early"))
     until(

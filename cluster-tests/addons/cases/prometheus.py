@@ -7,8 +7,8 @@ import json
 from urllib.parse import urlencode
 
 from addon_cluster import SLOW_S, conda_program
-from harness.waiting import until
 from go_modules import Module
+from harness.waiting import until
 
 ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount"
 WITH_TOKEN = {

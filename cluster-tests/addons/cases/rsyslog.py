@@ -1,4 +1,5 @@
-"""rsyslog collects the logs of all pods, asks the API about each pod, and ships the lines over TCP."""
+"""rsyslog collects the logs of all pods, asks the API about each pod, and ships the lines over
+TCP."""
 
 from harness.containers import DEFAULT, pod
 from harness.waiting import until

@@ -1,4 +1,5 @@
-"""Traefik serves Ingresses behind a Service of the type LoadBalancer, for a client outside of the nodes."""
+"""Traefik serves Ingresses behind a Service of the type LoadBalancer, for a client outside of the
+nodes."""
 
 import http.client
 

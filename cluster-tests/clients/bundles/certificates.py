@@ -184,7 +184,8 @@ def certificate_spec():
             "x-kubernetes-validations": [
                 rule("self.secretName == oldSelf.secretName", "secretName is immutable"),
                 rule(
-                    "!has(self.renewBefore) || duration(self.renewBefore) < duration(self.duration)",
+                    "!has(self.renewBefore) || duration(self.renewBefore) < "
+                    "duration(self.duration)",
                     "a certificate is renewed while it is valid",
                     messageExpression="'renewBefore is too long for ' + self.secretName",
                     reason="FieldValueInvalid",

@@ -165,7 +165,8 @@ CONDITIONS = listed(
 
 
 def definition(group, kind, versions, scope="Namespaced", names=None, **spec):
-    """A CustomResourceDefinition. `versions` maps names to version(...); the first one is stored."""
+    """A CustomResourceDefinition. `versions` maps names to version(...); the first one is
+    stored."""
     plural = kind.lower() + "s"
     return {
         "apiVersion": "apiextensions.k8s.io/v1",

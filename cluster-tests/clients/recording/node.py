@@ -10,7 +10,8 @@ REQUEST_TIMEOUT_S = 60
 
 
 def write_credentials(folder):
-    """Writes the file of static tokens and the key that signs service account tokens. Returns both paths."""
+    """Writes the file of static tokens and the key that signs service account tokens. Returns both
+    paths."""
     tokens, key = folder / "tokens", folder / "service-account.key"
     tokens.touch(mode=0o600)
     tokens.write_text(TOKEN_FILE)
@@ -43,5 +44,6 @@ def start_node(programs, folder, cleanup):
 def exit_if_ended(node):
     if node.process.poll() is not None:
         sys.exit(
-            f"The node ended with code {node.process.returncode}. End of its log:\n{node.log_tail()}"
+            f"The node ended with code {node.process.returncode}. End of its log:\n"
+            f"{node.log_tail()}"
         )

@@ -69,7 +69,8 @@ def spawn(command, log, cleanup, fast):
 def is_ready(server, client, log):
     if server.poll() is not None:
         sys.exit(
-            f"kube-apiserver ended with code {server.returncode}. End of its log:\n{log.read_text()[-2000:]}"
+            f"kube-apiserver ended with code {server.returncode}. End of its log:\n"
+            f"{log.read_text()[-2000:]}"
         )
     try:
         return client.ask(Request("GET", "/readyz", {}, None, "admin")).status == 200
@@ -97,7 +98,8 @@ def server_flags(etcd, port, certificates, tokens, key):
 
 
 def start(programs, folder, cleanup, fast=True):
-    """Starts both in `folder`, and returns their processes and a client. The ExitStack `cleanup` ends them.
+    """Starts both in `folder`, and returns their processes and a client. The ExitStack `cleanup`
+    ends them.
 
     With `fast`, etcd does not sync, and both collect less garbage than they do by default."""
     tokens, key = write_credentials(folder)

@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
-"""A small operator for the tests of `shoal test-operator`. It is correct unless --bug plants a mistake.
+"""A small operator for the tests of `shoal test-operator`. It is correct unless --bug plants a
+mistake.
 
-For each Queue it keeps a Secret and a StatefulSet, and grows their volumes. Like an operator that is built with
-controller-runtime, it elects a leader, listens on a fixed port, and reads from caches that begin with resourceVersion=0.
+For each Queue it keeps a Secret and a StatefulSet, and grows their volumes. Like an operator that
+is built with controller-runtime, it elects a leader, listens on a fixed port, and reads from caches
+that begin with resourceVersion=0.
 """
 
 import argparse

@@ -3,10 +3,10 @@
 import base64
 import json
 
-from suite import ContainerTest, main
 from harness.api import Refused
 from harness.containers import pod
 from harness.waiting import until
+from suite import ContainerTest, main
 
 GROUP = "/apis/certificates.k8s.io/v1"
 REQUESTS = GROUP + "/namespaces/default/podcertificaterequests"

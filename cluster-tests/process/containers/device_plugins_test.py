@@ -4,9 +4,9 @@ import json
 import subprocess
 from pathlib import Path
 
-from suite import ContainerTest, main
 from harness.containers import IDLE, PODS, pod
 from harness.waiting import until
+from suite import ContainerTest, main
 
 GPU = "fake.test/gpu"
 

@@ -1,12 +1,13 @@
-"""Tests the sandbox that `shoal doctor` starts. The registry of the cluster lacks containerd's sandbox image."""
+"""Tests the sandbox that `shoal doctor` starts. The registry of the cluster lacks containerd's
+sandbox image."""
 
 import concurrent.futures
 import json
 import os
 import signal
 
-from suite import ContainerTest, main
 from harness.containers import pod
+from suite import ContainerTest, main
 
 
 class Doctor(ContainerTest):

@@ -1,4 +1,5 @@
-"""Helpers for the tests of drivers. The tests act as the sidecars that attach, provision and resize volumes."""
+"""Helpers for the tests of drivers. The tests act as the sidecars that attach, provision and resize
+volumes."""
 
 import suite
 from harness.containers import DEFAULT, IDLE, PODS, pod
@@ -69,7 +70,8 @@ class DriverTest(suite.ContainerTest):
         self.wait_for(f"{PODS}?fieldSelector=metadata.name={name}", lambda all: not all["items"])
 
     def create_device_template(self, driver):
-        """Returns a function that creates a pod with one device, and returns the name of its claim."""
+        """Returns a function that creates a pod with one device, and returns the name of its
+        claim."""
         self.post(
             f"{RESOURCE}/deviceclasses",
             "gpu",

@@ -1,4 +1,5 @@
-"""CSI volumes and the devices of ResourceClaims, with fake_driver.py on a replica (n1) and a worker (n2)."""
+"""CSI volumes and the devices of ResourceClaims, with fake_driver.py on a replica (n1) and a worker
+(n2)."""
 
 import contextlib
 import json
@@ -6,10 +7,6 @@ import subprocess
 from pathlib import Path
 
 import suite
-from harness.api import Refused
-from harness.containers import DEFAULT, IDLE, PODS, container, pod
-from harness.waiting import until
-
 from driver_suite import (
     ATTACHMENTS,
     CLAIM,
@@ -21,9 +18,15 @@ from driver_suite import (
     DriverTest,
     user,
 )
+from harness.api import Refused
+from harness.containers import DEFAULT, IDLE, PODS, container, pod
+from harness.waiting import until
 
 DRIVER = "fake.test"
-REMAINS = "cd /var/lib/kubelet; grep /var/lib/kubelet/ /proc/mounts; find pods shoal -mindepth 1; find . -name globalmount"
+REMAINS = (
+    "cd /var/lib/kubelet; grep /var/lib/kubelet/ /proc/mounts; find pods shoal -mindepth 1; "
+    "find . -name globalmount"
+)
 
 
 class Drivers(DriverTest):

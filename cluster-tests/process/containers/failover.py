@@ -1,4 +1,5 @@
-"""Deploys pods behind a Service and measures their failover when a node is killed. For tests and benchmarks."""
+"""Deploys pods behind a Service and measures their failover when a node is killed. For tests and
+benchmarks."""
 
 import time
 
@@ -6,7 +7,10 @@ from harness.api import Api
 from harness.containers import pod
 from harness.waiting import until
 
-SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io/service-name%3Dweb"
+SLICES = (
+    "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io/"
+    "service-name%3Dweb"
+)
 
 
 def serving_nodes(api):

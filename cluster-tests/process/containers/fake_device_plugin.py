@@ -1,9 +1,11 @@
-"""A device plugin for tests. It offers fake.test/gpu, and registers again when its socket is removed.
+"""A device plugin for tests. It offers fake.test/gpu, and registers again when its socket is
+removed.
 
     fake_device_plugin.py FOLDER [discovered]
 
-FOLDER/devices has the health of each device as JSON. Calls are appended to FOLDER/calls. Allocate fails while
-FOLDER/broken exists. With `discovered`, the plugin puts its socket into plugins_registry instead of calling Register.
+FOLDER/devices has the health of each device as JSON. Calls are appended to FOLDER/calls. Allocate
+fails while FOLDER/broken exists. With `discovered`, the plugin puts its socket into
+plugins_registry instead of calling Register.
 """
 
 import json
@@ -15,7 +17,6 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import grpc
-
 from protobuf_fields import Message, field
 
 FOLDER, DISCOVERED = Path(sys.argv[1]), "discovered" in sys.argv

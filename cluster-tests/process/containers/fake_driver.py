@@ -2,7 +2,8 @@
 
     fake_driver.py FOLDER NODE
 
-It appends each call to FOLDER/calls. A method fails while the file FOLDER/METHOD exists, with the gRPC code in that file.
+It appends each call to FOLDER/calls. A method fails while the file FOLDER/METHOD exists, with the
+gRPC code in that file.
 """
 
 import json
@@ -13,7 +14,6 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import grpc
-
 from protobuf_fields import Message, field
 
 FOLDER, NODE = Path(sys.argv[1]), sys.argv[2]

@@ -1,11 +1,12 @@
-"""The fields of a pod take effect in real containers. schema/kinds/core/pod_fields.cpp names these tests."""
+"""The fields of a pod take effect in real containers. schema/kinds/core/pod_fields.cpp names these
+tests."""
 
 import json
 import socket
 
-from suite import ContainerTest, main
 from harness.containers import IDLE, container, pod
 from harness.waiting import until
+from suite import ContainerTest, main
 
 STATUS = "grep -E '^({}):' /proc/self/status | cut -f2"
 MEMORY_LIMIT = (
@@ -235,7 +236,10 @@ class Fields(ContainerTest):
         )
 
     def test_terminal_input_and_shared_processes(self):
-        script = "test -t 1 && echo terminal; timeout 0.2 cat; echo code $?; test $$$$ != 1 && echo shared"
+        script = (
+            "test -t 1 && echo terminal; timeout 0.2 cat; echo code $?; test $$$$ != 1 && "
+            "echo shared"
+        )
         lines = self.lines(
             "tty",
             script,
@@ -312,7 +316,10 @@ class Fields(ContainerTest):
             mount("m", "/sub", subPath="a/b"),
             mount("s", "/key", subPath="k"),
         ]
-        script = "stat -fc %T /m /key; cp /key /sub; cat /m/a/b/key; head -c 2000000 /dev/zero 2>&- > /m/f || echo full; rm /m/f"
+        script = (
+            "stat -fc %T /m /key; cp /key /sub; cat /m/a/b/key; "
+            "head -c 2000000 /dev/zero 2>&- > /m/f || echo full; rm /m/f"
+        )
         self.assertEqual(
             ["tmpfs", "tmpfs", "v", "full"],
             self.lines("volumes", script, {"volumeMounts": mounts}, volumes=volumes),
@@ -420,7 +427,8 @@ class Fields(ContainerTest):
 
 
 class Protections(ContainerTest):
-    """containerd 2 applies these fields. Older versions would ignore them, so the node must refuse the pod."""
+    """containerd 2 applies these fields. Older versions would ignore them, so the node must refuse
+    the pod."""
 
     def lines_unless_refused(self, manifest, field):
         info = self.cluster.api.get("/api/v1/nodes/n1")["status"]["nodeInfo"]
@@ -432,7 +440,10 @@ class Protections(ContainerTest):
         return None
 
     def test_a_user_namespace(self):
-        script = "xargs < /proc/self/uid_map; touch /v/f; stat -c %u /v/f; grep -c ' /proc/' /proc/mounts"
+        script = (
+            "xargs < /proc/self/uid_map; touch /v/f; stat -c %u /v/f; "
+            "grep -c ' /proc/' /proc/mounts"
+        )
         app = {"securityContext": {"procMount": "Unmasked"}, "volumeMounts": [mount("v", "/v")]}
         manifest = pod(
             "users", script, app, hostUsers=False, volumes=[{"name": "v", "emptyDir": {}}]

@@ -1,4 +1,5 @@
-"""A pod fills the one disk that shoald and containerd share, to the last byte. The disk is a small tmpfs."""
+"""A pod fills the one disk that shoald and containerd share, to the last byte. The disk is a small
+tmpfs."""
 
 import itertools
 import os
@@ -6,16 +7,17 @@ import signal
 import subprocess
 import tempfile
 
-from suite import ContainerTest, main
 from harness.containers import IDLE, container, pod
 from harness.waiting import until
+from suite import ContainerTest, main
 
 NODE = "/api/v1/nodes/n1"
 NUMBERS = itertools.count()
 
 
 def fill_almost(path):
-    """Returns a command that takes the disk below the threshold, but leaves shoald enough room to run."""
+    """Returns a command that takes the disk below the threshold, but leaves shoald enough room to
+    run."""
     return f"fallocate -l $(( $(stat -fc '%a * %S' /) - 30000000 )) {path}"
 
 

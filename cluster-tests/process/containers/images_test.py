@@ -1,5 +1,5 @@
-"""Pulls from a registry that needs a password, hangs or serves corrupt layers; mirrors; pushed images; garbage
-collection."""
+"""Pulls from a registry that needs a password, hangs or serves corrupt layers; mirrors; pushed
+images; garbage collection."""
 
 import base64
 import contextlib
@@ -14,11 +14,11 @@ import ssl
 import threading
 from types import SimpleNamespace
 
-from suite import ContainerTest, main
 from harness.archives import Image, add_blob, busybox_layer, digest_of, tar_of, write_archive
 from harness.containers import BUSYBOX, PODS, ContainerCluster, container, pod
 from harness.programs import ROOT
 from harness.waiting import until
+from suite import ContainerTest, main
 
 images = SimpleNamespace(**runpy.run_path(ROOT / "tools/images"))
 REGISTRY = "127.0.0.1:5001"
@@ -210,7 +210,8 @@ class Images(ContainerTest):
         )
 
     def serve_layers(self, name, image, layers, diff_ids=None):
-        """Serves the configuration of `image` with other layers, or with other diff IDs. Returns the manifest."""
+        """Serves the configuration of `image` with other layers, or with other diff IDs. Returns
+        the manifest."""
         config = (
             {**image.config, "rootfs": {"type": "layers", "diff_ids": diff_ids}}
             if diff_ids
@@ -227,7 +228,8 @@ class Images(ContainerTest):
         return manifest
 
     def run_privately(self, name, image):
-        """Runs the image in a new namespace, from a repository that needs a login. Returns its layers."""
+        """Runs the image in a new namespace, from a repository that needs a login. Returns its
+        layers."""
         victim = self.tenant(name)
         layers = [
             self.layout.store("layer.v1.tar+gzip", gzip.compress(each)) for each in image.layers
@@ -634,7 +636,8 @@ class Images(ContainerTest):
             threading.Thread(target=registry.serve_forever, daemon=True).start()
             cluster.create(pod("stays"))
             cluster.wait_ready("stays")
-            # Its user is longer than any message of CRI. A cancelled pull can leave such an image, too.
+            # Its user is longer than any message of CRI. A cancelled pull can leave such an image,
+            # too.
             images.build(self.layout, "huge:1", {"config": {"User": "x" * (17 << 20)}})
             cluster.on_node(f"ctr -n k8s.io images pull --plain-http {REGISTRY}/huge:1")
             cluster.output(self.pod_of("once", "once"))

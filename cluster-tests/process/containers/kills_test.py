@@ -5,15 +5,15 @@ import os
 import signal
 import subprocess
 
-from suite import ContainerTest, main
 from harness.containers import PODS, is_ready, pod
 from harness.processes import process_runs
 from harness.waiting import until
+from suite import ContainerTest, main
 
 # The counter writes only while the file "go" exists, and creates a file for each number.
 COUNTER = "i=0; while sleep 0.05; do test -e /v/go && echo $((i += 1)) && touch /v/$i; done"
-# This wrapper of runc delays the creation of a container, but not of a sandbox, until the test removes the file
-# "held-ID".
+# This wrapper of runc delays the creation of a container, but not of a sandbox, until the test
+# removes the file "held-ID".
 SLOW_RUNC = """#!/bin/sh
 for id; do :; done
 if echo "$*" | grep -q " create " && grep -q container-name /run/containerd/*/k8s.io/$id/config.json; then
@@ -54,7 +54,8 @@ class Kills(ContainerTest):
 
     @contextlib.contextmanager
     def undisturbed(self, may_lose_exit=False):
-        """Checks that containers, logs and exit codes survive the block, which must call meanwhile()."""
+        """Checks that containers, logs and exit codes survive the block, which must call
+        meanwhile()."""
         probe = {
             "exec": {"command": ["true"]},
             "periodSeconds": 1,
@@ -145,7 +146,8 @@ class Kills(ContainerTest):
         def stopping(name, hook):
             self.start(
                 name,
-                f"trap 'echo {name} >> /v/order; echo bye; exit' TERM; touch /v/{name}; sleep 999 & wait",
+                f"trap 'echo {name} >> /v/order; echo bye; exit' TERM; touch /v/{name}; "
+                "sleep 999 & wait",
                 {"lifecycle": {"preStop": {"exec": {"command": ["sh", "-c", hook]}}}},
                 terminationGracePeriodSeconds=999,
                 **({"priorityClassName": "system-node-critical"} if name == "critical" else {}),
@@ -221,7 +223,8 @@ class Kills(ContainerTest):
     def test_containerd(self):
         self.start("deleted", "sleep 999 & wait")
         self.cluster.wait_ready("deleted")
-        # At its start, containerd 1.7 removes the shims of containers that have ended, with their exit codes.
+        # At its start, containerd 1.7 removes the shims of containers that have ended, with their
+        # exit codes.
         version = (
             subprocess.check_output(["containerd", "--version"], text=True).split()[2].lstrip("v")
         )

@@ -1,26 +1,30 @@
-"""Nodes serve the series that tools/packaging/monitoring and the rules and dashboards of kube-prometheus-stack use."""
+"""Nodes serve the series that tools/packaging/monitoring and the rules and dashboards of
+kube-prometheus-stack use."""
 
 import json
 import re
 import subprocess
 
-from suite import ContainerTest, main
 from harness.containers import DEFAULT, IDLE, pod
 from harness.programs import ROOT
 from harness.waiting import until
+from suite import ContainerTest, main
 
 MONITORING = ROOT / "tools/packaging/monitoring"
 OF_POD, OF_CLAIM = (
     {"namespace": "default", "pod": "web"},
     {"namespace": "default", "persistentvolumeclaim": "data"},
 )
-# For each path, the series that version 88 of the chart reads, with the labels that it selects or groups by. The test
-# of NodeStats covers container_fs_*, which needs a disk, and docs/how-to/monitoring.md lists the missing series.
+# For each path, the series that version 88 of the chart reads, with the labels that it selects or
+# groups by. The test of NodeStats covers container_fs_*, which needs a disk, and
+# docs/how-to/monitoring.md lists the missing series.
 STANDARD = {
     "/metrics/cadvisor": [
         (
-            "container_cpu_usage_seconds_total container_cpu_cfs_periods_total container_cpu_cfs_throttled_periods_total "
-            "container_memory_working_set_bytes container_memory_rss container_memory_cache container_memory_swap",
+            "container_cpu_usage_seconds_total container_cpu_cfs_periods_total "
+            "container_cpu_cfs_throttled_periods_total "
+            "container_memory_working_set_bytes container_memory_rss container_memory_cache "
+            "container_memory_swap",
             {**OF_POD, "container": "app", "image": "local.test/busybox:1"},
         ),
         (
@@ -56,7 +60,8 @@ STANDARD = {
         ("kubelet_node_name", {"node": "n1"}),
         ("kubelet_running_containers", {"container_state": "running"}),
         (
-            "kubelet_runtime_operations_total kubelet_runtime_operations_errors_total kubelet_runtime_operations_duration_seconds_bucket",
+            "kubelet_runtime_operations_total kubelet_runtime_operations_errors_total "
+            "kubelet_runtime_operations_duration_seconds_bucket",
             {"operation_type": "run_podsandbox"},
         ),
         (
@@ -64,10 +69,14 @@ STANDARD = {
             {"verb": "POST", "resource": "pods", "le": "1"},
         ),
         (
-            "kubelet_running_pods kubelet_pod_start_duration_seconds_bucket kubelet_pod_worker_duration_seconds_bucket "
-            "kubelet_cgroup_manager_duration_seconds_bucket kubelet_pleg_relist_duration_seconds_bucket "
-            "kubelet_pleg_relist_interval_seconds_bucket storage_operation_duration_seconds_bucket volume_manager_total_volumes "
-            "kubernetes_build_info apiserver_request_total workqueue_depth workqueue_adds_total workqueue_queue_duration_seconds_bucket",
+            "kubelet_running_pods kubelet_pod_start_duration_seconds_bucket "
+            "kubelet_pod_worker_duration_seconds_bucket "
+            "kubelet_cgroup_manager_duration_seconds_bucket "
+            "kubelet_pleg_relist_duration_seconds_bucket "
+            "kubelet_pleg_relist_interval_seconds_bucket "
+            "storage_operation_duration_seconds_bucket volume_manager_total_volumes "
+            "kubernetes_build_info apiserver_request_total workqueue_depth workqueue_adds_total "
+            "workqueue_queue_duration_seconds_bucket",
             {},
         ),
     ],
@@ -134,6 +143,7 @@ class Monitoring(ContainerTest):
                 input=self.page(path),
                 capture_output=True,
                 text=True,
+                check=False,
             )
             # 3: lint warnings about the names of Kubernetes and etcd.
             self.assertIn(checked.returncode, (0, 3), checked.stderr)

@@ -1,12 +1,13 @@
-"""Tests the behaviour that log collectors, backup tools, service meshes and API clients expect of a node."""
+"""Tests the behaviour that log collectors, backup tools, service meshes and API clients expect of a
+node."""
 
 import json
 import os
 import signal
 
-from suite import ContainerTest, main
 from harness.containers import DEFAULT, IDLE, pod
 from harness.waiting import until
+from suite import ContainerTest, main
 
 POLICIES = "/apis/networking.k8s.io/v1/namespaces/{}/networkpolicies"
 
@@ -148,7 +149,8 @@ class NodeContract(ContainerTest):
         client = cluster.wait_ready("client")["status"]["containerStatuses"][0][
             "containerID"
         ].split("//")[1]
-        # busybox cannot verify certificates, so curl of the host runs with the pod's network, files and variables.
+        # busybox cannot verify certificates, so curl of the host runs with the pod's network, files
+        # and variables.
         ask = f"""pid=$(ctr -n k8s.io tasks ls | awk '/^{client}/ {{print $2}}')
             export $(tr '\\0' '\\n' < /proc/$pid/environ | grep ^KUBERNETES_SERVICE_)
             cd /proc/$pid/root/var/run/secrets/kubernetes.io/serviceaccount

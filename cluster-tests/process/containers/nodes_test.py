@@ -1,14 +1,15 @@
-"""Three nodes with static pods: one is drained, one is killed, and then the cluster loses its majority."""
+"""Three nodes with static pods: one is drained, one is killed, and then the cluster loses its
+majority."""
 
 import json
 import tempfile
 from pathlib import Path
 
-from suite import ContainerTest, main
 import failover
 from harness.archives import Image, busybox_layer, digest_of, write_archive
 from harness.containers import PODS, pod
 from harness.waiting import until
+from suite import ContainerTest, main
 
 
 class Nodes(ContainerTest):
@@ -19,11 +20,13 @@ class Nodes(ContainerTest):
         """Skips the check for remains of pods, because two nodes are dead now."""
 
     def write(self, version):
-        """Writes the manifest. The pod logs its starts and graceful stops to a file that has its name."""
+        """Writes the manifest. The pod logs its starts and graceful stops to a file that has its
+        name."""
         note = f"{version} >> /v/$HOSTNAME"
         manifest = pod(
             "static",
-            f"trap 'echo end {note}; exit' TERM; echo {version}; echo start {note}; sleep 999 & wait",
+            f"trap 'echo end {note}; exit' TERM; echo {version}; echo start {note}; sleep 999 & "
+            "wait",
             {"volumeMounts": [{"name": "v", "mountPath": "/v"}]},
             terminationGracePeriodSeconds=60,
             volumes=[{"name": "v", "hostPath": {"path": str(self.folder)}}],

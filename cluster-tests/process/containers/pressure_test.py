@@ -1,11 +1,12 @@
-"""Cgroups and evictions. The node reserves almost all memory and PIDs, and keeps its pods on a small tmpfs."""
+"""Cgroups and evictions. The node reserves almost all memory and PIDs, and keeps its pods on a
+small tmpfs."""
 
 import os
 from pathlib import Path
 
-from suite import ContainerTest, main
 from harness.containers import BUSYBOX, IDLE, container, pod
 from harness.waiting import until
+from suite import ContainerTest, main
 
 NODE = "/api/v1/nodes/n1"
 MEMORY = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
@@ -150,7 +151,8 @@ class Pressure(ContainerTest):
         self.cluster.create(
             pod(
                 "job",
-                "trap 'killall sleep; echo stopping; sleep 20; exit 0' TERM; for i in $(seq 220); do sleep 999 & done; wait",
+                "trap 'killall sleep; echo stopping; sleep 20; exit 0' TERM; for i in $(seq 220); "
+                "do sleep 999 & done; wait",
                 terminationGracePeriodSeconds=30,
                 restartPolicy="Never",
             )

@@ -17,11 +17,10 @@ import termios
 import time
 
 import websocket
-
-from suite import ContainerTest, main
 from harness.containers import BUSYBOX, DEFAULT, PODS, pod
 from harness.processes import pids_of
 from harness.waiting import PATIENCE_S, until
+from suite import ContainerTest, main
 
 SERVER = (
     "echo started; head -c 8000000 /dev/urandom > /tmp/big; exec httpd -f -p 127.0.0.1:80 -h /tmp"
@@ -98,7 +97,10 @@ class Streams(ContainerTest):
 
     def test_a_terminal_follows_the_size_of_the_window(self):
         ours, theirs = pty.openpty()
-        script = 'for size in "30 90" "40 99"; do until [ "$(stty size)" = "$size" ]; do sleep 0.1; done; echo is $size; done'
+        script = (
+            'for size in "30 90" "40 99"; do until [ "$(stty size)" = "$size" ]; do sleep 0.1; '
+            "done; echo is $size; done"
+        )
         fcntl.ioctl(ours, termios.TIOCSWINSZ, struct.pack("4H", 30, 90, 0, 0))
         process = self.start(
             "exec", "-it", "far", "--", "sh", "-c", script, stdin=theirs, stdout=theirs

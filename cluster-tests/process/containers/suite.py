@@ -15,8 +15,9 @@ from harness.processes import pids_of
 from harness.programs import ROOT
 from harness.waiting import killed_if_late, until
 
-# Each command prints one line for each thing that belongs to a pod. One shim without processes does not count:
-# containerd itself can lose one when it deletes a task (a known race), and CRI does not show it.
+# Each command prints one line for each thing that belongs to a pod. One shim without processes does
+# not count: containerd itself can lose one when it deletes a task (a known race), and CRI does not
+# show it.
 REMAINS = """
 ctr -n k8s.io containers ls -q
 find /run/netns /var/lib/kubelet/pods /var/log/pods /var/log/containers -mindepth 1 -prune 2>&-
@@ -41,7 +42,8 @@ class ContainerTest(unittest.TestCase):
 
     @classmethod
     def pods_folder(cls, node="n1"):
-        """Returns the folder that the node sees as /var/lib/kubelet/pods, without the mounts below it."""
+        """Returns the folder that the node sees as /var/lib/kubelet/pods, without the mounts below
+        it."""
         return cls.cluster.folder / "nodes" / node / "kubelet/pods"
 
     @classmethod
@@ -83,7 +85,8 @@ class ContainerTest(unittest.TestCase):
         ]
 
     def start_kubectl(self, *words, node="n1", **options):
-        """Returns a process that is killed after PATIENCE_S, so that no read from its pipes waits longer."""
+        """Returns a process that is killed after PATIENCE_S, so that no read from its pipes waits
+        longer."""
         cluster = self.cluster
         process = subprocess.Popen(
             [
@@ -111,7 +114,8 @@ class ContainerTest(unittest.TestCase):
     def attached(self, process):
         """Sends empty lines through kubectl to `cat` until one comes back, and returns the process.
 
-        containerd attaches the input of a container before its output, so the first echo may reach only the log."""
+        containerd attaches the input of a container before its output, so the first echo may reach
+        only the log."""
 
         def echoes():
             process.stdin.write(b"\n")

@@ -1,12 +1,13 @@
-"""The CSI and DRA drivers of Kubernetes' own tests, as pods. PROGRAMS names the folder of their programs."""
+"""The CSI and DRA drivers of Kubernetes' own tests, as pods. PROGRAMS names the folder of their
+programs."""
 
 import json
 import os
 
 import suite
+from driver_suite import CLAIMS, RESOURCE, SECRET, STORAGE, VOLUMES, DriverTest, user
 from harness.containers import DEFAULT, pod
 from harness.waiting import until
-from driver_suite import CLAIMS, RESOURCE, SECRET, STORAGE, VOLUMES, DriverTest, user
 
 
 class UpstreamDrivers(DriverTest):
@@ -113,7 +114,8 @@ class UpstreamDrivers(DriverTest):
         self.cluster.on_node("mkdir -p /var/lib/kubelet/plugins/test-driver.cdi.k8s.io")
         self.start_driver(
             "dra",
-            "test-driver kubelet-plugin --node-name n1 --num-devices 1 --cdi-dir /var/lib/kubelet/cdi",
+            "test-driver kubelet-plugin --node-name n1 --num-devices 1 --cdi-dir "
+            "/var/lib/kubelet/cdi",
         )
         self.create_device_template("test-driver.cdi.k8s.io")("train")
         self.cluster.wait_ready("train")

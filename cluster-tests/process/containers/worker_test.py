@@ -1,4 +1,5 @@
-"""Pods on two workers: streams, volumes, a pushed image, DNS, Services, a load balancer and a policy; the ports of a worker."""
+"""Pods on two workers: streams, volumes, a pushed image, DNS, Services, a load balancer and a
+policy; the ports of a worker."""
 
 import contextlib
 import http.client
@@ -56,7 +57,8 @@ class Worker(suite.ContainerTest):
         return self.cluster.api.get(f"/api/v1/nodes/{node}")["status"]["addresses"][0]["address"]
 
     def ask_kubelet(self, path, token=None):
-        """Returns the status of a request to the kubelet port of n2, whose certificate it verifies."""
+        """Returns the status of a request to the kubelet port of n2, whose certificate it
+        verifies."""
         address = self.address("n2")
         context = ssl.create_default_context(
             cadata=self.cluster.api.get(f"{DEFAULT}/configmaps/kube-root-ca.crt")["data"]["ca.crt"]

@@ -1,16 +1,16 @@
-"""A controller that misbehaves harms only its own objects. Its status and `shoal why` say what is wrong."""
+"""A controller that misbehaves harms only its own objects. Its status and `shoal why` say what is
+wrong."""
 
 import json
 import signal
 import socket
 import struct
 
-from shoal.wire import FrameReader, encode
-
 import suite
 from harness.api import tls_of
 from harness.controllers import CONTROLLERS, Background
 from harness.waiting import PATIENCE_S, until
+from shoal.wire import FrameReader, encode
 
 
 class BadInput(suite.ControllerCase):
@@ -117,8 +117,10 @@ class BadInput(suite.ControllerCase):
             link.makefile("rb") as stream,
         ):
             link.sendall(
-                f"GET {CONTROLLERS}/{self.name}/session HTTP/1.1\r\nHost: shoal\r\nConnection: Upgrade\r\n"
-                f"Upgrade: shoal-controller\r\nAuthorization: Bearer {self.controller.token}\r\n\r\n".encode()
+                f"GET {CONTROLLERS}/{self.name}/session HTTP/1.1\r\nHost: shoal\r\n"
+                "Connection: Upgrade\r\n"
+                f"Upgrade: shoal-controller\r\nAuthorization: Bearer {self.controller.token}\r\n"
+                "\r\n".encode()
             )
             self.assertIn(b" 101 ", stream.readline())
             while stream.readline().strip():

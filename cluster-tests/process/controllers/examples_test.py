@@ -1,4 +1,5 @@
-"""The examples of the Python SDK pass `shoal controller test`, and keep their promises across failovers."""
+"""The examples of the Python SDK pass `shoal controller test`, and keep their promises across
+failovers."""
 
 import datetime
 import pathlib

@@ -11,7 +11,8 @@ NAME = os.environ["NAME"]
 
 
 def tickets(order, context):
-    """Creates Secrets with generated names, one at a time. A repeated write would leave one too many."""
+    """Creates Secrets with generated names, one at a time. A repeated write would leave one too
+    many."""
     labels = {"order": order["metadata"]["name"]}
     issued = len(context.list(kinds.Secret, labels=labels))
     plan = shoal.Plan()

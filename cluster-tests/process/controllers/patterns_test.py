@@ -137,7 +137,8 @@ class Patterns(suite.ControllerCase):
 
     def test_an_old_program_under_the_spec_of_a_new_one(self):
         self.start(
-            'shoal.Controller("old", kinds.ConfigMap, lambda _, c: shoal.Desired(finalizer=c.selected), labels="old").run()'
+            'shoal.Controller("old", kinds.ConfigMap, lambda _, c: '
+            'shoal.Desired(finalizer=c.selected), labels="old").run()'
         )
         self.api.call(
             "PATCH",

@@ -1,5 +1,6 @@
-"""A hostile controller tries to get around its permissions. It speaks the protocol itself, so no SDK holds it back.
-The stories in actors/controllers/decision/testdata have the single rules; this test shows that a node applies them.
+"""A hostile controller tries to get around its permissions. It speaks the protocol itself, so no
+SDK holds it back. The stories in actors/controllers/decision/testdata have the single rules; this
+test shows that a node applies them.
 
     permissions_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -366,7 +367,8 @@ class Permissions(group.Group):
             ({"desired": {"status": '{"a": 1}'}}, 'cannot patch resource "widgets/status"'),
         ):
             program.outcome = outcome
-            # Only the next reconcile gets the refusal. A change of the object ends the backoff before it.
+            # Only the next reconcile gets the refusal. A change of the object ends the backoff
+            # before it.
             until(
                 f"the refusal '{expected}'",
                 lambda: self.poke() or expected in "".join(program.refusals),

@@ -1,4 +1,5 @@
-"""Runs the controllers of `shoal controller new` in the pods of `shoal controller deploy`. Needs root.
+"""Runs the controllers of `shoal controller new` in the pods of `shoal controller deploy`. Needs
+root.
 
 tools/sdk/with_python python3 pod_test.py PATH_OF_SHOAL
 """
@@ -87,7 +88,8 @@ def check_upgrades(cluster, script):
         .replace("site.spec.html", "site.spec.html + FOOTER")
         .replace(
             "import shoal\n",
-            "import pathlib, shoal\nFOOTER = pathlib.Path(__file__).with_name('footer').read_text()\n",
+            "import pathlib, shoal\n"
+            "FOOTER = pathlib.Path(__file__).with_name('footer').read_text()\n",
         )
     )
     script.write_text(

@@ -1,4 +1,5 @@
-"""The endpoint of sessions, and the active process when real nodes fail. node/api/sessions tests the rules of time."""
+"""The endpoint of sessions, and the active process when real nodes fail. node/api/sessions tests
+the rules of time."""
 
 import contextlib
 import json
@@ -6,11 +7,10 @@ import signal
 import socket
 import threading
 
-from shoal.wire import FrameReader, encode, message_name
-
 from harness import api, group
 from harness.controllers import CONTROLLERS
 from harness.waiting import PATIENCE_S
+from shoal.wire import FrameReader, encode, message_name
 
 ACCOUNTS = "/api/v1/namespaces/default/serviceaccounts"
 UPGRADE = "Connection: Upgrade\r\nUpgrade: shoal-controller\r\n"

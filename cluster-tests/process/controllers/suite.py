@@ -1,4 +1,5 @@
-"""Runs the tests of one file on one local cluster. Each test has a namespace and a controller of the same name.
+"""Runs the tests of one file on one local cluster. Each test has a namespace and a controller of
+the same name.
 
 tools/sdk/with_python python3 failover_test.py PATH_OF_SHOAL [arguments of unittest]
 """

@@ -1,9 +1,11 @@
-"""Follows docs/tutorials/controller.md in an empty folder, with the extracted packages of tools/package.
+"""Follows docs/tutorials/controller.md in an empty folder, with the extracted packages of
+tools/package.
 
     python3 tutorial_test.py PATH_OF_SHOAL cpp|python [NAME_OF_ANOTHER_TUTORIAL]
 
-It runs each block of the type sh. A comment `<!-- test: WORD -->` before a block changes that: cpp and python restrict
-it to that language, background leaves it running, and interrupt first sends Ctrl-C to the one in the background.
+It runs each block of the type sh. A comment `<!-- test: WORD -->` before a block changes that: cpp
+and python restrict it to that language, background leaves it running, and interrupt first sends
+Ctrl-C to the one in the background.
 """
 
 import os

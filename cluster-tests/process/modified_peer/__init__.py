@@ -1,4 +1,5 @@
-"""Runs the program modified-peer. Messages are values in the JSON form of Cap'n Proto, which `capnp` converts."""
+"""Runs the program modified-peer. Messages are values in the JSON form of Cap'n Proto, which
+`capnp` converts."""
 
 import functools
 import json
@@ -75,7 +76,8 @@ class ModifiedPeer:
         return (True, answer) if outcome == b"ok" else (False, answer.decode())
 
     def send(self, verb, to, target, payload):
-        """Returns the answer, or raises PeerRefused. Repeats the request while the receiver is away or busy."""
+        """Returns the answer, or raises PeerRefused. Repeats the request while the receiver is away
+        or busy."""
         ok, answer = until(
             f"{to} answers",
             lambda: self.send_once(verb, to, target, payload),

@@ -1,4 +1,5 @@
-"""The faults of the outage benchmark. Each one hits the leader, may last for some time, and is then undone."""
+"""The faults of the outage benchmark. Each one hits the leader, may last for some time, and is then
+undone."""
 
 import random
 import signal
@@ -16,8 +17,8 @@ DOWN_S = 30
 
 
 class Fault:
-    """`nodes` is the size of the cluster, `trials` the number of measurements, and `hold_s` the duration of the
-    fault."""
+    """`nodes` is the size of the cluster, `trials` the number of measurements, and `hold_s` the
+    duration of the fault."""
 
     nodes, trials, hold_s = 3, 20, 0
     gate = ""
@@ -66,7 +67,8 @@ class Silent(Fault):
 
 
 class Pause(Fault):
-    """Stops all processes of the leader's node for 10 s. The node then resumes and believes that it still leads."""
+    """Stops all processes of the leader's node for 10 s. The node then resumes and believes that it
+    still leads."""
 
     trials, hold_s, gate = 20, PAUSE_S, "p99 <= 500 ms"
     pids = ()

@@ -1,11 +1,12 @@
-"""Pure functions that compute the outage of a trial and its phases, and check the acknowledged writes."""
+"""Pure functions that compute the outage of a trial and its phases, and check the acknowledged
+writes."""
 
 PARTS = ("detection", "vote", "first_commit", "client")
 
 
 def outage_of(writes, since_ns):
-    """Returns (length, end) of the longest gap between two acknowledged writes, starting at the last write before the
-    fault. Returns None if no write was acknowledged after the fault."""
+    """Returns (length, end) of the longest gap between two acknowledged writes, starting at the
+    last write before the fault. Returns None if no write was acknowledged after the fault."""
     acknowledged = sorted(end for _, _, end, revision in writes if revision is not None)
     before = [at for at in acknowledged if at <= since_ns]
     after = [at for at in acknowledged if at > since_ns]
@@ -18,7 +19,8 @@ def outage_of(writes, since_ns):
 
 
 def parts_of(events, since_ns, outage):
-    """Splits the outage after a kill into phases, using the survivors' logs. Returns {} if the logs lack an event."""
+    """Splits the outage after a kill into phases, using the survivors' logs. Returns {} if the logs
+    lack an event."""
     length, end = outage
     inside = {name: [at for at in times if since_ns <= at <= end] for name, times in events.items()}
     if not all(inside.get(name) for name in ("campaign", "elected", "first_commit")):

@@ -1,4 +1,5 @@
-"""The code that the shoal and etcd clusters share: commands, network namespaces, processes and the writer."""
+"""The code that the shoal and etcd clusters share: commands, network namespaces, processes and the
+writer."""
 
 import contextlib
 import mmap
@@ -18,7 +19,8 @@ STEADY_S, STEADY_WRITES = 0.25, 20
 
 
 class Broken(AssertionError):
-    """The benchmark itself has failed, so the trial is invalid. Failures in the package harness have the same base."""
+    """The benchmark itself has failed, so the trial is invalid. Failures in the package harness
+    have the same base."""
 
 
 def now_ns():
@@ -27,7 +29,11 @@ def now_ns():
 
 def run(*words, check=True):
     done = subprocess.run(
-        [str(word) for word in words], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+        [str(word) for word in words],
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        text=True,
+        check=False,
     )
     if check and done.returncode:
         raise Broken(f"{' '.join(map(str, words))}: {done.stderr.strip()[-500:]}")
@@ -46,21 +52,24 @@ def signal_all(pids, number):
 
 
 class Network:
-    """Nodes on one bridge. Each node has a namespace with eth0, and a port in the namespace of the switch."""
+    """Nodes on one bridge. Each node has a namespace with eth0, and a port in the namespace of the
+    switch."""
 
     def __init__(self, switch, namespaces, ports, addresses):
         self.switch = switch  # namespace of the bridge br0 and of the writer
         self.namespaces, self.ports, self.addresses = namespaces, ports, addresses  # by node
 
     def unplug(self, node):
-        """Detaches the node's port from the bridge. Its link stays up, so packets are dropped silently."""
+        """Detaches the node's port from the bridge. Its link stays up, so packets are dropped
+        silently."""
         run("ip", "-n", self.switch, "link", "set", self.ports[node], "nomaster")
 
     def plug(self, node):
         run("ip", "-n", self.switch, "link", "set", self.ports[node], "master", "br0")
 
     def cut(self, pairs):
-        """Silently drops the packets between each pair of nodes. The writer still reaches all nodes."""
+        """Silently drops the packets between each pair of nodes. The writer still reaches all
+        nodes."""
         lines = {}
         for one, other in pairs:
             lines.setdefault(one, []).append(self.addresses[other])
@@ -86,6 +95,7 @@ class Network:
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
             text=True,
+            check=False,
         )
         if check and done.returncode:
             raise Broken(f"ip in {node}: {done.stderr.strip()}")
@@ -124,8 +134,8 @@ class Writer:
         return False
 
     def stop(self):
-        """Stops the writer. Returns its writes as (number, start, end, revision or None), and its connections as
-        (start, end)."""
+        """Stops the writer. Returns its writes as (number, start, end, revision or None), and its
+        connections as (start, end)."""
         text, _ = self.process.communicate()
         if self.process.returncode:
             raise Broken("the writer failed")

@@ -18,7 +18,8 @@ from .machine import Broken, Network, now_ns
 
 OBJECTS = "/api/v1/namespaces/default/configmaps"
 READY_S = 30
-# Nodes log nanoseconds of CLOCK_MONOTONIC or CLOCK_BOOTTIME. These are equal unless the machine was suspended.
+# Nodes log nanoseconds of CLOCK_MONOTONIC or CLOCK_BOOTTIME. These are equal unless the machine was
+# suspended.
 EVENT = re.compile(r"event=(?:raft_)?(peer_refused|campaign|elected|first_commit) mono_ns=(\d+)")
 
 
@@ -69,7 +70,8 @@ class Shoal:
         return self.cluster.client(node, timeout_s)
 
     def peers(self, node):
-        """Returns the status of all members by name, as this node reports it, or None if the request fails."""
+        """Returns the status of all members by name, as this node reports it, or None if the
+        request fails."""
         try:
             items = self.api(node).get("/apis/shoal.dev/v1alpha1/peers")["items"]
         except (Refused, Unsure):
@@ -88,7 +90,8 @@ class Shoal:
         return [name for name, status in peers.items() if status["role"] in ("Leader", "Voter")]
 
     def is_healthy(self):
-        """Returns whether all nodes are connected, agree on the term and the leader, and have caught up."""
+        """Returns whether all nodes are connected, agree on the term and the leader, and have
+        caught up."""
         for node in self.nodes:
             peers = self.peers(node)
             if (
@@ -135,7 +138,8 @@ class Shoal:
         return leader, words
 
     def history(self, node, after, until_revision):
-        """Returns the changes of the written object between two revisions, as (number, revision)."""
+        """Returns the changes of the written object between two revisions, as (number,
+        revision)."""
         found = []
         try:
             for event in self.api(node, 3).watch(
@@ -211,7 +215,8 @@ class Shoal:
             return file.read().strip()
 
     def events(self, since_ns):
-        """Returns the election events that the nodes have logged since `since_ns`, as {event: [times]}."""
+        """Returns the election events that the nodes have logged since `since_ns`, as {event:
+        [times]}."""
         events = {}
         for node in self.nodes:
             with open(self.cluster.folder / "nodes" / node / "shoald.log", errors="replace") as log:

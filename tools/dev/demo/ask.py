@@ -1,4 +1,5 @@
-"""Asks each ADDRESS:PORT for its page and prints those that answered, one a line. Run inside the network."""
+"""Asks each ADDRESS:PORT for its page and prints those that answered, one a line. Run inside the
+network."""
 
 import sys
 import urllib.request

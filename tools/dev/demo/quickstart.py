@@ -1,4 +1,5 @@
-"""The measured part of tools/quickstart: up, apply, ask, kill, measure. Everything is built already."""
+"""The measured part of tools/quickstart: up, apply, ask, kill, measure. Everything is built
+already."""
 
 import argparse
 import json
@@ -25,7 +26,8 @@ ENDPOINT_SLICES = (
 
 
 class StepFailed(AssertionError):
-    """A step of the demonstration has failed. Failures in the package harness have the same base."""
+    """A step of the demonstration has failed. Failures in the package harness have the same
+    base."""
 
 
 def say(line):
@@ -100,7 +102,8 @@ class Demonstration:
         )
 
     def kill_leader(self):
-        """Kills the leader's node and waits for the recovery. Returns its name, the time, the Writer and the Watcher."""
+        """Kills the leader's node and waits for the recovery. Returns its name, the time, the
+        Writer and the Watcher."""
         leader = self.cluster.leader()["name"]
         known = {pod["metadata"]["uid"] for pod in self.api.get(PODS)["items"]}
         writer = Writer(self.cluster)
@@ -129,7 +132,8 @@ class ThreeTiers(Demonstration):
         images = self.cluster.folder / "images"
         run(ROOT / "tools/images", "--folder", images, "build", "nginx", "redis")
         say(
-            "applying tools/dev/demo/three_tiers.yaml; redis avoids the leader, because its volume cannot move"
+            "applying tools/dev/demo/three_tiers.yaml; redis avoids the leader, "
+            "because its volume cannot move"
         )
         manifest, leader = ROOT / "tools/dev/demo/three_tiers.yaml", self.cluster.leader()["name"]
         self.kubectl("cordon", leader)

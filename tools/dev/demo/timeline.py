@@ -30,7 +30,8 @@ def is_lost(node):
 
 
 class Writer(threading.Thread):
-    """Changes one object, again 2 ms after each answer or failure, and notes when it was acknowledged."""
+    """Changes one object, again 2 ms after each answer or failure, and notes when it was
+    acknowledged."""
 
     def __init__(self, cluster):
         super().__init__(daemon=True)
@@ -60,9 +61,11 @@ class Writer(threading.Thread):
             self.api.call("POST", "/api/v1/namespaces/default/configmaps", body)
 
     def outage(self, killed_at):
-        """Returns the start and the end of the longest gap between acknowledgements, in seconds since the kill.
+        """Returns the start and the end of the longest gap between acknowledgements, in seconds
+        since the kill.
 
-        The gap may start shortly after the kill, because an answer can still be on its way. A missing time is None."""
+        The gap may start shortly after the kill, because an answer can still be on its way. A
+        missing time is None."""
         at = [moment - killed_at for moment in self.acknowledged]
         gaps = [
             (later - earlier, earlier, later)
@@ -73,7 +76,8 @@ class Writer(threading.Thread):
 
 
 class Watcher(threading.Thread):
-    """Notes when the node was declared dead, when a replacement was bound, and when all pods were ready."""
+    """Notes when the node was declared dead, when a replacement was bound, and when all pods were
+    ready."""
 
     def __init__(self, cluster, dead_node, replicas, known_uids):
         super().__init__(daemon=True)

@@ -18,14 +18,14 @@ class Judge:
     name: str  # the part before the first dash is its group
     minutes: float  # roughly, on two cores, without builds
     about: str
-    # For bash, in the root of the repository. $OUT is an empty folder for reports, $PACKAGE is the file to test,
-    # and $PROGRAMS is a folder with its programs.
+    # For bash, in the root of the repository. $OUT is an empty folder for reports, $PACKAGE is the
+    # file to test, and $PROGRAMS is a folder with its programs.
     command: str
     proof: (
         str  # a regular expression that shows that something was tested; the result keeps the match
     )
-    # A judge that draws its inputs prints "again: COMMAND" for each that fails. Its next runs begin with this
-    # template, in which {} is that command, so that other inputs cannot hide the failure.
+    # A judge that draws its inputs prints "again: COMMAND" for each that fails. Its next runs begin
+    # with this template, in which {} is that command, so that other inputs cannot hide the failure.
     repeat: str = ""
     in_gate: bool = False
 
@@ -79,7 +79,8 @@ def on_package(command, argument='--programs "$PROGRAMS"'):
 
 def sanitizer(name, title):
     run = f"tools/dev/release/sanitized {name}"
-    # Three nodes under ThreadSanitizer overload two cores. The judge chaos-hour checks the time limits.
+    # Three nodes under ThreadSanitizer overload two cores. The judge chaos-hour checks the time
+    # limits.
     chaos = "cluster-tests/process/long_chaos --minutes 5" + (
         " --allow-overload" if name == "tsan" else ""
     )
@@ -95,7 +96,8 @@ def sanitizer(name, title):
             f"{name}-seeds",
             15 if name == "asan" else 50,
             f"10 new seeds of the simulator, under {title}",
-            f'sim="cluster-tests/sim/sim --from $SRANDOM --seeds 10 --no-shrink"; echo "again: $sim"; {run} $sim',
+            'sim="cluster-tests/sim/sim --from $SRANDOM --seeds 10 --no-shrink"; echo "again: '
+            f'$sim"; {run} $sim',
             seeds(10),
             repeat=run + " {}",
         ),
@@ -165,9 +167,11 @@ GATE = [
     Judge(
         "conformance-kubernetes",
         30,
-        "the conformance tests of Kubernetes, except for that of image volumes, which needs containerd 2.2",
+        "the conformance tests of Kubernetes, except for that of image volumes, "
+        "which needs containerd 2.2",
         on_package(
-            "cd cluster-tests/conformance; ./run simulated.txt containers.txt --containers --processes 20 "
+            "cd cluster-tests/conformance; ./run simulated.txt containers.txt --containers "
+            "--processes 20 "
             "--only '^(?!.* ImageVolume )' --output \"$OUT\""
         ),
         SUITE,
@@ -184,7 +188,8 @@ GATE = [
     Judge(
         "debian12-vm",
         30,
-        "a virtual machine with Debian 12, cgroup v2, swap and reboots, with the default runtime and cgroup driver",
+        "a virtual machine with Debian 12, cgroup v2, swap and reboots, "
+        "with the default runtime and cgroup driver",
         f"{MACHINES} --debian 12 machine_test.{{CgroupfsDriver,KernelNbd,Netem,Nfs}}",
         UNITTEST,
     ),
@@ -198,7 +203,8 @@ GATE = [
     Judge(
         "installed-volumes",
         10,
-        "PostgreSQL on three machines loses no commit in 20 faults, and returns from a backup on new machines",
+        "PostgreSQL on three machines loses no commit in 20 faults, "
+        "and returns from a backup on new machines",
         f"{MACHINES} --nodes 3 database_test -k trials",
         r"20 trials and a restore kept [1-9]\d* commits",
     ),
@@ -239,7 +245,8 @@ SCHEDULED = [
         "seeds",
         45,
         "two runs of the simulator with 200 new seeds each, which must reach all marks",
-        f"{RELEASE_SIM}; echo $SRANDOM $SRANDOM | xargs -n 1 -P 2 build-release/bin/sim --seeds 200 --from",
+        f"{RELEASE_SIM}; echo $SRANDOM $SRANDOM | xargs -n 1 -P 2 build-release/bin/sim --seeds "
+        "200 --from",
         seeds(200),
         repeat=RELEASE_SIM + "; {}",
     ),
@@ -266,11 +273,13 @@ SCHEDULED = [
     Judge(
         "conformance-storage",
         15,
-        "the external storage tests of Kubernetes with the class replicated, except for three that grow a mounted "
+        "the external storage tests of Kubernetes with the class replicated, "
+        "except for three that grow a mounted "
         "volume, one that needs a volume populator, and one that needs a whole machine",
         on_package(
             "cd cluster-tests/conformance; ./run storage.txt --storage --processes 4 "
-            "--only '^(?!.*(while pod is using it|expansion of pvcs created|any volume data|unused volumes))' "
+            "--only '^(?!.*(while pod is using it|expansion of pvcs created|any volume "
+            "data|unused volumes))' "
             '--output "$OUT"'
         ),
         SUITE,
@@ -338,7 +347,8 @@ SCHEDULED = [
     Judge(
         "debian13-vm",
         52,
-        "a virtual machine with Debian 13, cgroup v2, swap and reboots, with each runtime and cgroup driver",
+        "a virtual machine with Debian 13, cgroup v2, swap and reboots, "
+        "with each runtime and cgroup driver",
         f"{MACHINES} --debian 13",
         UNITTEST,
     ),
@@ -362,7 +372,8 @@ SCHEDULED = [
         "kit",
         20,
         "the test kit serves Go and pytest without root, also with glibc 2.34",
-        'tools/setup --for clients; python3 tools/packaging/kit/kit_test.py "$(tools/package --kit --optimize)"',
+        'tools/setup --for clients; python3 tools/packaging/kit/kit_test.py "$(tools/package '
+        '--kit --optimize)"',
         UNITTEST,
     ),
     Judge(

@@ -25,7 +25,8 @@ class Package:
 
     @staticmethod
     def read(root, file):
-        """Raises BadPackage unless the file is shoal's package of a commit that the repository `root` has."""
+        """Raises BadPackage unless the file is shoal's package of a commit that the repository
+        `root` has."""
         file = pathlib.Path(file).resolve()
         shown = subprocess.run(
             ["dpkg-deb", "--show", file], capture_output=True, text=True, check=False
@@ -33,11 +34,15 @@ class Package:
         name, _, version = shown.stdout.strip().partition("\t")
         if name != "shoal":
             raise BadPackage(
-                f"{file} is not the package shoal; tools/package --optimize builds it. {shown.stderr}".strip()
+                (
+                    f"{file} is not the package shoal; tools/package --optimize builds it. "
+                    f"{shown.stderr}"
+                ).strip()
             )
         if not (named := re.search(r"\.g([0-9a-f]{12})$", version)):
             raise BadPackage(
-                f"{file} has the version {version}, which is not that of a commit; commit your changes and build it again"
+                f"{file} has the version {version}, which is not that of a commit; "
+                "commit your changes and build it again"
             )
         found = subprocess.run(
             ["git", "-C", root, "rev-parse", "--verify", "--quiet", named[1] + "^{commit}"],

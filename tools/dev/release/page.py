@@ -1,4 +1,5 @@
-"""Generates the page about the results. It depends only on the table of judges, on their results, and on a commit."""
+"""Generates the page about the results. It depends only on the table of judges, on their results,
+and on a commit."""
 
 import collections
 import html
@@ -52,11 +53,15 @@ shoal has run only on Debian, in network namespaces, containers and emulated mac
 def summary_of(results):
     known = [result for result in results if result]
     passed = sum(result.passed for result in known)
-    return f"Of {len(results)} judges, {passed} passed, {len(known) - passed} failed, and {len(results) - len(known)} did not run."
+    return (
+        f"Of {len(results)} judges, {passed} passed, {len(known) - passed} failed, "
+        f"and {len(results) - len(known)} did not run."
+    )
 
 
 def gate_results(root, judges):
-    """Returns the results for the package of the newest commit, and None for the judges that have not tested it."""
+    """Returns the results for the package of the newest commit, and None for the judges that have
+    not tested it."""
     results = [read_result(root, judge.name) for judge in judges]
     packages = collections.Counter((each.commit_count, each.package) for each in results if each)
     _, checksum = max(packages, key=lambda each: (each[0], packages[each]), default=(0, None))
@@ -71,9 +76,15 @@ def verdict_of(results):
         return "**The gate has not run.**"
     package = f"The package has the SHA-256 `{first.package}`."
     if not all(each and each.passed for each in results):
-        return f"**The gate has not passed on the commit {first.commit[:12]}.** {summary_of(results)}\n{package}"
+        return (
+            f"**The gate has not passed on the commit {first.commit[:12]}.** "
+            f"{summary_of(results)}\n{package}"
+        )
     hours = sum(each.seconds for each in results) / 3600
-    return f"**The gate has passed on the commit {first.commit[:12]}.** It took {hours:.1f} hours on {first.system}.\n{package}"
+    return (
+        f"**The gate has passed on the commit {first.commit[:12]}.** It took {hours:.1f} hours on "
+        f"{first.system}.\n{package}"
+    )
 
 
 def outcome_of(result):

@@ -1,4 +1,5 @@
-"""Runs a command, and ends every process that it has started, also those that have become daemons."""
+"""Runs a command, and ends every process that it has started, also those that have become
+daemons."""
 
 import contextlib
 import ctypes
@@ -27,7 +28,8 @@ def descendants():
 
 
 class ProcessTree:
-    """This process adopts the orphans of the command. It must have no other children until end() has returned."""
+    """This process adopts the orphans of the command. It must have no other children until end()
+    has returned."""
 
     def __init__(self, command, **options):
         if ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, *map(ctypes.c_ulong, (1, 0, 0, 0))) != 0:
@@ -46,7 +48,8 @@ class ProcessTree:
         return self._first.returncode
 
     def interrupt(self, is_urgent):
-        """Acts like Ctrl-C, and waits for the scripts to clean up, unless is_urgent() returns true."""
+        """Acts like Ctrl-C, and waits for the scripts to clean up, unless is_urgent() returns
+        true."""
         deadline = time.monotonic() + CLEANUP_S
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self._first.pid, signal.SIGINT)

@@ -29,7 +29,10 @@ sys.exit(runner.main(pathlib.Path(sys.argv.pop(1)), table))
 """
 GOOD = "echo $OUT >> build/runs; echo 3 tests"
 # Starts a daemon, which is neither its child nor in its process group.
-DAEMON = "setsid --fork sh -c 'echo $$ > build/new; mv build/new build/daemon; exec sleep 999'; until [ -e build/daemon ]; do sleep 0.01; done"
+DAEMON = (
+    "setsid --fork sh -c 'echo $$ > build/new; mv build/new build/daemon; exec sleep 999'; "
+    "until [ -e build/daemon ]; do sleep 0.01; done"
+)
 
 
 class Repository(unittest.TestCase):
@@ -128,7 +131,8 @@ class FakeJudges(Repository):
 
     def test_a_failure_keeps_the_names_of_the_tests_and_the_end_of_the_log(self):
         self.table = {
-            "a": r"echo '[  FAILED  ] Raft.votes (3 ms)'; seq 99; printf '\t 12 - raft_test (Failed)\n%s/x\n' $PWD; exit 8",
+            "a": r"echo '[  FAILED  ] Raft.votes (3 ms)'; seq 99; "
+            r"printf '\t 12 - raft_test (Failed)\n%s/x\n' $PWD; exit 8",
             "b": "echo 'no | space'; exit 3",
         }
         self.check(1)
@@ -179,7 +183,8 @@ class FakeJudges(Repository):
 
     def test_an_interrupt_lets_the_judge_clean_up_and_ends_all_its_processes(self):
         self.table["a-two"] = (
-            f"trap 'touch build/cleaned; exit 0' INT; echo 1 tests; {DAEMON}; while :; do sleep 0.01; done"
+            f"trap 'touch build/cleaned; exit 0' INT; echo 1 tests; {DAEMON}; while :; "
+            "do sleep 0.01; done"
         )
         for number in signal.SIGINT, signal.SIGTERM:
             process = self.start()
@@ -225,7 +230,10 @@ class Gate(Repository):
 
     def pack(self, script, name="shoal", suffix=""):
         self.packed = git(self.root, "rev-parse", "HEAD")[:12]
-        control = f"Package: {name}\nVersion: 1+0.g{self.packed}{suffix}\nArchitecture: all\nMaintainer: a\nDescription: a\n"
+        control = (
+            f"Package: {name}\nVersion: 1+0.g{self.packed}{suffix}\nArchitecture: all\n"
+            "Maintainer: a\nDescription: a\n"
+        )
         folder = self.root / "build/files"
         for path, text in ("DEBIAN/control", control), ("usr/bin/shoal", script):
             (folder / path).parent.mkdir(parents=True, exist_ok=True)

@@ -1,7 +1,7 @@
 """The results of the judges, and the code to which they belong.
 
-Each judge has one JSON file with its last result. A result of the gate holds for one package. That of a scheduled judge
-holds until the judge runs again."""
+Each judge has one JSON file with its last result. A result of the gate holds for one package. That
+of a scheduled judge holds until the judge runs again."""
 
 import dataclasses
 import hashlib
@@ -35,7 +35,8 @@ class Result:
     earlier_failures: int  # of this judge on the same code
     failed_tests: list  # their names
     log_end: list  # the last lines of the log, if the judge has failed
-    # All drawn inputs with which the judge has ever failed: {"command", "commit", "open"}. The judge repeats the open ones.
+    # All drawn inputs with which the judge has ever failed: {"command", "commit", "open"}. The
+    # judge repeats the open ones.
     failed_inputs: list
 
 
@@ -90,7 +91,8 @@ def count_commits(root, commit):
 
 
 def product_changes_since(root, commit):
-    """Returns the paths that would make a package of HEAD behave differently from one of that commit."""
+    """Returns the paths that would make a package of HEAD behave differently from one of that
+    commit."""
     return [
         path
         for path in git(root, "diff", "--name-only", "--no-renames", "-z", commit, "HEAD")
@@ -105,7 +107,8 @@ class Tree:
     commit: str
     code: str  # the digest of the commit's code
     uncommitted: list  # paths of code
-    written: dict  # the time of the last change of each file of code; it also shows a change that was undone
+    # the time of the last change of each file of code; it also shows a change that was undone
+    written: dict
 
     @staticmethod
     def read(root):

@@ -1,12 +1,14 @@
 """Run the slow checks, called judges, and keep each result with its commit.
 
-The gate is the judges that a package must pass to be released. They start only the programs of that file, and their
-results record its checksum. The gate takes at most five hours on two cores, and none of its judges more than one.
-The other judges run on a schedule, and take most of a day. Their results stay valid when the code changes.
+The gate is the judges that a package must pass to be released. They start only the programs of that
+file, and their results record its checksum. The gate takes at most five hours on two cores, and
+none of its judges more than one. The other judges run on a schedule, and take most of a day. Their
+results stay valid when the code changes.
 
-A run leaves out the judges that have passed, so you can interrupt it and start it again. Judges need root, a network, Go,
-npm and micromamba, and an otherwise idle machine. Commit your changes first, and leave the tree alone while a judge runs;
-a worktree of its own is best. Changes of prose (*.md), pictures and results do not count.
+A run leaves out the judges that have passed, so you can interrupt it and start it again. Judges
+need root, a network, Go, npm and micromamba, and an otherwise idle machine. Commit your changes
+first, and leave the tree alone while a judge runs; a worktree of its own is best. Changes of prose
+(*.md), pictures and results do not count.
 
 examples:
   tools/package --optimize                 build the FILE once; each build has another checksum
@@ -65,7 +67,8 @@ LOGS = "build/release-check"
 UNPACKED = "build/judged-package"
 PROGRESS_EVERY_S = 60
 FAILURE_LINES = 40
-# These variables would make a judge test other programs, select fewer tests, or rewrite the expected results.
+# These variables would make a judge test other programs, select fewer tests, or rewrite the
+# expected results.
 HIDDEN_VARIABLES = re.compile(
     r"SHOAL(?!_JOBS$|_MACHINES$).*|GTEST_.*|\w+SAN_OPTIONS|REWRITE|KUBECONFIG"
 )
@@ -102,14 +105,16 @@ def this_system():
 
 
 def verdict_of(judge, code, log):
-    """Returns whether the judge has passed, and the detail of its result. `code` is None after a timeout."""
+    """Returns whether the judge has passed, and the detail of its result. `code` is None after a
+    timeout."""
     if code is None:
         return False, f"no end within {duration(judge.timeout_s)}"
     if code != 0:
         return False, some_of(failed_tests(log)) or ": ".join(
             [f"exit code {code}", *last_lines(log, 1)]
         )
-    # The last match counts, because a script may print the output of other tests before its own summary.
+    # The last match counts, because a script may print the output of other tests before its own
+    # summary.
     proofs = matches(log, judge.proof)
     return (
         (True, proofs[-1]) if proofs else (False, "the log does not show that anything was tested")
@@ -166,7 +171,8 @@ class Runner:
         tree = Tree.read(self.root)
         if tree.uncommitted:
             give_up(
-                f"a result needs a commit; commit or remove your changes of {some_of(tree.uncommitted)}"
+                "a result needs a commit; commit or remove your changes of "
+                f"{some_of(tree.uncommitted)}"
             )
         checksum = self.package and self.package.sha256
         due = [
@@ -181,14 +187,16 @@ class Runner:
         for index, judge in enumerate(due):
             left = duration(60 * sum(each.minutes for each in due[index:]))
             say(
-                f"[{index + 1}/{len(due)}, about {left} left without builds] {judge.name}: {judge.command}"
+                f"[{index + 1}/{len(due)}, about {left} left without builds] {judge.name}: "
+                f"{judge.command}"
             )
             self.run_one(judge, tree)
 
     def build_package(self):
         if changed := git(self.root, "diff", "--name-only", "-z", "HEAD"):
             give_up(
-                f"a package needs a commit; commit {some_of(changed)}, or name a file with --package"
+                f"a package needs a commit; commit {some_of(changed)}, "
+                "or name a file with --package"
             )
         say("building the package as a release does; --package names a file instead")
         built = subprocess.run(
@@ -220,7 +228,8 @@ class Runner:
                 else ""
             )
             give_up(
-                f"interrupted; {judge.name} has no new result. To continue, run this script again{flag}",
+                f"interrupted; {judge.name} has no new result. To continue, "
+                f"run this script again{flag}",
                 130,
             )
         passed, detail = verdict_of(judge, code, log)
@@ -230,7 +239,8 @@ class Runner:
             changes.append(str(self.package.file))
         if changes:
             give_up(
-                f"{judge.name} has no new result ({detail}), because {some_of(changes)} changed during the run"
+                f"{judge.name} has no new result ({detail}), because {some_of(changes)} changed "
+                "during the run"
             )
         commit, checksum = (
             (self.package.commit, self.package.sha256) if judge.tests_package else (tree.commit, "")
@@ -268,7 +278,8 @@ class Runner:
             say(
                 "\n".join(
                     [
-                        f"{judge.name} FAILED after {duration(seconds)}: {detail}. The end of {log}:",
+                        f"{judge.name} FAILED after {duration(seconds)}: {detail}. "
+                        f"The end of {log}:",
                         *log_end,
                     ]
                 )
@@ -303,7 +314,8 @@ class Runner:
                 if now - shown >= PROGRESS_EVERY_S:
                     shown = now
                     say(
-                        f"{judge.name}, {duration(now - began)}: {''.join(last_lines(log, 1))[:120]}"
+                        f"{judge.name}, {duration(now - began)}: "
+                        f"{''.join(last_lines(log, 1))[:120]}"
                     )
             return code
         finally:
@@ -335,7 +347,8 @@ def print_table(rows):
 
 
 def report(root, selected, package, as_json):
-    """Prints the state of the judges. `package` is the one at the gate, or None. Returns whether all have passed."""
+    """Prints the state of the judges. `package` is the one at the gate, or None. Returns whether
+    all have passed."""
     rows, commits = [], count_commits(root, "HEAD")
     for judge in selected:
         result = read_result(root, judge.name)
@@ -437,10 +450,12 @@ def check(root, judges, options):
     gated = None if options.gate is None else Package.read(root, options.gate)
     package = gated if options.package is None else Package.read(root, options.package)
     if not (options.list or options.json):
-        # The unit tests are built from the tree, so they say nothing about a package with other code.
+        # The unit tests are built from the tree, so they say nothing about a package with other
+        # code.
         if gated and (changes := product_changes_since(root, gated.commit)):
             raise BadPackage(
-                f"{gated.file} is from the commit {gated.commit[:8]}, which differs from HEAD in {some_of(changes)}; "
+                f"{gated.file} is from the commit {gated.commit[:8]}, "
+                f"which differs from HEAD in {some_of(changes)}; "
                 "build it again, or check out that commit"
             )
         Runner(root, judges, package).run_all(options.selected, options.again)

@@ -36,8 +36,8 @@ def render(facts, known, types):
 
 
 def wrapped(first, pieces, indent):
-    """`first` and the pieces, in lines that are not too long. A piece that is longer than a line is broken
-    behind its commas."""
+    """`first` and the pieces, in lines that are not too long. A piece that is longer than a line is
+    broken behind its commas."""
     lines = [first]
     for piece in pieces:
         if len(lines[-1]) + 1 + len(piece) <= COLUMNS - 2:
@@ -70,7 +70,10 @@ class Struct:
         if name != field.name:
             notes.append(f'$Api.json("{field.name}")')
         if field.shape == "single" and field.number and field.emit in ("present", "always-null"):
-            value = f"{{ unset @{self._ordinal} :Void; value @{self._ordinal + 1} :{SCALARS[field.type]}; }}"
+            value = (
+                f"{{ unset @{self._ordinal} :Void; value @{self._ordinal + 1} "
+                f":{SCALARS[field.type]}; }}"
+            )
             self._ordinal += 2
             return (
                 wrapped(f"  {name} :union", notes[:-1] + [f"{notes[-1]} {value}"], " " * 6) + "\n"

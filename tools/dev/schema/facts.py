@@ -1,4 +1,5 @@
-"""The recorded facts about Kubernetes' API, as values. Types are named as fields.tsv names them: `core/v1 Pod`."""
+"""The recorded facts about Kubernetes' API, as values. Types are named as fields.tsv names them:
+`core/v1 Pod`."""
 
 import csv
 import json
@@ -196,7 +197,8 @@ class Facts:
 
 
 def parse_markers(text):
-    """`+k8s:beta(since: "1.37")=+k8s:minimum=1;+required` -> {"k8s:minimum": "1", "required": ""}"""
+    """`+k8s:beta(since: "1.37")=+k8s:minimum=1;+required` -> {"k8s:minimum": "1", "required":
+    ""}"""
     out = {}
     for marker in text.split(";"):
         last = marker.split("=+")[-1].lstrip("+")

@@ -10,7 +10,8 @@ from known_types import KnownTypes
 
 FACTS = {
     "kinds.tsv": [
-        "group|version|kind|resource|singular|shortNames|categories|namespaced|verbs|subresources(...)",
+        "group|version|kind|resource|singular|shortNames|categories|namespaced|verbs|"
+        "subresources(...)",
         "zoo.example|v1|Cage|cages|cage|cg|all|true|"
         "create,delete,deletecollection,get,list,patch,update,watch|status=Cage:get,patch,update",
     ],
@@ -20,7 +21,8 @@ FACTS = {
         "zoo/v1|CageSpec|io.zoo.v1.CageSpec|||2",
     ],
     "fields.tsv": [
-        "group/version|type|field|fieldType|required|nullable|default|enum|listType|listMapKeys|mapType|patchStrategy"
+        "group/version|type|field|fieldType|required|nullable|default|enum|listType|listMapKeys|"
+        "mapType|patchStrategy"
         "|patchMergeKey|protoField|protoLabel|protoType|union",
         "zoo/v1|Cage|kind|string||||||||||||",
         "zoo/v1|Cage|spec|zoo/v1 CageSpec||||||||||2||",

@@ -30,7 +30,8 @@ class KnownTypes:
         return self._facts.types[name]["openapiName"] in self._home
 
     def home(self, name):
-        """(file, struct), for `using Pod = import "/schema/kinds/core/pod.capnp"` and `Pod.PodTemplateSpec`."""
+        """(file, struct), for `using Pod = import "/schema/kinds/core/pod.capnp"` and
+        `Pod.PodTemplateSpec`."""
         row = self._facts.types[name]
         if row["openapiName"] not in self._home:
             raise SystemExit(

@@ -1,5 +1,6 @@
-"""The hook of mkdocs.yml. The pages are written to be read in the repository, too, so this copies them into a temporary
-folder, adapts their links and lists, adds the generated reference, and derives the navigation from docs/README.md."""
+"""The hook of mkdocs.yml. The pages are written to be read in the repository, too, so this copies
+them into a temporary folder, adapts their links and lists, adds the generated reference, and
+derives the navigation from docs/README.md."""
 
 import pathlib
 import posixpath
@@ -49,7 +50,8 @@ def with_site_links(text, page):
 
 
 def with_strict_lists(text):
-    """MkDocs needs an empty line before a list, and four spaces before the further lines of an item."""
+    """MkDocs needs an empty line before a list, and four spaces before the further lines of an
+    item."""
     lines, indent, fenced = [], 0, False
     for line in text.split("\n"):
         if not fenced and (item := ITEM.match(line)):
@@ -66,7 +68,8 @@ def with_strict_lists(text):
 
 
 def navigation(further):
-    """Each heading of the index is a tab. A smaller heading, or the first cell of a table's row, names a group."""
+    """Each heading of the index is a tab. A smaller heading, or the first cell of a table's row,
+    names a group."""
     tabs, seen = [{"Home": ["index.md", "contents.md"]}], {"index.md", "contents.md"}
     tab = group = tabs[0]["Home"]
     for line in (ROOT / INDEX).read_text().splitlines():
@@ -109,7 +112,8 @@ def on_config(config):
     config["nav"], listed = navigation(further)
     if missing := sorted(written - listed):
         raise SystemExit(
-            f"{INDEX} does not list {', '.join(missing)}; add each page to the section of its purpose"
+            f"{INDEX} does not list {', '.join(missing)}; add each page to the section of its "
+            "purpose"
         )
     config["docs_dir"] = str(stage)
     # The anchors of GitHub, which tools/tidy checks.

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Writes the man pages and the scripts for shell completion, from the option tables of the programs."""
+"""Writes the man pages and the scripts for shell completion, from the option tables of the
+programs."""
 
 import argparse
 import gzip
@@ -83,8 +84,10 @@ def pages():
         "summary": "Creates, inspects and repairs clusters",
         "usage": "COMMAND [ARGUMENTS]",
         "verbs": commands,
-        "help": "shoal is a container orchestrator in which every node serves the Kubernetes API. This command manages "
-        "its clusters. For objects such as pods, use kubectl.\n\nMost commands exit with 0 after a success, "
+        "help": "shoal is a container orchestrator in which every node serves the Kubernetes API. "
+        "This command manages "
+        "its clusters. For objects such as pods, use kubectl.\n\n"
+        "Most commands exit with 0 after a success, "
         "with 1 after a failure, and with 2 if the command line is wrong.",
     }
     yield "shoal", 1, page("shoal", 1, top, version, "shoald(8), kubectl(1)")

@@ -39,7 +39,8 @@ def meaning_of(option):
 
 
 def blocks_of(help_text):
-    """Splits a help text into (is_prose, lines). Indented lines are examples or tables, and keep their form."""
+    """Splits a help text into (is_prose, lines). Indented lines are examples or tables, and keep
+    their form."""
     blocks, previous = [], None
     for line in help_text.splitlines():
         is_prose = not line.startswith(" ") if line.strip() else None

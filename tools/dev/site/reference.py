@@ -1,5 +1,5 @@
-"""Generates the reference of commands, flags and kinds as Markdown. Each function extends a page of docs/reference/, and
-returns the text to append to it, and further pages by their names."""
+"""Generates the reference of commands, flags and kinds as Markdown. Each function extends a page of
+docs/reference/, and returns the text to append to it, and further pages by their names."""
 
 import json
 import re
@@ -95,7 +95,8 @@ def kind_page(name, schemas):
                 notes.append(f"Default: `{json.dumps(content['default'])}`.")
             rows.append([f"`{field}`", type_of(content, wanted), " ".join(notes)])
         text += (
-            f"{'#' if each == name else '##'} {short_name(each)}\n\n{prose(schema.get('description', ''))}\n\n"
+            f"{'#' if each == name else '##'} {short_name(each)}\n\n"
+            f"{prose(schema.get('description', ''))}\n\n"
             f"{table(['field', 'type', 'meaning'], rows)}\n"
         )
     return text

@@ -1,4 +1,5 @@
-"""Tests the site, the man pages, shell completion and the version number. The argument is the folder of the programs."""
+"""Tests the site, the man pages, shell completion and the version number. The argument is the
+folder of the programs."""
 
 import gzip
 import html
@@ -119,7 +120,8 @@ class Manuals(unittest.TestCase):
 
     def test_bash_completes(self):
         script = (
-            'source "$0"; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _shoal; echo "${COMPREPLY[@]}"',
+            'source "$0"; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _shoal; '
+            'echo "${COMPREPLY[@]}"',
             self.share / "bash-completion/completions/shoal",
             os.environ["SHOAL_PROGRAMS"] + "/shoal",
         )

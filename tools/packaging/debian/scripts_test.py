@@ -4,7 +4,8 @@ import subprocess
 import unittest
 from pathlib import Path
 
-# A machine with its own processes, users and /run. `own` and `contained` have the same user and the same command line.
+# A machine with its own processes, users and /run. `own` and `contained` have the same user and the
+# same command line.
 MACHINE = r"""
 mount -t tmpfs none /run; mkdir -p /run/systemd/system /run/bin; PATH=/run/bin:$PATH
 printf 'shoal-dns:x:901:901::/:\nshoal-ingress:x:902:902::/:\n' | sed 's/$/\/bin\/false/' > /run/passwd

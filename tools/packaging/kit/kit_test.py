@@ -1,4 +1,5 @@
-"""Tests the archive of `tools/package --kit` as the user nobody. Needs root, Go, pip and micromamba.
+"""Tests the archive of `tools/package --kit` as the user nobody. Needs root, Go, pip and
+micromamba.
 
 python3 kit_test.py ARCHIVE
 """
@@ -41,14 +42,16 @@ class Kit(unittest.TestCase):
     def test_the_example_for_pytest(self):
         (self.folder / "test_example.py").write_text(blocks("python"))
         self.run_script(
-            "/usr/bin/python3 -m venv .venv; .venv/bin/pip install --quiet pytest kubernetes==37.0.3"
+            "/usr/bin/python3 -m venv .venv; .venv/bin/pip install --quiet pytest "
+            "kubernetes==37.0.3"
         )
         self.run_script(blocks("sh"), env={"PATH": f"{self.folder}/.venv/bin:/usr/bin"}, **NOBODY)
 
     def test_the_example_for_go_on_a_system_with_only_glibc_2_34(self):
         (self.folder / "example_test.go").write_text(blocks("go"))
         sysroot = "sysroot_linux-" + platform.machine().removeprefix("x86_")
-        # The versions and flags of cluster-tests/clients/controller_runtime: Go keeps the compiled packages.
+        # The versions and flags of cluster-tests/clients/controller_runtime: Go keeps the compiled
+        # packages.
         self.run_script(f"""export CGO_ENABLED=0 GOFLAGS='-trimpath -buildvcs=false -mod=mod'
             go mod init example
             go get sigs.k8s.io/controller-runtime@v0.25.3 k8s.io/{{api,apiextensions-apiserver,apimachinery,client-go}}@v0.37.2

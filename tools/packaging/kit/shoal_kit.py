@@ -1,4 +1,5 @@
-"""A plugin for pytest: the fixture `kubeconfig` gives each test a new cluster. See README.md in the test kit."""
+"""A plugin for pytest: the fixture `kubeconfig` gives each test a new cluster. See README.md in the
+test kit."""
 
 import os
 import pathlib
@@ -9,6 +10,7 @@ import subprocess
 import tempfile
 import time
 import urllib.request
+from collections.abc import Iterator
 
 import pytest
 
@@ -17,7 +19,7 @@ NODES_MAX = 100
 START_TIMEOUT_S = 60
 
 
-def node_flags():
+def node_flags() -> list[str]:
     """The program kube-apiserver of the kit chooses the same flags."""
     text = os.environ.get("SHOAL_TEST_NODES") or "0"
     if not text.isdecimal() or int(text) > NODES_MAX:
@@ -29,30 +31,31 @@ def node_flags():
     return ["--runtime=simulated", f"--simulated-nodes={int(text) - 1}", "--simulated-cpus=256"]
 
 
-def is_ready(data, token):
+def is_ready(data: pathlib.Path, token: str) -> bool:
     try:
-        server = re.search(r"https://[\d.:]+", (data / "admin.kubeconfig").read_text())[0]
+        server = re.search(r"https://[\d.:]+", (data / "admin.kubeconfig").read_text())
+        if not server:
+            return False
         tls = urllib.request.HTTPSHandler(
             context=ssl.create_default_context(cafile=data / "identity/ca.crt")
         )
         client = urllib.request.build_opener(tls, urllib.request.ProxyHandler({}))
         client.addheaders = [("Authorization", f"Bearer {token}")]
         for path in ("/readyz", "/api/v1/namespaces/default"):
-            client.open(server + path, timeout=5).close()
+            client.open(server[0] + path, timeout=5).close()
     except OSError:
         return False
     return True
 
 
 @pytest.fixture
-def kubeconfig(monkeypatch):
-    """The path of the administrator's kubeconfig, as a string. KUBECONFIG has it too, for programs that the test starts."""
+def kubeconfig(monkeypatch: pytest.MonkeyPatch) -> Iterator[str]:
+    """The path of the administrator's kubeconfig, as a string. KUBECONFIG has it too, for programs
+    that the test starts."""
     with tempfile.TemporaryDirectory(prefix="shoal-kit-") as folder:
-        data, tokens, token = (
-            pathlib.Path(folder, "data"),
-            pathlib.Path(folder, "tokens"),
-            secrets.token_hex(),
-        )
+        data = pathlib.Path(folder, "data")
+        tokens = pathlib.Path(folder, "tokens")
+        token = secrets.token_hex()
         tokens.touch(0o600)
         tokens.write_text(f"{token},fixture,fixture,system:masters\n")
         # As in envtest, a pod needs no service account.

@@ -17,7 +17,11 @@ class Files(unittest.TestCase):
 
     def promtool(self, *words):
         done = subprocess.run(
-            [HERE.parents[1] / "dev/promtool", *words], capture_output=True, text=True, cwd=HERE
+            [HERE.parents[1] / "dev/promtool", *words],
+            capture_output=True,
+            text=True,
+            cwd=HERE,
+            check=False,
         )
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 

@@ -32,6 +32,7 @@ class Case(unittest.TestCase):
             text=True,
             capture_output=True,
             env={**os.environ, "VARIANT": variant},
+            check=False,
         )
 
     def verdict(self, variant, *words, **options):
@@ -283,7 +284,10 @@ class Outside(Case):
     def test_a_bucket_in_use_is_removed(self):
         self.plant(("bucket.metadata.uid", "bucket.metadata.name"))
         self.finds("no namespace", "interference", "twin/photos")
-        stop = "    def stop(self):\n        self.config['present'] = False\n        self.configure()\n"
+        stop = (
+            "    def stop(self):\n        self.config['present'] = False\n"
+            "        self.configure()\n"
+        )
         self.plant((self.CONFIGURE, stop + self.CONFIGURE))
         self.finds("cleans up in stop", "removed-at-stop")
 

@@ -16,7 +16,8 @@ import tempfile
 
 from harness.waiting import PATIENCE_S, until
 
-# The browser can resolve no name, so it reaches nothing but this machine. Its sandbox does not work for root.
+# The browser can resolve no name, so it reaches nothing but this machine. Its sandbox does not work
+# for root.
 FLAGS = [
     "--headless",
     "--no-sandbox",
@@ -33,7 +34,8 @@ FIND = "[...document.querySelectorAll({})].find((each) => each.textContent.inclu
 
 
 class Chromium:
-    """`errors` collects exceptions and errors of the console, and `requests` the addresses that pages have loaded."""
+    """`errors` collects exceptions and errors of the console, and `requests` the addresses that
+    pages have loaded."""
 
     def __enter__(self):
         if not shutil.which("chromium"):
@@ -138,7 +140,8 @@ class Chromium:
 
     def texts(self, selector):
         return self.evaluate(
-            f"[...document.querySelectorAll({json.dumps(selector)})].map((each) => each.textContent)"
+            f"[...document.querySelectorAll({json.dumps(selector)})].map((each) => "
+            "each.textContent)"
         )
 
     def wait_for(self, selector, text=""):
@@ -168,7 +171,8 @@ class Chromium:
         self.send("Input.dispatchMouseEvent", type=kind, **parameters)
 
     def click(self, selector, text=""):
-        """Waits for an element and activates it. A live page may move it at any time, so this uses no position."""
+        """Waits for an element and activates it. A live page may move it at any time, so this uses
+        no position."""
         element = FIND.format(json.dumps(selector), json.dumps(text))
         until(
             f"{selector} with {text!r} exists",

@@ -1,4 +1,5 @@
-"""Tests the pages of `shoal ui` in Chromium, with a real cluster. Usage: pages_test.py PATH_OF_SHOAL"""
+"""Tests the pages of `shoal ui` in Chromium, with a real cluster. Usage: pages_test.py
+PATH_OF_SHOAL"""
 
 import json
 import sys

@@ -1,4 +1,5 @@
-"""Tests the protections of a real `shoal ui`, without a browser. Usage: server_test.py PATH_OF_SHOAL"""
+"""Tests the protections of a real `shoal ui`, without a browser. Usage: server_test.py
+PATH_OF_SHOAL"""
 
 import pathlib
 import socket
@@ -21,7 +22,8 @@ class ServerTest(unittest.TestCase):
         cls.ui = cls.enterClassContext(UiServer(cls.cluster))
 
     def read(self, ui, target, status=200):
-        """Returns the body of an answer with this status. A busy machine may cause timeouts first."""
+        """Returns the body of an answer with this status. A busy machine may cause timeouts
+        first."""
         return until(
             f"{target} gets status {status}",
             lambda: ui.ask("GET", target),

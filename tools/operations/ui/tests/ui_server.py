@@ -71,7 +71,8 @@ class UiServer:
 
 
 def kubeconfig_of_viewer(cluster):
-    """Returns the path of a kubeconfig whose user may only list peers and read the ConfigMaps of "default"."""
+    """Returns the path of a kubeconfig whose user may only list peers and read the ConfigMaps of
+    "default"."""
 
     def post(path, **body):
         return cluster.api.call("POST", path, {"metadata": {"name": "viewer"}, **body})

@@ -26,7 +26,8 @@ PRESENT, ABSENT = (
 
 
 def relay_until(marker, client, server):
-    """Passes bytes in both directions. Returns the client's first chunk with the marker, without passing it."""
+    """Passes bytes in both directions. Returns the client's first chunk with the marker, without
+    passing it."""
     while ready := select.select([client, server], [], [], PATIENCE_S)[0]:
         if not (chunk := ready[0].recv(65536)):
             return b""

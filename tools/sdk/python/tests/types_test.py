@@ -38,6 +38,7 @@ class TypesTest(unittest.TestCase):
             cwd=folder,
             capture_output=True,
             text=True,
+            check=False,
         )
         self.assertRegex(
             done.stdout + done.stderr, r'\Amistake.py:3: error: .*got "str", expected "int".*\n\Z'

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Archives folders of BACKUP_SOURCE into BACKUP_TARGET on a schedule. README.md explains why each is taken once."""
+"""Archives folders of BACKUP_SOURCE into BACKUP_TARGET on a schedule. README.md explains why each
+is taken once."""
 
 import datetime
 import os
@@ -12,7 +13,8 @@ from backup_schema import BackupSchedule
 
 
 class Archiver(shoal.Actor):
-    """Keeps no state. The names of the archives, DUE.tar.gz in Unix seconds, record which backups exist."""
+    """Keeps no state. The names of the archives, DUE.tar.gz in Unix seconds, record which backups
+    exist."""
 
     def __init__(self) -> None:
         self.timer: shoal.Timer | None = None

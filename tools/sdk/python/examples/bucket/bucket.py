@@ -19,7 +19,8 @@ def call(method: str, path: str, body: object = None) -> Any:
 
 class Provisioner(shoal.Actor):
     def configure(self) -> None:
-        # An earlier instance may have ended before it learned the id, so the bucket carries the object's uid.
+        # An earlier instance may have ended before it learned the id, so the bucket carries the
+        # object's uid.
         owner = self.config["owner"]
         found = [bucket for bucket in call("GET", "/buckets") if bucket["owner"] == owner]
         if self.config["present"]:

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Manages the users of the Redis server at REDIS_URL. README.md explains the finalizer and the fence."""
+"""Manages the users of the Redis server at REDIS_URL. README.md explains the finalizer and the
+fence."""
 
 import base64
 import hashlib
@@ -19,7 +20,8 @@ class Fenced(Exception):
 
 
 class Account(shoal.Actor):
-    """Makes the server match its config: the user's name, and its ACL rules or None for "no such user"."""
+    """Makes the server match its config: the user's name, and its ACL rules or None for "no such
+    user"."""
 
     def __init__(self) -> None:
         self.repair: shoal.Timer | None = None
@@ -34,7 +36,8 @@ class Account(shoal.Actor):
         self.report({"rules": rules})
 
     def write(self, command: list[str]) -> None:
-        """Runs the command only if the server has seen no greater epoch. Redis checks this atomically."""
+        """Runs the command only if the server has seen no greater epoch. Redis checks this
+        atomically."""
         import redis  # Only actors need this package, so `shoal controller test` works without it.
 
         def guarded(transaction: Any) -> None:
@@ -49,7 +52,8 @@ class Account(shoal.Actor):
             transaction.execute_command(*command)
 
         with redis.Redis.from_url(os.environ["REDIS_URL"], socket_timeout=5) as server:
-            # WATCH, MULTI and EXEC. If the key changes in between, nothing is written and guarded() runs again.
+            # WATCH, MULTI and EXEC. If the key changes in between, nothing is written and guarded()
+            # runs again.
             server.transaction(guarded, FENCE_KEY)
 
 
@@ -92,7 +96,8 @@ def reconcile(user: RedisUser, context: shoal.Context) -> shoal.Desired:
     elif done:
         ready = context.condition("Ready", True, "Synchronized")
     else:
-        ready = None  # Reports are not stored. Keep the status until the actor reports, also after a failover.
+        # Reports are not stored. Keep the status until the actor reports, also after a failover.
+        ready = None
 
     return shoal.Desired(
         status=RedisUser.Status(username=name, conditions=[ready]) if ready else None,

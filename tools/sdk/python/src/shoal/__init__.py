@@ -1,11 +1,13 @@
-"""Write controllers for shoal in Python. docs/reference/python-sdk.md in shoal's repository is the reference.
+"""Write controllers for shoal in Python. docs/reference/python-sdk.md in shoal's repository is the
+reference.
 
 After `import shoal`, `import NAME_schema` gives the classes of the file NAME.capnp."""
 
 import os
 import sys
 
-# A program is named after its controller. operator.py or queue.py must not hide the standard module from the SDK.
+# A program is named after its controller. operator.py or queue.py must not hide the standard module
+# from the SDK.
 _program = os.path.realpath(getattr(sys.modules["__main__"], "__file__", None) or "")
 if os.path.basename(_program).removesuffix(".py") in sys.stdlib_module_names and sys.path[
     0

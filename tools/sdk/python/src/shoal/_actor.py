@@ -45,9 +45,9 @@ class Timer:
 class Actor:
     """The base of long-lived actors. The name of the subclass is the actor's type.
 
-    Each actor has its own thread, which calls one method or timer at a time, so they may block. An exception ends
-    the actor. Its supervisor in shoald then starts a new instance, with backoff. Methods and callbacks may be
-    `async def`."""
+    Each actor has its own thread, which calls one method or timer at a time, so they may block. An
+    exception ends the actor. Its supervisor in shoald then starts a new instance, with backoff.
+    Methods and callbacks may be `async def`."""
 
     concurrency: ClassVar[int] = (
         10  # At most this many actors of the type are in a method or a timer at once.
@@ -59,7 +59,8 @@ class Actor:
     _runner: "ActorRunner"
 
     def now(self) -> datetime.datetime:
-        """Returns the time in UTC. Unlike the system's clock, it follows the simulated time of a test."""
+        """Returns the time in UTC. Unlike the system's clock, it follows the simulated time of a
+        test."""
         return datetime.datetime.fromtimestamp(self._runner.time(time.time), datetime.UTC)
 
     def configure(self) -> Awaitable[None] | None:
@@ -69,14 +70,17 @@ class Actor:
         """Called with a message from the actor at the path `sender`."""
 
     def stop(self) -> Awaitable[None] | None:
-        """Called last, also after a failure. Release local resources only: another process may continue the work."""
+        """Called last, also after a failure. Release local resources only: another process may
+        continue the work."""
 
     def report(self, value: object) -> None:
-        """Publishes the actor's state as JSON. A changed report causes a reconcile of the object."""
+        """Publishes the actor's state as JSON. A changed report causes a reconcile of the
+        object."""
         self._runner.report(value)
 
     def send(self, path: str, message: object) -> None:
-        """Sends JSON to another actor of this controller. It may be lost. A bare name means one of the same object."""
+        """Sends JSON to another actor of this controller. It may be lost. A bare name means one of
+        the same object."""
         self._runner.send(
             path if "/" in path else f"{self.path.rpartition('/')[0]}/{path}", message
         )
@@ -86,7 +90,8 @@ class Actor:
         return self._runner.schedule(Timer(callback, None), seconds(delay))
 
     def every(self, period: Duration, callback: Callable[[], object]) -> Timer:
-        """Calls back repeatedly. The period counts from the end of each call, and varies by a tenth."""
+        """Calls back repeatedly. The period counts from the end of each call, and varies by a
+        tenth."""
         if seconds(period) <= 0:
             raise ValueError("the period of a timer must be positive")
         return self._runner.schedule(Timer(callback, seconds(period)), seconds(period))
@@ -108,7 +113,8 @@ class ActorState:
 
 
 class Stopping(threading.Event):
-    """While an actor waits for this event, it does not count against the concurrency of its type."""
+    """While an actor waits for this event, it does not count against the concurrency of its
+    type."""
 
     def __init__(self, sleep: Callable[[float], None]) -> None:
         super().__init__()
@@ -128,7 +134,8 @@ class ActorRunner:
     def __init__(
         self, start: Any, transmit: Callable[[bytes], None], limit: ConcurrencyLimit
     ) -> None:
-        """`start` is the message StartActor. `transmit` raises ValueError if a message is too large."""
+        """`start` is the message StartActor. `transmit` raises ValueError if a message is too
+        large."""
         self.id: int = start.id
         self.path: str = start.path
         self._epoch: int = start.epoch
@@ -261,7 +268,8 @@ class ActorRunner:
         self._rest(lambda: end)
 
     def _rest(self, until: Callable[[], float]) -> None:
-        """Lets other actors work until that time, and then waits for this one's turn. Returns early if it must stop."""
+        """Lets other actors work until that time, and then waits for this one's turn. Returns early
+        if it must stop."""
         self._limit.leave(self._wake)
         with self._changed:
             while not self._stopping.is_set():
@@ -326,7 +334,8 @@ class ActorRunner:
 
 
 class ActorTable:
-    """The actors of a process. It outlives sessions, since a blocked actor may do so. One thread uses it."""
+    """The actors of a process. It outlives sessions, since a blocked actor may do so. One thread
+    uses it."""
 
     def __init__(self, types: dict[str, type[Actor]]) -> None:
         self._types = types

@@ -15,7 +15,8 @@ WOULD_BLOCK = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
 
 
 class Channel:
-    """Owns a socket. Any thread may queue messages. One thread calls exchange(), since TLS is not thread-safe."""
+    """Owns a socket. Any thread may queue messages. One thread calls exchange(), since TLS is not
+    thread-safe."""
 
     def __init__(self, connection: socket.socket) -> None:
         connection.setblocking(False)
@@ -40,7 +41,8 @@ class Channel:
                 os.write(self._flush_writer, b"!")
 
     def exchange(self, timeout_s: float) -> bytes:
-        """Sends the batch, waits for input or a flush, and returns the input. Raises EOFError at its end."""
+        """Sends the batch, waits for input or a flush, and returns the input. Raises EOFError at
+        its end."""
         self._write()
         if received := self._read_buffered():
             return received
@@ -72,7 +74,8 @@ class Channel:
         except WOULD_BLOCK:
             pass
         except OSError:
-            self._unsent.clear()  # The next reads return the server's Goodbye, or report the failure.
+            # The next reads return the server's Goodbye, or report the failure.
+            self._unsent.clear()
 
     def _read_buffered(self) -> bytes:
         """poll() does not see the input that TLS has already decrypted."""

@@ -1,4 +1,5 @@
-"""The shared state of the actors of a process: the limit of each type, and the event loop for `async def`."""
+"""The shared state of the actors of a process: the limit of each type, and the event loop for
+`async def`."""
 
 import collections
 import random
@@ -31,7 +32,8 @@ class ConcurrencyLimit:
         self._starts_end = 0.0
 
     def start_delay_s(self) -> float:
-        """A single actor starts at once. Each further one widens the period over which starts are spread."""
+        """A single actor starts at once. Each further one widens the period over which starts are
+        spread."""
         with self._lock:
             now = time.monotonic()
             period_s = min(max(self._starts_end - now, 0), START_DELAY_S_MAX)

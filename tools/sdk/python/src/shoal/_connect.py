@@ -61,7 +61,8 @@ def connect(settings: Settings, url: str, controller: str) -> socket.socket:
         connection.settimeout(ANSWER_TIMEOUT_S)
         connection.sendall(
             (
-                f"GET {server.path.rstrip('/')}/apis/shoal.dev/v1alpha1/controllers/{controller}/session HTTP/1.1\r\n"
+                f"GET {server.path.rstrip('/')}/apis/shoal.dev/v1alpha1/controllers/{controller}/"
+                "session HTTP/1.1\r\n"
                 f"Host: {server.netloc}\r\nAuthorization: Bearer {token}\r\n"
                 "Connection: Upgrade\r\nUpgrade: shoal-controller\r\n\r\n"
             ).encode()

@@ -34,7 +34,8 @@ class Request:
 
 
 class ReadRefused(Exception):
-    """shoald has refused a read, for example because the service account lacks the right. The reconcile fails."""
+    """shoald has refused a read, for example because the service account lacks the right. The
+    reconcile fails."""
 
 
 def _typed(kind: Kind | type[Resource], source: Object) -> Any:
@@ -42,7 +43,8 @@ def _typed(kind: Kind | type[Resource], source: Object) -> Any:
 
 
 class Context:
-    """Everything that a reconcile may depend on. Reads come from one snapshot, and shoald watches what they return."""
+    """Everything that a reconcile may depend on. Reads come from one snapshot, and shoald watches
+    what they return."""
 
     def __init__(self, request: Request, read: Callable[[dict[str, Any]], Sequence[str]]) -> None:
         """`read` takes the fields of the message Read and returns the objects."""
@@ -63,7 +65,8 @@ class Context:
 
     @functools.cached_property
     def random(self) -> Random:
-        """Yields the same numbers in every reconcile of this object. They are predictable: make no secrets of them."""
+        """Yields the same numbers in every reconcile of this object. They are predictable: make no
+        secrets of them."""
         return Random(self.seed)
 
     @property
@@ -117,22 +120,26 @@ class Context:
         namespace: str | None = None,
         labels: Mapping[str, str] | str = "",
     ) -> builtins.list[Any]:
-        """Returns the objects with these labels, or that match a selector. The namespace "" means all."""
+        """Returns the objects with these labels, or that match a selector. The namespace "" means
+        all."""
         return self._fetch(kind, namespace, "", selector_text(labels))
 
     def defined(self, kind: Kind | type[Resource]) -> bool:
-        """Whether the cluster has this optional kind of children. If not, its children are left out."""
+        """Whether the cluster has this optional kind of children. If not, its children are left
+        out."""
         return kind_of(kind) not in self._request.missing_kinds
 
     def actor(self, name: str) -> ActorState:
-        """Returns the state of one of the object's actors. It is empty if the actor does not run."""
+        """Returns the state of one of the object's actors. It is empty if the actor does not
+        run."""
         report, failure = self._request.actors.get(name, ("", ""))
         return ActorState(wire.parse_json(report), failure)
 
     def condition(
         self, type: str, status: bool | None, reason: str, message: str = ""
     ) -> Condition:
-        """Returns a condition for status.conditions. Its time changes only with its status. None means Unknown."""
+        """Returns a condition for status.conditions. Its time changes only with its status. None
+        means Unknown."""
         text = "Unknown" if status is None else str(bool(status))
         since = self.now
         for old in field(self.object, "status.conditions", []):

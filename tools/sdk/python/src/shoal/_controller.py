@@ -40,13 +40,14 @@ log = logging.getLogger("shoal")
 
 
 class Controller:
-    """Calls `reconcile` for each object of the primary kind, and again when anything that it has read changes.
+    """Calls `reconcile` for each object of the primary kind, and again when anything that it has
+    read changes.
 
-    `children` are the kinds that it owns, `reads` further kinds that it reads, and `writes` further kinds that its
-    plans change. `shoal controller` derives the permissions from these lists.
+    `children` are the kinds that it owns, `reads` further kinds that it reads, and `writes` further
+    kinds that its plans change. `shoal controller` derives the permissions from these lists.
 
-    Of the kinds of children, those in `optional` need not be defined, and those in `replace` are deleted and created
-    again if an update is impossible. `labels` selects the primary objects."""
+    Of the kinds of children, those in `optional` need not be defined, and those in `replace` are
+    deleted and created again if an update is impossible. `labels` selects the primary objects."""
 
     @overload
     def __init__(
@@ -101,7 +102,8 @@ class Controller:
     ) -> None:
         if not re.fullmatch(r"[a-z0-9]([-a-z0-9]{0,50}[a-z0-9])?", name):
             raise ValueError(
-                f'"{name}" cannot name a controller; use at most 52 lower-case letters, digits and hyphens'
+                f'"{name}" cannot name a controller; use at most 52 lower-case letters, '
+                "digits and hyphens"
             )
         for kind in map(kind_message, (*optional, *replace)):
             if kind not in map(kind_message, children):
@@ -139,7 +141,8 @@ class Controller:
         )
 
     def run(self) -> NoReturn:
-        """Connects as the environment says, and serves until the process is stopped or shoald refuses it for good."""
+        """Connects as the environment says, and serves until the process is stopped or shoald
+        refuses it for good."""
         descriptor = os.environ.pop("SHOAL_CONTROLLER_FD", "")
         logging.basicConfig(
             level=logging.WARNING if descriptor else logging.INFO,
@@ -208,7 +211,8 @@ class Controller:
             backoff_s = min(2 * backoff_s, BACKOFF_S_MAX)
 
     def _attempt(self, settings: Settings, url: str) -> tuple[str, list[str] | None]:
-        """Runs one session. Returns why it ended, and the servers that it learned, or None if it never opened."""
+        """Runs one session. Returns why it ended, and the servers that it learned, or None if it
+        never opened."""
         session = None
         _probes.note_progress(connected=False)
         try:
@@ -237,11 +241,13 @@ class Controller:
         if inspect.iscoroutine(result):
             result.close()
             raise TypeError(
-                "the reconcile function must not be `async def`; work that waits belongs in an actor"
+                "the reconcile function must not be `async def`; "
+                "work that waits belongs in an actor"
             )
         if not isinstance(result, (Desired, Plan)):
             raise TypeError(
-                f"the reconcile function returned {type(result).__name__}; return shoal.Desired or shoal.Plan"
+                f"the reconcile function returned {type(result).__name__}; "
+                "return shoal.Desired or shoal.Plan"
             )
         return {
             "outcome": result._outcome(),
@@ -255,6 +261,7 @@ class Controller:
         type_name = actor.type.__name__
         if self._actor_types.get(type_name) is not actor.type:
             raise LookupError(
-                f"the actor type {type_name} is not declared; pass actors=[{type_name}] to shoal.Controller"
+                f"the actor type {type_name} is not declared; pass actors=[{type_name}] to "
+                "shoal.Controller"
             )
         return {"name": actor.name, "type": type_name, "config": to_text(actor.config)}

@@ -1,4 +1,5 @@
-"""Notices debuggers, and keeps the reconciles of several objects from competing for pdb's prompt."""
+"""Notices debuggers, and keeps the reconciles of several objects from competing for pdb's
+prompt."""
 
 import contextlib
 import sys

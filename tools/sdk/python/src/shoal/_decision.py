@@ -10,7 +10,8 @@ from ._objects import Object, Resource, Struct, to_text
 
 @dataclasses.dataclass
 class Desired:
-    """Everything that the object should have. shoald writes the differences and deletes other children."""
+    """Everything that the object should have. shoald writes the differences and deletes other
+    children."""
 
     children: Sequence[Object | Resource] = ()
     status: Struct | Object | None = None  # None leaves the status unchanged.
@@ -37,7 +38,8 @@ class Desired:
 
 
 class Unit:
-    """Writes that are committed or refused as a whole. A uid or resourceVersion in an object is a precondition."""
+    """Writes that are committed or refused as a whole. A uid or resourceVersion in an object is a
+    precondition."""
 
     def __init__(self, why: str) -> None:
         self._why = why
@@ -65,14 +67,16 @@ class Unit:
 
 
 class Plan:
-    """Explicit writes, for a controller that changes objects which it does not own. An empty plan writes nothing."""
+    """Explicit writes, for a controller that changes objects which it does not own. An empty plan
+    writes nothing."""
 
     def __init__(self, *, actors: Sequence[DesiredActor] = ()) -> None:
         self.actors = actors
         self._units: list[Unit] = []
 
     def unit(self, why: str = "") -> Unit:
-        """Adds a unit. Units are independent, but one with the status of the primary object needs all others."""
+        """Adds a unit. Units are independent, but one with the status of the primary object needs
+        all others."""
         self._units.append(Unit(why))
         return self._units[-1]
 
@@ -86,14 +90,16 @@ class Plan:
 
 
 def _for_update(target: Object | Resource) -> Object:
-    """An update replaces the whole object, so it must repeat the fields that the class does not know."""
+    """An update replaces the whole object, so it must repeat the fields that the class does not
+    know."""
     source = vars(target.metadata).get("_resource_source") if isinstance(target, Resource) else None
     whole: Object = _with_unknown(target, source)
     return whole
 
 
 def _with_unknown(value: Any, source: Any) -> Any:
-    """`source` is the JSON that was read in this place. A struct that was itself read has its own."""
+    """`source` is the JSON that was read in this place. A struct that was itself read has its
+    own."""
     if isinstance(value, list):
         read = {id(vars(item).get("_source")) for item in value if isinstance(item, Struct)}
         rest = (
@@ -120,7 +126,8 @@ def _with_unknown(value: Any, source: Any) -> Any:
 
 
 def _predecessors(items: list[Any], rest: list[Object]) -> list[Object | None]:
-    """Pairs the new structs of a list with old elements: first equal ones, then in order if the name or type agrees."""
+    """Pairs the new structs of a list with old elements: first equal ones, then in order if the
+    name or type agrees."""
     found: list[Object | None] = [None] * len(items)
     for exact in (True, False):
         for index, item in enumerate(items):

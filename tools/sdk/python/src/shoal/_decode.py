@@ -15,7 +15,8 @@ class WrongType(TypeError):
 
     def __init__(self, value: Any, wanted: str) -> None:
         super().__init__(value, wanted)
-        self.path = ""  # such as .spec.ports[0]; it grows while the error passes through the enclosing values
+        # such as .spec.ports[0]; it grows while the error passes through the enclosing values
+        self.path = ""
         self.object = (
             ""  # such as "Website default/blog"; empty if the value is not part of a resource
         )

@@ -32,7 +32,8 @@ class Kind:
         annotations: Mapping[str, str] | None = None,
         **fields: Any,
     ) -> Object:
-        """Returns an object of this kind. `fields` are its top-level fields, such as spec or data."""
+        """Returns an object of this kind. `fields` are its top-level fields, such as spec or
+        data."""
         optional = {"namespace": namespace, "labels": labels, "annotations": annotations}
         metadata = {"name": name, **{key: value for key, value in optional.items() if value}}
         metadata.update(fields.pop("metadata", {}))
@@ -57,7 +58,8 @@ class Struct:
 
     @classmethod
     def from_json(cls, source: Object) -> Self:
-        """Absent fields get their defaults. Unknown fields have no attributes, but an update keeps them.
+        """Absent fields get their defaults. Unknown fields have no attributes, but an update keeps
+        them.
 
         Raises WrongType if a value does not fit its field."""
         values = {}
@@ -68,7 +70,10 @@ class Struct:
                     values[member.attribute] = _decode.part(member.decode, value, member.key)
         except _decode.WrongType as error:
             if issubclass(cls, Resource):
-                name = f"{field(source, 'metadata.namespace', '')}/{field(source, 'metadata.name', '')}"
+                name = (
+                    f"{field(source, 'metadata.namespace', '')}/"
+                    f"{field(source, 'metadata.name', '')}"
+                )
                 error.object = f"{cls.KIND.kind} {name.strip('/')}".strip()
             raise
         made = cls(**values)
@@ -175,7 +180,8 @@ def kind_of(kind: Kind | type[Resource]) -> Kind:
 
 
 def field(source: Object | None, path: str, default: Any = None) -> Any:
-    """Returns the value at a path such as "status.readyReplicas", or the default if a part is absent."""
+    """Returns the value at a path such as "status.readyReplicas", or the default if a part is
+    absent."""
     value: Any = source
     for key in path.split("."):
         value = value.get(key) if isinstance(value, dict) else None
@@ -183,10 +189,12 @@ def field(source: Object | None, path: str, default: Any = None) -> Any:
 
 
 def child_name(text: str) -> str:
-    """Returns a name that is valid for every built-in kind, for a container or a volume, and as the value of a label.
+    """Returns a name that is valid for every built-in kind, for a container or a volume, and as the
+    value of a label.
 
-    A text that is such a name stays as it is. Any other gets a hash, so that different texts give different names.
-    Pass the whole text, with its suffix: child_name(f"{site.metadata.name}-db")."""
+    A text that is such a name stays as it is. Any other gets a hash, so that different texts give
+    different names. Pass the whole text, with its suffix:
+    child_name(f"{site.metadata.name}-db")."""
     # CronJobs and StatefulSets allow 52 characters. The C++ SDK gives the same names.
     if re.fullmatch(r"[a-z]([-a-z0-9]{0,50}[a-z0-9])?", text):
         return text
@@ -225,7 +233,8 @@ def to_text(value: object) -> str:
 
 
 def _unwritable(value: Any, depth_left: int = 32) -> str:
-    """Returns the path of the first part that cannot be written. The depth is limited because of cycles."""
+    """Returns the path of the first part that cannot be written. The depth is limited because of
+    cycles."""
     value = value._fields() if isinstance(value, Struct) else value
     parts = (
         {f".{key}": inner for key, inner in value.items()}

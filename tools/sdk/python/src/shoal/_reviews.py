@@ -32,7 +32,8 @@ def _fill(function: Callable[..., object], *objects: Resource) -> None:
     result = function(*objects)
     if result is not None and result is not objects[-1]:
         raise TypeError(
-            f"{getattr(function, '__name__', function)} must change its last argument, and return nothing"
+            f"{getattr(function, '__name__', function)} must change its last argument, "
+            "and return nothing"
         )
 
 
@@ -55,7 +56,8 @@ class Reviews:
         if not getattr(primary, "DEFINITION", None):
             if conversions or defaults or validate:
                 raise ValueError(
-                    "conversions, defaults and validation need a primary kind that the program defines"
+                    "conversions, defaults and validation need a primary kind that the program "
+                    "defines"
                 )
             return
         spec = primary.DEFINITION["spec"]
@@ -78,7 +80,8 @@ class Reviews:
         try:
             new = self._primary.from_json(json.loads(texts[0]))
         except WrongType as error:
-            # The API checks the schema after the defaults. It lets a stored value pass if the update does not change it.
+            # The API checks the schema after the defaults. It lets a stored value pass if the
+            # update does not change it.
             return (
                 {"objects": [texts[0], texts[0]]}
                 if task == "setDefaults"

@@ -36,7 +36,8 @@ class Goodbye(wire.SessionError):
 
 
 class Dropped(BaseException):
-    """Unwinds a reconcile whose process is no longer active. `except Exception` does not catch it."""
+    """Unwinds a reconcile whose process is no longer active. `except Exception` does not catch
+    it."""
 
 
 class OpenReconcile:
@@ -66,7 +67,8 @@ class OpenReconcile:
 
 
 class Session:
-    """run() handles all input on the calling thread. The code of the controller runs on other threads."""
+    """run() handles all input on the calling thread. The code of the controller runs on other
+    threads."""
 
     def __init__(
         self,
@@ -298,7 +300,8 @@ class Session:
 
 
 def _is_accidental(error: BaseException) -> bool:
-    """An error is deliberate if it comes from a `raise` or an `assert` outside of Python's library and its packages."""
+    """An error is deliberate if it comes from a `raise` or an `assert` outside of Python's library
+    and its packages."""
     last = error.__traceback__
     while last and last.tb_next:
         last = last.tb_next

@@ -31,7 +31,8 @@ class Workers:
         self._jobs.append(job)
 
     def dispatch(self) -> bool:
-        """Makes sure that a thread works on the queue. If it returns true, call it again within STALL_S."""
+        """Makes sure that a thread works on the queue. If it returns true, call it again within
+        STALL_S."""
         with self._changed:
             if self._jobs and (
                 self._running == 0 or time.monotonic() - self._progress_at >= STALL_S

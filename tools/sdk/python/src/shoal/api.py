@@ -1,6 +1,7 @@
 """Typed classes of the built-in kinds and their parts, such as api.Deployment and api.Container.
 
-api.pyi lists them. A class is made when it is first used, because making all of them would delay each start."""
+api.pyi lists them. A class is made when it is first used, because making all of them would delay
+each start."""
 
 import functools
 import threading

@@ -77,8 +77,9 @@ def call(
 ) -> Result:
     """Runs one reconcile on copies of the arguments. An exception of the function passes through.
 
-    Reads find the primary, its existing `children` and the other `objects`. An object without a namespace is found in
-    each namespace. A primary without a name becomes default/test. `missing` are optional kinds that are not defined."""
+    Reads find the primary, its existing `children` and the other `objects`. An object without a
+    namespace is found in each namespace. A primary without a name becomes default/test. `missing`
+    are optional kinds that are not defined."""
     stored = [json.loads(to_text(each)) for each in (primary, *children, *objects)]
     metadata = stored[0].setdefault("metadata", {})
     if "name" not in metadata:
@@ -107,7 +108,8 @@ def call(
     )
     if not isinstance(decision, (Desired, Plan)):
         raise TypeError(
-            f"the reconcile function returned {type(decision).__name__}; return shoal.Desired or shoal.Plan"
+            f"the reconcile function returned {type(decision).__name__}; "
+            "return shoal.Desired or shoal.Plan"
         )
     return Result(decision, context)
 

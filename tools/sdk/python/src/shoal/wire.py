@@ -1,4 +1,5 @@
-"""The messages of the controller protocol and their framing. Controllers do not need this module."""
+"""The messages of the controller protocol and their framing. Controllers do not need this
+module."""
 
 import json
 import pathlib
@@ -57,7 +58,8 @@ class FrameReader:
         self._buffer = bytearray()
 
     def feed(self, received: bytes) -> Iterator[Any]:
-        """Yields a pycapnp reader for each message that is now complete. Raises SessionError for a bad frame."""
+        """Yields a pycapnp reader for each message that is now complete. Raises SessionError for a
+        bad frame."""
         self._buffer += received
         while (segments := self._take_segments()) is not None:
             yield self._type.from_segments(segments, traversal_limit_in_words=MESSAGE_BYTES_MAX)

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Controllers for the changes and names of planted_test.py. The variable VARIANT names the function that reconciles."""
+"""Controllers for the changes and names of planted_test.py. The variable VARIANT names the function
+that reconciles."""
 
 import hashlib
 import json

@@ -1,1 +1,2 @@
-"""Turns a schema file into typed classes and CustomResourceDefinitions (docs/reference/controller-schema.md)."""
+"""Turns a schema file into typed classes and CustomResourceDefinitions
+(docs/reference/controller-schema.md)."""

@@ -1,7 +1,8 @@
 """Reads api.json, which describes the built-in kinds. tools/sdk/python/update_schemas writes it.
 
-It maps the name of each struct to its fields, and each field to a type: `[T` is a list, `{T` a map, and `?T` a value
-for which "unset" differs from "empty". The entry "" of a kind has its group and version."""
+It maps the name of each struct to its fields, and each field to a type: `[T` is a list, `{T` a map,
+and `?T` a value for which "unset" differs from "empty". The entry "" of a kind has its group and
+version."""
 
 import json
 

@@ -53,7 +53,10 @@ def _scale_problems(struct: Struct) -> Iterator[str]:
         if (path or name != "selector") and not (
             path.startswith(part + ".") and found.name == wanted
         ):
-            yield f"$Shoal.scale needs a field of the type {wanted.title()} below {part}, and {path} is not one"
+            yield (
+                f"$Shoal.scale needs a field of the type {wanted.title()} below {part}, "
+                f"and {path} is not one"
+            )
 
 
 def _version_problems(struct: Struct, structs: list[Struct]) -> Iterator[str]:
@@ -77,7 +80,10 @@ def _struct_problems(struct: Struct) -> Iterator[str]:
     if struct.resource is None:
         return
     if "." not in struct.resource["group"]:
-        yield 'the group must contain a dot; write $Shoal.resource(group = "example.com"), for example'
+        yield (
+            'the group must contain a dot; write $Shoal.resource(group = "example.com"), '
+            "for example"
+        )
     for field in struct.fields:
         if {field.key, field.name} & {"apiVersion", "kind", "metadata"}:
             yield f"a resource gets the field {field.key} by itself; remove it"
@@ -112,7 +118,10 @@ def _field_problems(field: Field) -> Iterator[str]:
         if not element or not any(
             f.key == key and (f.required or f.default is not None) for f in element.fields
         ):
-            yield f'the key "{key}" of $Shoal.listMap must be a field of the elements that is required or has a default'
+            yield (
+                f'the key "{key}" of $Shoal.listMap must be a field of the elements that is '
+                "required or has a default"
+            )
 
 
 def _check_contents(struct: Struct, enclosing: list[str], repeated: bool) -> None:

@@ -53,7 +53,8 @@ def plural_of(kind: str) -> str:
 
 
 def definition(resource: Json, structs: list[Struct]) -> Json:
-    """`resource` is the storage version. `shoal controller` adds the conversion and the schemas of built-in structs."""
+    """`resource` is the storage version. `shoal controller` adds the conversion and the schemas of
+    built-in structs."""
     kind, plural = resource["kind"], resource["plural"]
     names = {
         "kind": kind,

@@ -18,7 +18,9 @@ class SchemaError(Exception):
 
 @dataclasses.dataclass
 class Type:
-    name: str  # bool, int32, int64, float64, text, data, enum, struct, list, or a struct of shoal.capnp such as Time
+    # bool, int32, int64, float64, text, data, enum, struct, list, or a struct of shoal.capnp such
+    # as Time
+    name: str
     element: "Type | None" = None  # of a list or Map
     struct: "Struct | None" = None
     enumerants: list[str] = dataclasses.field(default_factory=list)

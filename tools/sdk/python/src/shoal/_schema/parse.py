@@ -88,7 +88,8 @@ class Reader:
         for struct, node in self._structs.values():
             if node.isGeneric or node.struct.discriminantCount:
                 raise SchemaError(
-                    f"{struct.path}: unions and generic structs are not supported; use optional fields"
+                    f"{struct.path}: unions and generic structs are not supported; "
+                    "use optional fields"
                 )
             struct.fields = [self._field(struct, field) for field in node.struct.fields]
         return structs
@@ -152,7 +153,8 @@ class Reader:
             return Type(name, element=self._element(source.list.elementType, path))
         if name not in ("enum", "struct"):
             raise SchemaError(
-                f"{path}: the type {name} is not supported; use Bool, Int32, Int64, Float64, Text or a struct"
+                f"{path}: the type {name} is not supported; use Bool, Int32, Int64, Float64, "
+                "Text or a struct"
             )
         type_id = getattr(source, name).typeId
         if type_id in self._enums:

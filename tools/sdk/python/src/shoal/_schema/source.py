@@ -1,4 +1,5 @@
-"""Writes the Python source of a schema's classes. The SDK runs it, and type checkers read it as the stub."""
+"""Writes the Python source of a schema's classes. The SDK runs it, and type checkers read it as the
+stub."""
 
 import keyword
 import re
@@ -69,7 +70,8 @@ def tables(structs: list[Struct]) -> str:
     lines = []
     for struct in flatten(structs):
         members = [
-            f"_shoal.Member({_attribute(field)!r}, {field.key!r}, {_decoder(field.type)}, {_omit_empty(field)}, "
+            f"_shoal.Member({_attribute(field)!r}, {field.key!r}, {_decoder(field.type)}, "
+            f"{_omit_empty(field)}, "
             f"{'omitZero' in field.annotations})"
             for field in struct.fields
         ]
@@ -78,7 +80,8 @@ def tables(structs: list[Struct]) -> str:
             api_version = f"{resource['group']}/{resource['version']}".lstrip("/")
             lines.append(f"{struct.path}.KIND = _shoal.Kind({api_version!r}, {resource['kind']!r})")
             lines.append(
-                f"{struct.path}.DEFINITION = {None if resource['foreign'] else definition(resource, structs)!r}"
+                f"{struct.path}.DEFINITION = "
+                f"{None if resource['foreign'] else definition(resource, structs)!r}"
             )
         lines.append(f"{struct.path}._members = tuple([{', '.join(members)}])")
     return "\n".join(lines)
