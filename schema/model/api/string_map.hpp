@@ -71,7 +71,8 @@ class StringMap {
   }
   iterator erase(const_iterator at) { return entries_.erase(at); }
 
-  bool operator==(const StringMap&) const = default;
+  // Not defaulted, because clang would then need T to be complete, and T may contain this map.
+  bool operator==(const StringMap& other) const { return entries_ == other.entries_; }
 
  private:
   const_iterator lower(std::string_view key) const {

@@ -7,7 +7,7 @@ set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_POSITION_INDEPENDENT_CODE OFF)
 if(NOT CMAKE_BUILD_TYPE)
-  set(CMAKE_BUILD_TYPE Develop CACHE STRING "Develop (default), Release, Debug, Asan, Tsan" FORCE)
+  set(CMAKE_BUILD_TYPE Develop CACHE STRING "Develop (default), Release, Debug, Asan, Tsan, Coverage" FORCE)
 endif()
 # -Og without the passes that cost the most time (docs/decisions/0014-batches.md).
 set(CMAKE_CXX_FLAGS_DEVELOP "-Og -DNDEBUG -D_GLIBCXX_ASSERTIONS -fno-guess-branch-probability -fno-tree-fre \
@@ -22,6 +22,9 @@ set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g -D_GLIBCXX_ASSERTIONS")
 set(CMAKE_CXX_FLAGS_ASAN "-Og -g1 -D_GLIBCXX_ASSERTIONS -fno-omit-frame-pointer -fsanitize=address,undefined \
 -fno-sanitize=null,nonnull-attribute,returns-nonnull-attribute,object-size,pointer-overflow,vptr")
 set(CMAKE_CXX_FLAGS_TSAN "-Og -g1 -fsanitize=thread")
+# For tools/dev/coverage, with clang. Unlike g++, it can keep the counters in a mapped file, where they survive SIGKILL.
+set(CMAKE_CXX_FLAGS_COVERAGE "-O1 -DNDEBUG -fprofile-instr-generate=/dev/null -fcoverage-mapping \
+-mllvm=-runtime-counter-relocation -Qunused-arguments -Wno-deprecated-declarations")
 # As a shared library beside ASan, UBSan ignores log_path, on which tools/dev/release/sanitized relies.
 set(CMAKE_EXE_LINKER_FLAGS_ASAN "-static-libasan -static-libubsan")
 
@@ -54,7 +57,7 @@ set(SHOAL_BATCH_KB 512 CACHE STRING "Sources compiled together, in KiB; 0: each 
 add_compile_options(-Wall -Wextra -Werror=switch -Wno-unused-parameter -Wno-missing-field-initializers
                     -ffunction-sections -fdata-sections)
 # Only g++ knows these options. The preset "editor" has no batches, so clangd accepts its commands.
-if(NOT SHOAL_BATCH_KB EQUAL 0)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT SHOAL_BATCH_KB EQUAL 0)
   add_compile_options(-Wno-subobject-linkage  # private types in a batch: the compiler takes its sources for headers
                       -fno-semantic-interposition
                       -fpch-preprocess  # names the precompiled header in preprocessed text, which ccache reads
@@ -111,6 +114,14 @@ set(SHOAL_STANDARD_HEADERS <algorithm> <array> <atomic> <charconv> <chrono> <cst
 set(SHOAL_COMMON_HEADERS <schema/base/json/value.hpp> <schema/base/json/writer.hpp> <schema/base/result.hpp>
                          <schema/kinds/core/core.hpp> <schema/kinds/core/node.hpp> <schema/kinds/core/pod.hpp>
                          <schema/kinds/core/service.hpp> <schema/kinds/kind_table.hpp>)
+list(APPEND SHOAL_STANDARD_HEADERS <tools/dev/cmake/kj_operators.hpp>)
+# The preset "editor" precompiles nothing. Its sources get the standard headers from this file instead.
+if(CMAKE_DISABLE_PRECOMPILE_HEADERS)
+  list(TRANSFORM SHOAL_STANDARD_HEADERS PREPEND "#include " OUTPUT_VARIABLE includes)
+  list(JOIN includes "\n" includes)
+  file(CONFIGURE OUTPUT prelude.hpp CONTENT "${includes}\n")
+  add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-include${PROJECT_BINARY_DIR}/prelude.hpp>)
+endif()
 function(shoal_precompile NAME)
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/${NAME}.cpp CONTENT "")
   add_library(${NAME} OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/${NAME}.cpp)
