@@ -88,7 +88,7 @@ class Pages(unittest.TestCase):
     def test_there_is_one_version_number(self):
         places = {
             "CMakeLists.txt": r"project\(shoal VERSION (\S+)",
-            "CHANGELOG.md": r"\n## (\S+)",
+            "CHANGELOG.md": r"\n## (\d\S+)",
             "tools/sdk/python/pyproject.toml": r'\nversion = "(.*)"',
             "tools/sdk/python/src/shoal/_controller.py": r'\nVERSION = "(.*)"',
         }
