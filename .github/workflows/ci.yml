@@ -50,6 +50,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+          fetch-depth: 0  # clang-tidy reads the files that differ from an earlier commit
       - uses: actions/cache@v4
         with:
           path: /var/cache/ccache
@@ -58,9 +59,15 @@ jobs:
       - name: Test
         env:
           IS_LONG: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
+          SHOAL_CMAKE_ARGS: -DCMAKE_COMPILE_WARNING_AS_ERROR=ON
         run: |
           git config --global --add safe.directory "$PWD"
           if [ "$IS_LONG" = true ]; then tools/test --long; else tools/test; fi
+      - name: Run clang-tidy on the changed files
+        if: matrix.debian == '12' && matrix.arch == 'amd64'
+        env:
+          BEFORE: ${{ github.event_name == 'push' && github.ref_type == 'branch' && github.event.before || '' }}
+        run: if git cat-file -e "$BEFORE^{commit}"; then tools/tidy --since "$BEFORE"; else tools/tidy; fi
       - name: Build the site
         if: matrix.debian == '12' && matrix.arch == 'amd64'
         run: tools/docs

@@ -228,6 +228,20 @@ SCHEDULED = [
         CTEST,
     ),
     Judge(
+        "clang-tidy",
+        20,
+        "clang-tidy and the check of mutexes, on all C++ files",
+        "tools/setup --for tests; tools/tidy --all",
+        r"clang-tidy reads [1-9]\d* sources",
+    ),
+    Judge(
+        "coverage",
+        80,
+        "measures the lines that the default tests, the long tests and the simulator reach",
+        'tools/dev/coverage --long | tee "$OUT/coverage.txt"',
+        r"[\d.]+% of [1-9]\d* lines are reached",
+    ),
+    Judge(
         "clients",
         26,
         "the default tests, and Helm, client libraries, drivers and a browser",
