@@ -14,7 +14,8 @@ RaftMetrics::RaftMetrics(metrics::Registry& r)
       submits_waiting(r.gauge("shoal_raft_submits_waiting",
                               "Transactions that the leader holds for its next log entries")),
       submit_bytes_waiting(
-          r.gauge("shoal_raft_submit_bytes_waiting", "Bytes of shoal_raft_submits_waiting")),
+          r.gauge("shoal_raft_submit_bytes_waiting",
+                  "Size of the transactions that wait for the leader's next log entry")),
       submits_dropped(r.counter("shoal_raft_submits_dropped_total",
                                 "Transactions dropped because this node lost the leadership; their "
                                 "proposers resend them")),

@@ -198,9 +198,10 @@ RequestMetrics::Series::Series(metrics::Registry& registry, const Clock& of_node
       watch_events(registry.counters("apiserver_watch_events_total",
                                      "Events sent to clients that watch",
                                      {"group", "version", "resource"})),
-      step_waits(registry.histograms("shoal_request_queue_duration_seconds",
-                                     "Time that steps of requests waited for their user's turn",
-                                     {"size"}, metrics::queue_seconds)),
+      step_waits(
+          registry.histograms("shoal_request_queue_duration_seconds",
+                              "Time that the work of a request waited in the queue of its user",
+                              {"size"}, metrics::queue_seconds)),
       step_seconds(registry.histograms("shoal_request_step_duration_seconds",
                                        "Time that steps of requests took", {"size"},
                                        metrics::queue_seconds)),
@@ -230,9 +231,10 @@ void measure_encodings(metrics::Registry& registry,
   registry.gauge_read("shoal_list_cache_bytes", "Size of the cache of encoded objects for lists",
                       [encodings] { return static_cast<double>(encodings->counters().bytes); });
   registry.counter_read("shoal_list_cache_found_total",
-                        "Objects in lists whose encoding was in that cache",
+                        "Listed objects whose encoding was found in the cache",
                         [encodings] { return static_cast<double>(encodings->counters().found); });
-  registry.counter_read("shoal_list_cache_missed_total", "Objects that were encoded for a list",
+  registry.counter_read("shoal_list_cache_missed_total",
+                        "Listed objects whose encoding was not in the cache",
                         [encodings] { return static_cast<double>(encodings->counters().missed); });
 }
 

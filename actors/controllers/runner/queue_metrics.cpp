@@ -21,7 +21,8 @@ QueueMetrics::QueueMetrics(metrics::Registry& r, std::string_view name)
                           "Failed reconciles that are retried after a backoff", {"name"})
                    .with({name})),
       units_(r.gauges("shoal_controller_units_in_flight",
-                      "Units of a controller's plans that have no outcome yet", {"name"})
+                      "Transactions that a controller has sent and that are not confirmed yet",
+                      {"name"})
                  .with({name})) {}
 
 QueueMetrics::~QueueMetrics() {

@@ -141,7 +141,7 @@ void measure_actors(metrics::Registry& registry, std::function<std::vector<Actor
     };
     registry.gauges_read(name, help, {"branch"}, std::move(read));
   };
-  by_branch("shoal_actors", "Actors below a branch of the node's tree",
+  by_branch("shoal_actors", "Actors in one top-level branch of the supervision tree",
             [](const Branch& branch) { return static_cast<double>(branch.actors); });
   by_branch("shoal_actors_degraded",
             "Actors of a branch that failed too often and are restarted slowly",

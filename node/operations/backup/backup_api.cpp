@@ -72,7 +72,7 @@ void measure_backups(metrics::Registry& metrics, const objects::LocalReplica& re
                      const Clock& clock) {
   const auto stored = [&replica] { return StoredObjects(replica.view()); };
   metrics.gauge_read("shoal_backup_age_seconds",
-                     "Age of the newest backup of any node that was restored on trial; +Inf: none",
+                     "Age of the newest backup that has passed a test restore; +Inf: none",
                      [=, &clock] {
                        const int64_t now_s = unix_seconds(clock.wall());
                        const Reports reports = parse_reports(stored().status_entries());

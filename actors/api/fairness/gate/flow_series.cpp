@@ -24,10 +24,13 @@ FlowSeries::FlowSeries(metrics::Registry& r, const FlowRules::Schema& of, const 
                         "Requests that wait for seats", flow_labels)
                    .with({schema, level})),
       executing(r.gauges("apiserver_flowcontrol_current_executing_requests",
-                         "Requests that have seats", flow_labels)
+                         "Running requests of a priority level", flow_labels)
                     .with({schema, level})),
-      seats(r.gauges("apiserver_flowcontrol_current_executing_seats", "Occupied seats", flow_labels)
-                .with({schema, level})),
+      seats(
+          r.gauges("apiserver_flowcontrol_current_executing_seats",
+                   "Seats in use; a seat is a unit of concurrency, and a large list takes several",
+                   flow_labels)
+              .with({schema, level})),
       waits(r.histograms("apiserver_flowcontrol_request_wait_duration_seconds",
                          "Time that requests waited for seats",
                          {"flow_schema", "priority_level", "execute"}, flow_seconds)),
