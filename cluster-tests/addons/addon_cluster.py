@@ -2,7 +2,8 @@
 if they fail:
 
     install(cluster)        adds the images and applies the manifests
-    check(cluster, word)    gives the add-on new work whose names contain `word`, and waits for the result
+    check(cluster, word)    gives the add-on new work whose names contain `word`, and waits for the
+                            result
 
 It may also define before_kill(cluster), which runs between the first check and the death of the
 leader's node.

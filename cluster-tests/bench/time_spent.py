@@ -99,4 +99,6 @@ def lines(result):
         yield f"{name:<44} {each['count']:>8} {each['mean_ms']:>7} ms {p99:>7g} ms"
     yield f"{'THREADS':<44} {'TURNS':>8} {'CPU':>10} {'WAITED FOR A CORE':>18}"
     for name, each in result["threads"].items():
-        yield f"{name:<44} {each['turns']:>8} {each['cpu_s']:>8} s {each['waited_for_core_s']:>16} s"
+        yield (
+            f"{name:<44} {each['turns']:>8} {each['cpu_s']:>8} s {each['waited_for_core_s']:>16} s"
+        )

@@ -4,7 +4,8 @@
     client_story.py up | down             the cluster all stories share
     client_story.py own RUNTIME STORY...  in a cluster of its own, for stories that change nodes
     client_story.py run STORY             REWRITE=1 writes what was printed into the story instead
-    client_story.py kill-leaders STORY... in a cluster of its own, whose leader is killed again and again
+    client_story.py kill-leaders STORY... in a cluster of its own, whose leader is killed
+                                          again and again
     client_story.py worker STORY...         in a cluster of its own, through a worker
 
 A story is text: blocks of "$ command" (continued by lines that begin with "> "), then "----", then

@@ -1,7 +1,8 @@
 """Runs programs that use client-go and controller-runtime against a follower of a cluster of three
 nodes. Their checks must also pass while the leader is killed.
 
-    go_clients_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]    PROGRAMS names the folder of the clients
+    go_clients_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
+        PROGRAMS names the folder of the clients
 """
 
 import os

@@ -55,7 +55,8 @@ def fill_network_tools(root):
             "programs": {"usr/bin/nc": "**/nc.openbsd"},
             "folders": ["usr/bin", "uploads"],
             "files": {
-                "etc/passwd": "root:x:0:0::/:/bin/sh\nuser-defined-in-image:x:1000:1000::/:/bin/sh\n",
+                "etc/passwd": "root:x:0:0::/:/bin/sh\n"
+                "user-defined-in-image:x:1000:1000::/:/bin/sh\n",
                 "etc/group": "root:x:0:\nuser-defined-in-image:x:1000:\n"
                 "group-defined-in-image:x:50000:user-defined-in-image\n",
             },

@@ -20,7 +20,8 @@ def postgres_pod(claim, options="", image=None):
     `image` is the postgres of tools/images. Without it, the pod is for the process runtime."""
     script = f"""PATH={program_folder()}:$PATH
         if [ ! -e /data/db ]; then
-          rm -rf /data/new; initdb --username postgres --no-sync --data-checksums --no-locale /data/new
+          rm -rf /data/new; initdb --username postgres --no-sync --data-checksums \
+              --no-locale /data/new
           echo 'host all all all trust' >> /data/new/pg_hba.conf
           sync -f /data; mv /data/new /data/db; sync -f /data
         fi

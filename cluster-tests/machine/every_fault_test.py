@@ -95,7 +95,8 @@ START_PEER = f"""ip netns add peer
     for link in lo eth0; do ip -n peer link set $link up; done
     ip -n peer route add default via 10.0.3.1
     (umask 077; shoal token create --role worker > token)
-    systemd-run --collect --unit peer ip netns exec peer shoald --name n2 --data-dir /var/tmp/peer/data --runtime simulated \\
+    systemd-run --collect --unit peer ip netns exec peer shoald --name n2 \
+        --data-dir /var/tmp/peer/data --runtime simulated \\
       --worker --advertise 10.0.3.2 --join {ADDRESS}:7443 --token-file $PWD/token"""
 STOP_PEER = "systemctl stop peer || true; ip netns delete peer; rm -rf /var/tmp/peer"
 

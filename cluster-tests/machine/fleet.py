@@ -245,7 +245,8 @@ class Fleet:
         first.copy(key, "/root/recovery.key")
         credentials = shlex.join(f"{name}={value}" for name, value in CREDENTIALS.items())
         first.run(f"""apt-get install -y /tmp/shoal.deb
-            env {credentials} shoal backup restore s3://{BUCKET} --s3-endpoint {server.endpoint} --recovery-key /root/recovery.key""")
+            env {credentials} shoal backup restore s3://{BUCKET} --s3-endpoint {server.endpoint} \
+                --recovery-key /root/recovery.key""")
         self.create(*more)
 
     def is_cluster(self):
@@ -305,8 +306,10 @@ class Fleet:
             output(
                 "sh",
                 "-ec",
-                """mkdir -p root/bin root/etc; mkdir -m 1777 root/tmp; cp "$(command -v busybox)" root/bin
-                for name in $(busybox --list); do [ $name = busybox ] || ln -s busybox root/bin/$name; done""",
+                """mkdir -p root/bin root/etc; mkdir -m 1777 root/tmp
+                cp "$(command -v busybox)" root/bin
+                for name in $(busybox --list); do [ $name = busybox ] ||
+                  ln -s busybox root/bin/$name; done""",
                 cwd=work,
             )
             output(

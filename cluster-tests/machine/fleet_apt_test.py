@@ -39,9 +39,11 @@ class MissingDependencies(unittest.TestCase):
         machine.run(f"""export DEBIAN_FRONTEND=noninteractive
             apt-mark showmanual | grep -Fx "{needed}" | xargs -r apt-mark auto
             apt-mark manual {" ".join(PACKAGES | INSTALLED_BY_DEBIAN)}
-            apt-get autoremove --purge -y -o APT::AutoRemove::RecommendsImportant=0 -o APT::AutoRemove::SuggestsImportant=0
+            apt-get autoremove --purge -y -o APT::AutoRemove::RecommendsImportant=0 \
+                -o APT::AutoRemove::SuggestsImportant=0
             rm -rf /etc/apt/sources.list.d/* /var/lib/apt/lists/*
-            echo 'deb [trusted=yes] {self.start_mirror(machine.image / "mirror")} ./' > /etc/apt/sources.list""")
+            echo 'deb [trusted=yes] {self.start_mirror(machine.image / "mirror")} ./' > \
+                /etc/apt/sources.list""")
         programs = "for name in containerd haproxy nft ceph-osd; do command -v $name || true; done"
         self.assertEqual(machine.run(programs), "")
         fleet.create()

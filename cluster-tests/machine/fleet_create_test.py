@@ -15,11 +15,15 @@ from machine import PASSWORD
 # Prints everything that a node could leave on a machine. containerd keeps empty folders and its
 # database.
 TRACES = r"""
-find /etc /opt /root /run /tmp /usr/local /var /dev/shm \( -path /run/systemd -o -path /run/log -o -path /run/user \
+find /etc /opt /root /run /tmp /usr/local /var /dev/shm \( -path /run/systemd -o -path /run/log \
+    -o -path /run/user \
   -o -path /run/sudo -o -path /var/lib/sudo -o -path /run/motd.dynamic \
-  -o -path /var/log/journal -o -path /var/lib/apt -o -path /var/cache/apt -o -name 'systemd-private-*' \) -prune \
-  -o \( ! -type d -o ! -path '*/containerd/*' \) ! -name '*.db' ! -name '*.lock' ! -name uuid -print | sort
-cat /etc/shoal/shoald.conf /etc/containerd/config.toml /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv4/tcp_mtu_probing || true
+  -o -path /var/log/journal -o -path /var/lib/apt -o -path /var/cache/apt -o \
+      -name 'systemd-private-*' \) -prune \
+  -o \( ! -type d -o ! -path '*/containerd/*' \) ! -name '*.db' ! -name '*.lock' ! -name uuid \
+      -print | sort
+cat /etc/shoal/shoald.conf /etc/containerd/config.toml /proc/sys/net/ipv4/ip_forward \
+    /proc/sys/net/ipv4/tcp_mtu_probing || true
 nft list ruleset; ip -4 -br address; ip route show table all | grep -v :; ip rule; ip netns
 findmnt -rn -o TARGET | grep -v -e /run/user -e /run/credentials
 find /sys/fs/cgroup -type d -path '*shoal*'

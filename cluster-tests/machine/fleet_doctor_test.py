@@ -7,11 +7,14 @@ from fleet import Fleet, in_parallel
 from harness.waiting import until
 
 STRAY_NETWORK = {"cniVersion": "0.3.1", "name": "cbr0", "plugins": [{"type": "flannel"}]}
-DIRT = f"""mkdir -p /etc/cni/net.d; echo '{json.dumps(STRAY_NETWORK)}' > /etc/cni/net.d/10-flannel.conflist
+DIRT = f"""mkdir -p /etc/cni/net.d
+    echo '{json.dumps(STRAY_NETWORK)}' > /etc/cni/net.d/10-flannel.conflist
     card=$(ip -o route get 10.88.0.1 | cut -d' ' -f3)
-    ip link set $card mtu 1400; ip address add 10.244.0.77/16 dev $card; ip address add 10.96.0.77/24 dev $card
+    ip link set $card mtu 1400; ip address add 10.244.0.77/16 dev $card
+    ip address add 10.96.0.77/24 dev $card
     iptables -P FORWARD DROP; iptables -P INPUT DROP; iptables -A INPUT -i lo -j ACCEPT
-    iptables -A INPUT -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT; iptables -A INPUT -p tcp --dport 22 -j ACCEPT"""
+    iptables -A INPUT -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT
+    iptables -A INPUT -p tcp --dport 22 -j ACCEPT"""
 OPEN_PORTS = "iptables -A INPUT -p tcp -m multiport --dports 80,443,6443,7443 -j ACCEPT"
 
 

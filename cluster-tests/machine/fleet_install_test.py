@@ -17,7 +17,8 @@ from systems import output
 
 VERSION = "dpkg-query -W -f '${Version}' shoal"
 INSTALL_SYMBOLS = f"""mkdir -p symbols/DEBIAN; version=$({VERSION})
-    printf '%s\\n' 'Package: shoal-dbgsym' "Version: $version" "Depends: shoal (= $version)" 'Architecture: all' \\
+    printf '%s\\n' 'Package: shoal-dbgsym' "Version: $version" "Depends: shoal (= $version)" \
+        'Architecture: all' \\
       'Maintainer: m' 'Description: d' > symbols/DEBIAN/control
     dpkg-deb --build symbols; dpkg --install symbols.deb"""
 # The names, types, modes and link targets of the package's files, without its documentation.
@@ -69,7 +70,8 @@ class FromANode(unittest.TestCase):
             )
         # a is minimized, and cannot log in to itself, because it does not know its own host key.
         a.run(f"""printf 'path-exclude=/usr/share/%s/*\\n' doc man > /etc/dpkg/dpkg.cfg.d/excludes
-            echo 'BatchMode yes' > ~admin/.ssh/config; ssh-keyscan {b.address} {c.address} > ~admin/.ssh/known_hosts""")
+            echo 'BatchMode yes' > ~admin/.ssh/config
+            ssh-keyscan {b.address} {c.address} > ~admin/.ssh/known_hosts""")
         self.publish(self.fleet.package)
         download = f"curl -fsS {self.url}/install.sh"
         self.as_admin(f"{download} | sudo sh")

@@ -17,7 +17,8 @@ from systems import output
 
 # Only the documented ports are open, so shoald must open those of Ceph.
 FIREWALL = """nft 'table inet admin { chain input { type filter hook input priority 0; policy drop;
-    ct state established,related accept; iif lo accept; tcp dport { 22, 80, 443, 6443, 7443 } accept; }; }'"""
+    ct state established,related accept; iif lo accept
+    tcp dport { 22, 80, 443, 6443, 7443 } accept; }; }'"""
 REMAINS = (
     "pgrep -l 'ceph-mgr|ceph-mon|ceph-osd|qemu-nbd|nbdfuse' || grep /.replicated/ /proc/mounts || "
     "true"

@@ -32,7 +32,8 @@ GUEST_PACKAGES = [
 CONFIGURE = f"""
 echo n1 > etc/hostname
 printf '/dev/vda / ext4 defaults\\n/dev/vdb none swap x-systemd.makefs\\n' > etc/fstab
-printf '[Match]\\nName=en*\\n[Network]\\nAddress={ADDRESS}/24\\nGateway=10.0.2.2\\nDNS=10.0.2.3\\n' \\
+printf '[Match]\\nName=en*\\n[Network]\\nAddress={ADDRESS}/24\\n'\
+'Gateway=10.0.2.2\\nDNS=10.0.2.3\\n' \\
   > etc/systemd/network/wired.network
 ln -sf ../run/systemd/resolve/stub-resolv.conf etc/resolv.conf
 chroot . systemctl -q enable systemd-networkd systemd-resolved

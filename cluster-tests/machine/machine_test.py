@@ -16,9 +16,11 @@ SERVE = "echo hello > /tmp/index.html; busybox httpd -f -p 80 -h /tmp & wait"
 FETCH = "for i in $(seq 20); do busybox wget -qO- http://{} 2>/dev/null && break; sleep 1; done"
 # Each command prints one line for each thing that belongs to a pod.
 REMAINS = f"""sleep 1; set +e
-find /sys/fs/cgroup /run/systemd/transient /run/systemd/system.control -name '*[-_]????[-_]????[-_]????[-_]*' -prune
+find /sys/fs/cgroup /run/systemd/transient /run/systemd/system.control \
+    -name '*[-_]????[-_]????[-_]????[-_]*' -prune
 systemctl list-units --all --no-legend 'shoal-*_????_*' 'cri-containerd-*'
-find /run/netns {DATA}/pods /var/lib/kubelet/pods /var/log/pods /var/log/containers {DATA}/pod-addresses/shoal -mindepth 1 -prune ! -name lock ! -name 'last_*' 2>&-
+find /run/netns {DATA}/pods /var/lib/kubelet/pods /var/log/pods /var/log/containers \
+    {DATA}/pod-addresses/shoal -mindepth 1 -prune ! -name lock ! -name 'last_*' 2>&-
 grep -E '{DATA}/|/var/lib/kubelet/|/run/containerd/' /proc/mounts
 ip -o link show type veth | grep -v shoal-probe
 pgrep -a 'containerd-shim|shoal-shim'
@@ -528,7 +530,8 @@ class KernelNbd(unittest.TestCase):
         guest.run(reserve)
         # A write outlasts the kernel's timeout for requests.
         guest.run(f"""dmesg --clear; disk=$(pidof ceph-osd); kill -STOP $disk; {write("kept", 1)} &
-            until dmesg | grep -E 'nbd.*(stuck|timed out)'; do sleep 1; done; kill -CONT $disk; wait $!""")
+            until dmesg | grep -E 'nbd.*(stuck|timed out)'; do sleep 1; done; kill -CONT $disk
+            wait $!""")
         key = self.repeat("fence", epoch=0, client=client, stopped=False)["key"]
         self.assertRaisesRegex(OSError, "Input/output error|Read-only", guest.run, write("late", 1))
         self.step("discard")

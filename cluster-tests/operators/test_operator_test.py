@@ -22,7 +22,8 @@ operator:
   env: {CONFIG: $(KUBECONFIG)}
   exec: [{command: status, stdout: fine, exitCode: 3}]
 steps:
-- apply: {apiVersion: v1, kind: Pod, metadata: {name: db}, spec: {containers: [{name: db, image: db}]}}
+- apply: {apiVersion: v1, kind: Pod, metadata: {name: db},
+    spec: {containers: [{name: db, image: db}]}}
 - expect:
   - {kind: ConfigMap, metadata: {name: websocket-true}, data: {answer: fine 3}}
   - {kind: ConfigMap, metadata: {name: websocket-false}, data: {answer: fine 3}}

@@ -38,14 +38,18 @@ spec:
     metadata: {labels: {app: web}}
     spec:
       terminationGracePeriodSeconds: 1
-      containers: [{name: web, image: "web:1", readinessProbe: {httpGet: {port: 8080}, periodSeconds: 1}}]
+      containers: [{name: web, image: "web:1",
+        readinessProbe: {httpGet: {port: 8080}, periodSeconds: 1}}]
 ---
-{apiVersion: v1, kind: Service, metadata: {name: web, namespace: shop}, spec: {selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}}
+{apiVersion: v1, kind: Service, metadata: {name: web, namespace: shop},
+  spec: {selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}}
 ---
-{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed, namespace: shop}, spec: {podSelector: {}}}
+{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed, namespace: shop},
+  spec: {podSelector: {}}}
 ---
 {apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web, namespace: shop},
- spec: {rules: [{host: shop.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}}
+ spec: {rules: [{host: shop.test, http: {paths: [{path: /, pathType: Prefix,
+   backend: {service: {name: web, port: {number: 80}}}}]}}]}}
 ---
 {apiVersion: v1, kind: Namespace, metadata: {name: shop}}
 ---
@@ -53,16 +57,19 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: widgets.example.test}
 spec: {group: example.test, scope: Namespaced, names: {kind: Widget, plural: widgets},
-       versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}
+       versions: [{name: v1, served: true, storage: true,
+         schema: {openAPIV3Schema: {type: object}}}]}
 """
 # slow ignores SIGTERM, a budget protects the only pod of db, and the port of full leaves no room
 # for a second pod.
 SLOW = "---\n".join(
     [
         *(
-            f"""{{apiVersion: apps/v1, kind: {kind}, metadata: {{name: {name}}}, spec: {{selector: {{matchLabels: {{app: {name}}}}}, template: {{
+            f"""{{apiVersion: apps/v1, kind: {kind}, metadata: {{name: {name}}},
+              spec: {{selector: {{matchLabels: {{app: {name}}}}}, template: {{
         metadata: {{labels: {{app: {name}}}}}, spec: {{terminationGracePeriodSeconds: {grace},
-        containers: [{{name: c, image: "busybox:1", command: [sleep, "9999"], ports: [{ports}]}}]}}}}}}}}\n"""
+        containers: [{{name: c, image: "busybox:1", command: [sleep, "9999"],
+          ports: [{ports}]}}]}}}}}}}}\n"""
             for kind, name, grace, ports in [
                 ("StatefulSet", "slow", 25, ""),
                 ("DaemonSet", "db", 1, ""),
@@ -178,7 +185,8 @@ class FreshCluster(unittest.TestCase):
     def test_a_slow_shutdown_and_a_budget_are_no_obstacles_but_a_stuck_rollout_is_a_violation(self):
         (self.folder / "slow.yaml").write_text(SLOW)
         (self.folder / "day.yaml").write_text("""{limits: {recovery: 15s}, steps: [
-            {fault: KillPod, pods: app=db, duration: 30s}, {fault: DrainNode, pod: slow-0, duration: 1s},
+            {fault: KillPod, pods: app=db, duration: 30s},
+              {fault: DrainNode, pod: slow-0, duration: 1s},
             {fault: RollingRestart, pods: app=full, duration: 1s}]}""")
         code, output, _ = self.chaos(
             "test", "-f", "slow.yaml", "day.yaml", "--nodes", "1", "-o", "json"

@@ -214,7 +214,9 @@ class HostFaults(local_nodes.LocalNodes):
         writes."""
         script = """exec 3>>/data/log; echo x >/data/fixed
             while sleep 0.05; do
-              (echo x | busybox dd >&3 && echo appended; echo x | busybox dd of=/data/fixed conv=notrunc,fsync && echo overwritten) >/out/new 2>&1
+              (echo x | busybox dd >&3 && echo appended
+              echo x | busybox dd of=/data/fixed conv=notrunc,fsync &&
+                echo overwritten) >/out/new 2>&1
               mv /out/new /out/last
             done"""
         mounts = [{"name": name, "mountPath": "/" + name} for name in ("data", "out")]

@@ -35,7 +35,8 @@ DEBIAN_PYTHON = "/usr/bin/python3"  # which has the package python3-grpcio
 GRPC_SERVER = """
 import concurrent.futures, grpc
 server = grpc.server(concurrent.futures.ThreadPoolExecutor(2))
-shout = grpc.stream_stream_rpc_method_handler(lambda requests, _: (each.upper() for each in requests))
+shout = grpc.stream_stream_rpc_method_handler(lambda requests, \
+    _: (each.upper() for each in requests))
 server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler("app", {"Shout": shout})])
 server.add_insecure_port("0.0.0.0:9000")
 server.start()
@@ -45,7 +46,8 @@ server.wait_for_termination()
 GRPC_CLIENT = """
 import grpc, queue, sys
 messages = queue.Queue()
-channel = grpc.insecure_channel(sys.argv[1], [("grpc.default_authority", sys.argv[2]), ("grpc.enable_http_proxy", 0)])
+channel = grpc.insecure_channel(sys.argv[1], [("grpc.default_authority", sys.argv[2]), \
+    ("grpc.enable_http_proxy", 0)])
 answers = channel.stream_stream("/app/Shout")(iter(messages.get, None), timeout=60)
 for word in (b"a", b"b"):
     messages.put(word)

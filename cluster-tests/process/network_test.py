@@ -243,7 +243,9 @@ class Network(WithPods, NameServerChecks):
             {
                 "metadata": {
                     "annotations": {
-                        "service.beta.kubernetes.io/load-balancer-source-ranges": "192.0.2.0/25, 192.0.2.128/25"
+                        "service.beta.kubernetes.io/load-balancer-source-ranges": (
+                            "192.0.2.0/25, 192.0.2.128/25"
+                        ),
                     }
                 }
             },
@@ -332,7 +334,8 @@ class Network(WithPods, NameServerChecks):
             "n1",
             "/usr/sbin/nft",
             """table ip portmap { chain c { type nat hook prerouting priority -100;
-            fib daddr type local meta l4proto { tcp, udp } th dport { 53, 6443 } dnat to %s:8080; }; }"""
+            fib daddr type local meta l4proto { tcp, udp } th dport { 53, 6443 } dnat to %s:8080
+            }; }"""
             % self.ips["a"],
         )
         self.addCleanup(self.cluster.run, "n1", "/usr/sbin/nft", "delete table ip portmap")
@@ -497,7 +500,8 @@ class Network(WithPods, NameServerChecks):
             "-ec",
             f"""
             ip link del eth0
-            ip link add eth0 up type veth peer name vethnew netns {os.path.basename(self.cluster.networks["n1"])}
+            ip link add eth0 up type veth peer name vethnew netns \
+                {os.path.basename(self.cluster.networks["n1"])}
             ip address add {ip} dev eth0
             ip route add default via {self.ips["n1"]} dev eth0 onlink""",
         )
@@ -517,7 +521,8 @@ class Network(WithPods, NameServerChecks):
             "sh",
             "-ec",
             """ip link add cni0 address 02:00:00:00:00:01 up type bridge
-            ip address add 10.244.1.254/24 dev cni0; echo 0 > /proc/sys/net/bridge/bridge-nf-call-iptables""",
+            ip address add 10.244.1.254/24 dev cni0
+            echo 0 > /proc/sys/net/bridge/bridge-nf-call-iptables""",
         )
         self.addCleanup(self.cluster.run, "n1", "ip", "link", "del", "cni0")
         for pod in "de":
@@ -528,7 +533,8 @@ class Network(WithPods, NameServerChecks):
                 "-ec",
                 f"""
                 ip link del eth0
-                ip link add eth0 up type veth peer name veth{pod} netns {os.path.basename(self.cluster.networks["n1"])}
+                ip link add eth0 up type veth peer name veth{pod} netns \
+                    {os.path.basename(self.cluster.networks["n1"])}
                 ip address add {self.ips[pod]}/24 dev eth0
                 ip route add default via 10.244.1.254""",
             )
@@ -634,7 +640,8 @@ class Overlay(WithPods):
             "n2",
             "/usr/sbin/nft",
             """table ip cloud { chain c { type filter hook prerouting priority -400;
-            iifname eth0 ip saddr 10.244.0.0/16 drop; iifname eth0 ip daddr 10.244.0.0/16 drop; }; }""",
+            iifname eth0 ip saddr 10.244.0.0/16 drop; iifname eth0 ip daddr 10.244.0.0/16 drop; }
+            }""",
         )
         self.expect("a", "b", 8080, ("b", "a"))
         self.expect("a", "n2", 8080, ("n2", "n1"))
@@ -726,7 +733,8 @@ class Overlay(WithPods):
                 "/usr/sbin/nft",
                 """table ip cut {
                 chain i { type filter hook input priority 0; iifname eth0 meta l4proto tcp drop; }
-                chain o { type filter hook output priority 0; oifname eth0 meta l4proto tcp drop; }; }""",
+                chain o { type filter hook output priority 0; oifname eth0 meta l4proto tcp drop
+                }; }""",
             )
         pid = self.cluster.nodes["n3"]["pid"]
         os.kill(pid, signal.SIGKILL)
@@ -737,7 +745,8 @@ class Overlay(WithPods):
             "n3",
             "/usr/sbin/nft",
             """table netdev apart {
-            chain i { type filter hook ingress device eth0 priority 0; ether saddr { %s } drop; }; }"""
+            chain i { type filter hook ingress device eth0 priority 0; ether saddr { %s } drop; }
+            }"""
             % others,
         )
         self.cluster.run("n2", "/usr/sbin/nft", "delete table ip cut")

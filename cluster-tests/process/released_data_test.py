@@ -1,7 +1,8 @@
 """The data directory and the backup of each release open in this version, with all their objects.
 
     FALSE_CLOCK=false_clock.so released_data_test.py SHOALD-BINARY SHOAL-BINARY
-    released_data_test.py SHOALD-BINARY SHOAL-BINARY --record VERSION      adds the data of these programs
+    released_data_test.py SHOALD-BINARY SHOAL-BINARY --record VERSION
+        adds the data of these programs
 
 Never replace the archive of a published release. Its keys belong to a cluster that has existed only
 for the recording.

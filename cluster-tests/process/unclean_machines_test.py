@@ -53,9 +53,12 @@ COMMIT
 # Like firewalld's, but it also limits the output.
 ZONES = """table inet %s { %s
     chain zone { tcp dport { %s } accept; reject with icmpx admin-prohibited; }
-    chain in { type filter hook input priority 10; ct state established,related accept; iif lo accept; jump zone; }
-    chain through { type filter hook forward priority 10; ct state established,related accept; reject; }
-    chain out { type filter hook output priority 10; policy drop; ct state established accept; oif lo accept; jump zone; }
+    chain in { type filter hook input priority 10; ct state established,related accept
+    iif lo accept; jump zone; }
+    chain through { type filter hook forward priority 10; ct state established,related accept
+    reject; }
+    chain out { type filter hook output priority 10; policy drop; ct state established accept
+    oif lo accept; jump zone; }
 }
 """
 
@@ -382,7 +385,8 @@ class OneAtATime(Machines):
     def test_pods_cannot_reach_the_loopback_of_their_node(self):
         self.shell(
             "a",
-            """echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet; ip route del table local 127.0.0.0/8
+            """echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
+            ip route del table local 127.0.0.0/8
             ip route add 127.0.0.9 via 169.254.1.1 src %s"""
             % self.ips["a"],
         )
@@ -405,7 +409,8 @@ class Locked(Machines):
         (folder / "firewall-cmd").write_text(f"""#!/bin/sh
             list={folder}/${{1#*=}}; shift; touch $list
             for word; do case $word in
-                --add-*) echo "${{word#*=}}" >> $list;; --remove-*) sed -i "\\|^${{word#*=}}$|d" $list;; *) cat $list;;
+                --add-*) echo "${{word#*=}}" >> $list;; --remove-*) sed \
+                    -i "\\|^${{word#*=}}$|d" $list;; *) cat $list;;
             esac; done""")
         (folder / "firewall-cmd").chmod(0o755)
         cls.addClassCleanup(os.environ.update, PATH=os.environ["PATH"])

@@ -19,12 +19,14 @@ from harness.storage_cluster import CLAIMS, POOL, REPLICATED, StorageCluster
 from harness.waiting import CommandFailed, until
 
 SLOW = {"timeout_s": 400, "every_s": 1}
-SUMS = """SELECT (SELECT sum(abalance) FROM pgbench_accounts), (SELECT sum(tbalance) FROM pgbench_tellers),
+SUMS = """SELECT (SELECT sum(abalance) FROM pgbench_accounts),
+    (SELECT sum(tbalance) FROM pgbench_tellers),
                  (SELECT sum(bbalance) FROM pgbench_branches), sum(delta) FROM pgbench_history"""
 # These scripts run in the folder of an attachment. Each of the others continues CONNECT.
 CONNECT = """import json, os, rados, rbd
 volume, epoch = os.path.basename(os.getcwd()), json.load(open("record.json"))["epoch"]
-with rados.Rados(f"{volume}.{epoch}", conffile="ceph.conf") as cluster, cluster.open_ioctx("shoal") as objects:
+with rados.Rados(f"{volume}.{epoch}", conffile="ceph.conf") as cluster, \
+    cluster.open_ioctx("shoal") as objects:
     objects.set_namespace(volume)"""
 COUNT_SNAPSHOTS = """
     with rbd.Image(objects, "image", read_only=True) as image:
@@ -33,7 +35,8 @@ REMOVE_100_SNAPSHOTS = """
     for _ in range(100):
         objects.remove_self_managed_snap(objects.create_self_managed_snap())"""
 DUMP_MAP = """
-    print(cluster.mon_command(json.dumps({"prefix": "osd dump", "format": "json"}), b"")[1].decode())"""
+    print(cluster.mon_command(json.dumps({"prefix": "osd dump", "format": "json"}), \
+        b"")[1].decode())"""
 
 
 class Backups(unittest.TestCase):

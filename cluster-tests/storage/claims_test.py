@@ -227,7 +227,8 @@ class ReplicatedVolumes(unittest.TestCase):
     def test_a_rollout_has_one_writer_and_a_full_or_stalled_volume_is_reported(self):
         self.cluster.claim("app", "64Mi")
         script = """exec 9>/data/lock; flock -n 9 || touch /data/overlap
-                    cat /dev/zero >/data/large; truncate --size -2M /data/large; while sleep 1; do touch /data/file; sync /data/file; done"""
+                    cat /dev/zero >/data/large; truncate --size -2M /data/large
+                    while sleep 1; do touch /data/file; sync /data/file; done"""
         container = {
             "name": "main",
             "image": "none",

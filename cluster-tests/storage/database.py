@@ -21,7 +21,8 @@ BEGIN;
 UPDATE pgbench_accounts SET abalance = abalance + :delta WHERE aid = :account;
 UPDATE pgbench_branches SET bbalance = bbalance + :delta WHERE bid = 1;
 INSERT INTO commits VALUES (:id)
-  RETURNING extract(epoch FROM pg_postmaster_start_time()) AS server, extract(epoch FROM now()) AS began \gset
+  RETURNING extract(epoch FROM pg_postmaster_start_time()) AS server,
+    extract(epoch FROM now()) AS began \gset
 COMMIT;
 \shell echo committed :id :server :began
 """

@@ -16,7 +16,8 @@ REAL_PROGRAMS = (
     "cat chmod curl dpkg-deb grep echo mktemp mv openssl rm sed sha256sum tar timeout xargs".split()
 )
 STAND_INS = {
-    "apt-get": "for last; do :; done; [ $1 = update ] || echo $1 $(dpkg-deb -f $last Architecture) >> "
+    "apt-get": "for last; do :; done; [ $1 = update ] || "
+    "echo $1 $(dpkg-deb -f $last Architecture) >> "
     "calls; exit ${APT:-0}",
     "dpkg": '[ $1 = --print-architecture ] || exec /usr/bin/dpkg "$@"; echo ${ARCH:-amd64}',
     "dpkg-query": "echo $PRESENT",
@@ -37,7 +38,8 @@ class Install(unittest.TestCase):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.shell("""umask 022; mkdir -p bin tmp release files/DEBIAN
             for each in amd64 arm64; do
-              printf 'Package: shoal\\nVersion: 2\\nArchitecture: %s\\nMaintainer: m\\nDescription: d\\n' $each > files/DEBIAN/control
+              printf 'Package: shoal\\nVersion: 2\\nArchitecture: %s\\n%s\\n%s\\n' $each \
+                'Maintainer: m' 'Description: d' > files/DEBIAN/control
               dpkg-deb -Znone --build files release/shoal_$each.deb
             done""")
         for name in REAL_PROGRAMS:
@@ -143,7 +145,8 @@ class Install(unittest.TestCase):
 
     def test_a_mirror_with_an_older_release(self):
         self.shell(f"""sed -i 's/Version: 2/Version: 1/' files/DEBIAN/control; rm release/*
-            dpkg-deb -Znone --build files release/shoal_arm64.deb; '{HERE}/sign-release' release {self.url} key""")
+            dpkg-deb -Znone --build files release/shoal_arm64.deb
+            '{HERE}/sign-release' release {self.url} key""")
         self.refuses("older than this script", ARCH="arm64")
         self.refuses("older than this script", "download")
 

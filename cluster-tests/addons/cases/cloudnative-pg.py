@@ -62,7 +62,8 @@ spec:
   storage: {size: 1Gi}
   affinity: {podAntiAffinityType: required}
   postgresql: {synchronous: {method: any, number: 1}}
-  bootstrap: {initdb: {postInitApplicationSQL: ["create table rows (id uuid)", "alter table rows owner to app"]}}
+  bootstrap: {initdb: {postInitApplicationSQL: ["create table rows (id uuid)",
+    "alter table rows owner to app"]}}
 """
 
 WRITERS = """
@@ -84,7 +85,8 @@ spec:
         - |
           while sleep 1; do
             row=`cat /proc/sys/kernel/random/uuid`
-            timeout 15 psql "$URI" --quiet --command "insert into rows values ('$row')" && echo "acknowledged $row"
+            timeout 15 psql "$URI" --quiet --command "insert into rows values ('$row')" &&
+              echo "acknowledged $row"
           done
 """
 CLUSTER = "/apis/postgresql.cnpg.io/v1/namespaces/default/clusters/db"

@@ -31,10 +31,12 @@ spec:
     env: [{name: GIT_PROJECT_ROOT, value: /tmp}, {name: GIT_HTTP_EXPORT_ALL, value: "1"}]
     readinessProbe: {tcpSocket: {port: 80}, periodSeconds: 1}
 ---
-{apiVersion: v1, kind: Service, metadata: {name: git}, spec: {selector: {app: git}, ports: [{port: 80}]}}
+{apiVersion: v1, kind: Service, metadata: {name: git},
+  spec: {selector: {app: git}, ports: [{port: 80}]}}
 """
 COMMIT = """cd /tmp/site && cat > site.yaml && git add . &&
-git -c user.name=test -c user.email=test@local.test commit --quiet --message=change && git rev-parse HEAD"""
+git -c user.name=test -c user.email=test@local.test commit --quiet --message=change &&
+  git rev-parse HEAD"""
 
 SYNC = """
 apiVersion: source.toolkit.fluxcd.io/v1
@@ -45,7 +47,8 @@ spec: {url: "http://git.default/cgi-bin/git/site", ref: {branch: main}, interval
 apiVersion: kustomize.toolkit.fluxcd.io/v1
 kind: Kustomization
 metadata: {name: site}
-spec: {sourceRef: {kind: GitRepository, name: site}, targetNamespace: default, prune: true, wait: true, interval: 10s, timeout: 2m}
+spec: {sourceRef: {kind: GitRepository, name: site}, targetNamespace: default, prune: true,
+  wait: true, interval: 10s, timeout: 2m}
 """
 
 SITE = """
@@ -62,11 +65,13 @@ spec:
     spec:
       terminationGracePeriodSeconds: 1
       containers:
-      - {name: web, image: "local.test/busybox:1", command: [httpd, -f, -h, /www], volumeMounts: [{name: www, mountPath: /www}],
+      - {name: web, image: "local.test/busybox:1", command: [httpd, -f, -h, /www],
+          volumeMounts: [{name: www, mountPath: /www}],
          readinessProbe: {tcpSocket: {port: 80}, periodSeconds: 1}}
       volumes: [{name: www, configMap: {name: NAME}}]
 ---
-{apiVersion: v1, kind: Service, metadata: {name: NAME}, spec: {selector: {app: NAME}, ports: [{port: 80}]}}
+{apiVersion: v1, kind: Service, metadata: {name: NAME},
+  spec: {selector: {app: NAME}, ports: [{port: 80}]}}
 """
 KUSTOMIZATION = "/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/default/kustomizations/site"
 DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"

@@ -17,7 +17,8 @@ spec:
     spec:
       terminationGracePeriodSeconds: 1
       containers:
-      - {name: loop, image: "local.test/busybox:1", command: [sh, -c, "while :; do :; done"], resources: {limits: {cpu: 40m}}}
+      - {name: loop, image: "local.test/busybox:1", command: [sh, -c, "while :; do :; done"],
+          resources: {limits: {cpu: 40m}}}
 ---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
@@ -25,7 +26,8 @@ metadata: {name: NAME}
 spec:
   scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: NAME}
   maxReplicas: 2
-  metrics: [{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 25}}}]
+  metrics: [{type: Resource, resource: {name: cpu,
+    target: {type: Utilization, averageUtilization: 25}}}]
 """
 AUTOSCALERS = "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers"
 DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"

@@ -86,10 +86,12 @@ spec:
       - name: prometheus
         image: local.test/prometheus:1
         command: [prometheus, --config.file=/config/prometheus.yml, --storage.tsdb.path=/data]
-        readinessProbe: {httpGet: {path: /-/ready, port: 9090}, periodSeconds: 2, timeoutSeconds: 10}
+        readinessProbe: {httpGet: {path: /-/ready, port: 9090}, periodSeconds: 2,
+          timeoutSeconds: 10}
         volumeMounts: [{name: config, mountPath: /config}, {name: data, mountPath: /data}]
       volumes: [{name: config, configMap: {name: prometheus}}]
-  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]
+  volumeClaimTemplates: [{metadata: {name: data},
+    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]
 """
 
 EXPORTER = """
@@ -102,7 +104,8 @@ spec:
     metadata: {labels: {app: NAME}, annotations: {prometheus.io/scrape: "true"}}
     spec:
       containers:
-      - {name: NAME, image: "local.test/busybox:1", command: [sh, -c, "echo exported_NAME 1 > /tmp/metrics; exec httpd -f -h /tmp"],
+      - {name: NAME, image: "local.test/busybox:1",
+          command: [sh, -c, "echo exported_NAME 1 > /tmp/metrics; exec httpd -f -h /tmp"],
          ports: [{containerPort: 80}], readinessProbe: {tcpSocket: {port: 80}, periodSeconds: 2}}
 """
 QUERY = "/api/v1/namespaces/monitoring/pods/prometheus-0:9090/proxy/api/v1/query?"

@@ -61,8 +61,10 @@ spec:
       - name: rsyslog
         image: local.test/rsyslog:1
         command: [rsyslogd, -n, -iNONE, -M/modules, -f/config/rsyslog.conf]
-        volumeMounts: [{name: config, mountPath: /config}, {name: logs, mountPath: /var/log, readOnly: true}]
-      volumes: [{name: config, configMap: {name: rsyslog}}, {name: logs, hostPath: {path: /var/log}}]
+        volumeMounts: [{name: config, mountPath: /config},
+          {name: logs, mountPath: /var/log, readOnly: true}]
+      volumes: [{name: config, configMap: {name: rsyslog}},
+        {name: logs, hostPath: {path: /var/log}}]
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -81,7 +83,7 @@ apiVersion: v1
 kind: Service
 metadata: {name: archive, namespace: logging}
 spec: {selector: {app: archive}, ports: [{port: 514}], internalTrafficPolicy: Local}
-"""
+"""  # noqa: E501 (a template of rsyslog cannot be broken)
 
 
 def install(cluster):

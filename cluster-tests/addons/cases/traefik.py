@@ -17,7 +17,8 @@ metadata: {name: traefik}
 rules:
 - {apiGroups: [""], resources: [services, secrets, nodes], verbs: [get, list, watch]}
 - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}
-- {apiGroups: [networking.k8s.io], resources: [ingresses, ingressclasses], verbs: [get, list, watch]}
+- {apiGroups: [networking.k8s.io], resources: [ingresses, ingressclasses],
+    verbs: [get, list, watch]}
 - {apiGroups: [networking.k8s.io], resources: [ingresses/status], verbs: [update]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -26,7 +27,8 @@ metadata: {name: traefik}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: traefik}
 subjects: [{kind: ServiceAccount, name: traefik, namespace: traefik}]
 ---
-{apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: traefik}, spec: {controller: traefik.io/ingress-controller}}
+{apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: traefik},
+  spec: {controller: traefik.io/ingress-controller}}
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -41,7 +43,8 @@ spec:
       containers:
       - name: traefik
         image: local.test/traefik:1
-        command: [traefik, --global.checkNewVersion=false, --ping, "--entryPoints.web.address=:8000",
+        command: [traefik, --global.checkNewVersion=false, --ping,
+          "--entryPoints.web.address=:8000",
                   --providers.kubernetesIngress.ingressEndpoint.publishedService=traefik/traefik]
         readinessProbe: {httpGet: {path: /ping, port: 8080}, periodSeconds: 2, timeoutSeconds: 10}
 ---
@@ -61,17 +64,20 @@ spec:
     metadata: {labels: {app: NAME}}
     spec:
       containers:
-      - {name: web, image: "local.test/busybox:1", command: [sh, -c, "echo NAME > /tmp/index.html; exec httpd -f -h /tmp"],
+      - {name: web, image: "local.test/busybox:1",
+          command: [sh, -c, "echo NAME > /tmp/index.html; exec httpd -f -h /tmp"],
          readinessProbe: {tcpSocket: {port: 80}, periodSeconds: 1}}
 ---
-{apiVersion: v1, kind: Service, metadata: {name: NAME}, spec: {selector: {app: NAME}, ports: [{port: 80}]}}
+{apiVersion: v1, kind: Service, metadata: {name: NAME},
+  spec: {selector: {app: NAME}, ports: [{port: 80}]}}
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata: {name: NAME}
 spec:
   ingressClassName: traefik
-  rules: [{host: NAME.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: NAME, port: {number: 80}}}}]}}]
+  rules: [{host: NAME.test, http: {paths: [{path: /, pathType: Prefix,
+    backend: {service: {name: NAME, port: {number: 80}}}}]}}]
 """
 INGRESSES = "/apis/networking.k8s.io/v1/namespaces/default/ingresses"
 REQUESTS_IN_A_ROW = 30  # enough to reach every Traefik and every pod behind it

@@ -14,7 +14,8 @@ INT_OR_STRING = {
 LEAVES = {
     "io.k8s.apimachinery.pkg.api.resource.Quantity": {
         **INT_OR_STRING,
-        "pattern": r"^[+-]?([0-9]+|[0-9]+\.[0-9]*|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?$",
+        "pattern": r"^[+-]?([0-9]+|[0-9]+\.[0-9]*|\.[0-9]+)"
+        r"([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?$",
     },
     "io.k8s.apimachinery.pkg.util.intstr.IntOrString": INT_OR_STRING,
     "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta": {

@@ -6,8 +6,8 @@ namespaces to delete at the end. Each further line is a step with these fields:
 
 method, path, query, headers   the request. ${name} stands for a variable in all strings.
 body, body_text                the body, as a JSON value or as text
-body_from                      a captured object as the body, after the edits "set" and "remove". It is
-                               sent as protobuf if it was received as protobuf; see protobuf.py.
+body_from                      a captured object as the body, after the edits "set" and "remove". It
+                               is sent as protobuf if it was received as protobuf; see protobuf.py.
 body_fill                      a long body: prefix, count times unit, suffix
 body_gzip                      compress the body
 auth                           the user: admin (default), limited, none, or token:VALUE

@@ -20,8 +20,10 @@ import time
 BUGS = {
     "stale-delete": "the finalizer deletes the StatefulSet by its name, regardless of its owner",
     "stale-shrink": "any other size counts as growth, also that of an old Queue",
-    "crash-resize": "the StatefulSet, which tells that the volumes must grow, is deleted before they do",
-    "missed-scale": "a smaller number of replicas is refused, which depends on having seen the larger one",
+    "crash-resize": "the StatefulSet, which tells that the volumes must grow, "
+    "is deleted before they do",
+    "missed-scale": "a smaller number of replicas is refused, "
+    "which depends on having seen the larger one",
     "duplicate": "the Secret has a generated name, and is created unless the cache has one",
 }
 QUEUES = "/apis/test.shoal.dev/v1/namespaces/default/queues"

@@ -16,7 +16,8 @@ COUNTER = "i=0; while sleep 0.05; do test -e /v/go && echo $((i += 1)) && touch 
 # removes the file "held-ID".
 SLOW_RUNC = """#!/bin/sh
 for id; do :; done
-if echo "$*" | grep -q " create " && grep -q container-name /run/containerd/*/k8s.io/$id/config.json; then
+if echo "$*" | grep -q " create " &&
+  grep -q container-name /run/containerd/*/k8s.io/$id/config.json; then
   touch {folder}/held-$id
   timeout 180 sh -c "while test -e {folder}/held-$id; do sleep 0.05; done"
 fi

@@ -43,8 +43,11 @@ class NodeContract(ContainerTest):
         self.assertEqual(
             self.cluster.on_node(f"readlink {link}"), f"/var/log/pods/default_web_{uid}/app/0.log\n"
         )
-        self.cluster.on_node(f"""cd /var/lib/kubelet/pods/{uid} && ls volumes/kubernetes.io~configmap/map/key \\
-            volumes/kubernetes.io~empty-dir/tmp volumes/kubernetes.io~projected/kube-api-access-*/token volume-subpaths/map/app/0""")
+        self.cluster.on_node(f"""cd /var/lib/kubelet/pods/{uid} &&
+          ls volumes/kubernetes.io~configmap/map/key \\
+            volumes/kubernetes.io~empty-dir/tmp \
+                volumes/kubernetes.io~projected/kube-api-access-*/token \
+                volume-subpaths/map/app/0""")
         self.assertIn(
             f"/kubepods/besteffort/pod{uid}/{container_id}",
             self.cluster.on_node(
@@ -154,7 +157,8 @@ class NodeContract(ContainerTest):
         ask = f"""pid=$(ctr -n k8s.io tasks ls | awk '/^{client}/ {{print $2}}')
             export $(tr '\\0' '\\n' < /proc/$pid/environ | grep ^KUBERNETES_SERVICE_)
             cd /proc/$pid/root/var/run/secrets/kubernetes.io/serviceaccount
-            for i in $(seq 12); do nsenter -t $pid -n curl --noproxy '*' -sSf -m 60 --cacert ca.crt -o /dev/null -w '%{{url}}\\n' \\
+            for i in $(seq 12); do nsenter -t $pid -n curl --noproxy '*' -sSf -m 60 \
+                --cacert ca.crt -o /dev/null -w '%{{url}}\\n' \\
               https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/version || exit; done"""
         for pid in self.program("shoald", cluster.folder / "nodes/n2/data"):
             os.kill(pid, signal.SIGSTOP)

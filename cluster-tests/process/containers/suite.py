@@ -22,12 +22,14 @@ REMAINS = """
 ctr -n k8s.io containers ls -q
 find /run/netns /var/lib/kubelet/pods /var/log/pods /var/log/containers -mindepth 1 -prune 2>&-
 grep -E '/var/lib/kubelet/|/run/containerd/|/run/netns/cni' /proc/mounts
-find /sys/fs/cgroup -path '*/{cgroup}/kubepods/*' -type d ! -name burstable ! -name besteffort ! -name lease-bound -prune
+find /sys/fs/cgroup -path '*/{cgroup}/kubepods/*' -type d ! -name burstable ! -name besteffort ! \
+    -name lease-bound -prune
 ls {data}/pod-addresses/shoal | grep '^[0-9]'
 ip -o link | grep ': veth'
 iptables -t nat -S | grep CNI-DN-
 shims=$(pgrep -d , --ns $$ --nslist net containerd-shim)
-[ -z "$shims" ] || ! {{ echo "$shims" | grep -q , || pgrep -P "$shims" >/dev/null; }} || ps -o pid=,args= -p "$shims"
+[ -z "$shims" ] || ! {{ echo "$shims" | grep -q , || pgrep -P "$shims" >/dev/null; }} ||
+  ps -o pid=,args= -p "$shims"
 true
 """
 

@@ -23,9 +23,11 @@ Monitor = shoal.Kind("example.test/v1", "Monitor")
 def reconcile(migration, context):
     pod = {"restartPolicy": "Never", "containers": [{"name": "c", "image": migration.spec.image}]}
     context.metric("migrations", 1, monitored=context.defined(Monitor))
-    return shoal.Desired([kinds.Job("job", spec={"template": {"spec": pod}}), Monitor("job")], {"image": migration.spec.image})
+    return shoal.Desired([kinds.Job("job", spec={"template": {"spec": pod}}), Monitor("job")], \
+        {"image": migration.spec.image})
 
-shoal.Controller("migrator", Migration, reconcile, children=[kinds.Job, Monitor], replace=[kinds.Job], optional=[Monitor]).run()
+shoal.Controller("migrator", Migration, reconcile, children=[kinds.Job, Monitor], \
+    replace=[kinds.Job], optional=[Monitor]).run()
 """
 REFLECTOR = """
 def reconcile(secret, context):
@@ -34,12 +36,14 @@ def reconcile(secret, context):
         name, namespace = secret["metadata"]["name"], each["metadata"]["name"]
         copy = context.get(kinds.Secret, name, namespace=namespace)
         if wanted:
-            plan.unit().apply(kinds.Secret(name, namespace=namespace, labels={"copy": "yes"}, data=secret["data"]))
+            plan.unit().apply(kinds.Secret(name, namespace=namespace, labels={"copy": "yes"}, \
+                data=secret["data"]))
         elif copy:
             plan.unit().delete(copy)
     return shoal.Desired(plan=plan, finalizer=wanted)
 
-shoal.Controller("reflector", kinds.Secret, reconcile, labels="reflect", reads=[kinds.Namespace], writes=[kinds.Secret]).run()
+shoal.Controller("reflector", kinds.Secret, reconcile, labels="reflect", reads=[kinds.Namespace], \
+    writes=[kinds.Secret]).run()
 """
 PROVISIONER = """
 import asyncio
@@ -53,7 +57,8 @@ class Bucket(shoal.Actor):
         await asyncio.sleep(0.3)
         Bucket.calls -= 1
 
-shoal.Controller("provisioner", kinds.ConfigMap, lambda *_: shoal.Desired(actors=[shoal.DesiredActor("bucket", Bucket, {})]),
+shoal.Controller("provisioner", kinds.ConfigMap, lambda *_: \
+    shoal.Desired(actors=[shoal.DesiredActor("bucket", Bucket, {})]),
                  labels="bucket", actors=[Bucket]).run()
 """
 

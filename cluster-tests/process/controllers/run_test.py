@@ -15,9 +15,8 @@ from harness.processes import process_runs
 from harness.programs import ROOT
 from harness.waiting import PATIENCE_S, until
 
-BEYOND_DEADLINES_S = (
-    13  # Without a debugger, shoald abandons a reconcile and a silent session after 10 s.
-)
+# Without a debugger, shoald abandons a reconcile and a silent session after 10 s.
+BEYOND_DEADLINES_S = 13
 
 
 class Run(suite.ControllerCase):

@@ -23,7 +23,9 @@ def open_session(node, token, name="maps", headers=UPGRADE):
     link = tls.wrap_socket(socket.create_connection((node.host, node.api_port), PATIENCE_S))
     credentials = f"Authorization: Bearer {token}\r\n" if token else ""
     link.sendall(
-        f"GET {CONTROLLERS}/{name}/session HTTP/1.1\r\nHost: a\r\n{credentials}{headers}\r\n".encode()
+        (
+            f"GET {CONTROLLERS}/{name}/session HTTP/1.1\r\nHost: a\r\n{credentials}{headers}\r\n"
+        ).encode()
     )
     head = b""
     while not head.endswith(b"\r\n\r\n"):

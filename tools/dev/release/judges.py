@@ -21,9 +21,8 @@ class Judge:
     # For bash, in the root of the repository. $OUT is an empty folder for reports, $PACKAGE is the
     # file to test, and $PROGRAMS is a folder with its programs.
     command: str
-    proof: (
-        str  # a regular expression that shows that something was tested; the result keeps the match
-    )
+    # A regular expression that shows that something was tested; the result keeps the match.
+    proof: str
     # A judge that draws its inputs prints "again: COMMAND" for each that fails. Its next runs begin
     # with this template, in which {} is that command, so that other inputs cannot hide the failure.
     repeat: str = ""

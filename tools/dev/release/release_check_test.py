@@ -23,7 +23,8 @@ DRIVER = """
 import json, pathlib, sys
 import judges, runner
 judges.BUILD_MINUTES_MAX = 0
-table = [judges.Judge(name, minutes, "a fake", command, r"[1-9] tests", "sh {}", name.startswith("gate"))
+table = [judges.Judge(name, minutes, "a fake", command, r"[1-9] tests", "sh {}", \
+    name.startswith("gate"))
          for name, minutes, command in json.loads(sys.argv.pop(1))]
 sys.exit(runner.main(pathlib.Path(sys.argv.pop(1)), table))
 """

@@ -29,7 +29,8 @@ exit codes, also of --list and --json:
   0    all selected judges have passed
   1    at least one has not
   2    an option, a name or the package is wrong
-  3    the code is not committed, it or the package has changed during the run, or another run is active
+  3    the code is not committed, it or the package has changed during the run, or another run is
+       active
   130  interrupted
 """
 

@@ -44,7 +44,8 @@ def with_site_links(text, page):
         target = site_path(target_of(link, page))
         if target is None:
             return link["text"]
-        return f"[{link['text']}]({posixpath.relpath(target, posixpath.dirname(site_path(page)) or '.')}{link['heading'] or ''})"
+        relative = posixpath.relpath(target, posixpath.dirname(site_path(page)) or ".")
+        return f"[{link['text']}]({relative}{link['heading'] or ''})"
 
     return LINK.sub(replace, text).replace('src="docs/', 'src="')
 

@@ -8,9 +8,11 @@ from pathlib import Path
 # same command line.
 MACHINE = r"""
 mount -t tmpfs none /run; mkdir -p /run/systemd/system /run/bin; PATH=/run/bin:$PATH
-printf 'shoal-dns:x:901:901::/:\nshoal-ingress:x:902:902::/:\n' | sed 's/$/\/bin\/false/' > /run/passwd
+printf 'shoal-dns:x:901:901::/:\nshoal-ingress:x:902:902::/:\n' | sed 's/$/\/bin\/false/' > \
+    /run/passwd
 mount --bind /run/passwd /etc/passwd
-printf '#!/bin/sh\n[ "$1" != -q ]\n' > /run/bin/systemctl; printf '#!/bin/sh\n' > /run/bin/ctr; chmod +x /run/bin/*
+printf '#!/bin/sh\n[ "$1" != -q ]\n' > /run/bin/systemctl; printf '#!/bin/sh\n' > /run/bin/ctr
+chmod +x /run/bin/*
 program=(setpriv --reuid 902 bash -c 'exec -a "containerd-shim -namespace k8s.io" sleep 600')
 "${program[@]}" & own=$!
 unshare --pid --fork "${program[@]}" & parent=$!
@@ -20,7 +22,8 @@ contained=$(pgrep -P $parent)
 # A process that got SIGKILL reports that signal, whatever follows it.
 kill -TERM $own 2>/dev/null || true
 wait $own || echo "own $?"
-grep -qE '^(State:.[ZX]|S..Pnd:.*100$)' /proc/$contained/status || [ ! -e /proc/$contained/exe ] || echo contained runs
+grep -qE '^(State:.[ZX]|S..Pnd:.*100$)' /proc/$contained/status || [ ! -e /proc/$contained/exe ] ||
+  echo contained runs
 """
 CLEAN = "cgroup_root=absent; source ./clean_machine check; setup=/run/setup; "
 

@@ -54,11 +54,15 @@ class Kit(unittest.TestCase):
         # packages.
         self.run_script(f"""export CGO_ENABLED=0 GOFLAGS='-trimpath -buildvcs=false -mod=mod'
             go mod init example
-            go get sigs.k8s.io/controller-runtime@v0.25.3 k8s.io/{{api,apiextensions-apiserver,apimachinery,client-go}}@v0.37.2
+            go get sigs.k8s.io/controller-runtime@v0.25.3 \
+                k8s.io/{{api,apiextensions-apiserver,apimachinery,client-go}}@v0.37.2
             go test -vet=off -c -o root/example .
-            micromamba create --quiet --yes --no-deps --always-copy --prefix "$PWD/glibc" --channel conda-forge {sysroot}=2.34
-            install -Dt root/lib64 glibc/*/sysroot/lib64/{{ld-linux*,lib{{c,m,dl,pthread,resolv,rt}}.so.?}}
-            cd root; ln -s lib64 lib; mkdir -m 1777 dev etc proc tmp; echo 127.0.0.1 localhost > etc/hosts
+            micromamba create --quiet --yes --no-deps --always-copy --prefix "$PWD/glibc" \
+                --channel conda-forge {sysroot}=2.34
+            install -Dt root/lib64 \
+                glibc/*/sysroot/lib64/{{ld-linux*,lib{{c,m,dl,pthread,resolv,rt}}.so.?}}
+            cd root; ln -s lib64 lib; mkdir -m 1777 dev etc proc tmp
+            echo 127.0.0.1 localhost > etc/hosts
             tar -xf ../shoal-kit_test.tar.gz""")
         self.run_script(
             """unshare --mount sh -ec 'mount --rbind /dev root/dev; mount --rbind /proc root/proc

@@ -34,15 +34,23 @@ REFUSED = {
     'struct A { b @0 :Text = "x" $Shoal.enum(["y"]); }': "A.b: the default is not listed",
     "struct A { b @0 :Int32 $Shoal.min(2) $Shoal.max(1); }": "A.b: $Shoal.min is greater",
     'struct A { b @0 :Int32 $Shoal.pattern("x"); }': "A.b: $Shoal.pattern does not fit",
-    'struct A { b @0 :List(C) $Shoal.listMap(["d"]); } struct C { d @0 :Text; }': 'A.b: the key "d"',
-    'struct A { b @0 :List(C); } struct C { d @0 :Text $Shoal.column("D"); }': "C.d: a field inside a list",
+    'struct A { b @0 :List(C) $Shoal.listMap(["d"]); } struct C { d @0 :Text; }': (
+        'A.b: the key "d"'
+    ),
+    'struct A { b @0 :List(C); } struct C { d @0 :Text $Shoal.column("D"); }': (
+        "C.d: a field inside a list"
+    ),
     'struct A { b @0 :Text; c @1 :Text $Shoal.json("b"); }': "A: two fields",
     'struct A $Shoal.resource(group = "a") {}': "A: the group must contain a dot",
     f"struct A {RESOURCE} {{ metadata @0 :Text; }}": "A: a resource gets the field metadata",
     f"struct A {RESOURCE} {{ status @0 :Text; }}": "A: the field status must be a struct",
     f"struct A {RESOURCE} {{}} struct B {{ a @0 :A; }}": "B.a: A is a resource",
-    f"struct A {RESOURCE} $Shoal.scale() {{}}": "A: $Shoal.scale needs a field of the type Int32 below .spec",
-    f'struct A {RESOURCE} {{}} struct B $Shoal.resource(group = "a.b", kind = "A") {{}}': "A: B has the same kind",
+    f"struct A {RESOURCE} $Shoal.scale() {{}}": (
+        "A: $Shoal.scale needs a field of the type Int32 below .spec"
+    ),
+    f'struct A {RESOURCE} {{}} struct B $Shoal.resource(group = "a.b", kind = "A") {{}}': (
+        "A: B has the same kind"
+    ),
     'struct A { b @0 :Text $Shoal.rule(message = "m"); }': "A.b: $Shoal.rule needs",
 }
 
@@ -206,11 +214,13 @@ class SchemaTest(unittest.TestCase):
         (self.folder / "odd-names.capnp").write_text(
             HEADER
             + '''
-            struct Any $Shoal.resource(group = "a.b", foreign = true) { list @0 :List(Text) ;  # """ {;
+            struct Any $Shoal.resource(group = "a.b", foreign = true) {
+              list @0 :List(Text) ;  # """ {;
               # second
 
               # This line belongs to no field.
-              str @1 :Text = "; # }"; podIPAddress @2 :Shoal.Map(Item); struct Item { int @0 :Int32; }
+              str @1 :Text = "; # }"; podIPAddress @2 :Shoal.Map(Item);
+              struct Item { int @0 :Int32; }
             }'''
         )
         [struct] = read(self.folder / "odd-names.capnp")

@@ -49,9 +49,8 @@ class Actor:
     exception ends the actor. Its supervisor in shoald then starts a new instance, with backoff.
     Methods and callbacks may be `async def`."""
 
-    concurrency: ClassVar[int] = (
-        10  # At most this many actors of the type are in a method or a timer at once.
-    )
+    # At most this many actors of the type are in a method or a timer at once.
+    concurrency: ClassVar[int] = 10
     config: Any  # The current config.
     epoch: int  # The fencing token. It is greater than that of every earlier active process.
     path: str  # NAMESPACE/OBJECT/NAME

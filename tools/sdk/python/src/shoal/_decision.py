@@ -17,9 +17,8 @@ class Desired:
     status: Struct | Object | None = None  # None leaves the status unchanged.
     finalizer: bool = False  # Keeps a deleted object until a reconcile returns False.
     actors: Sequence[DesiredActor] = ()
-    plan: "Plan | None" = (
-        None  # Writes of objects that are not children. The status is stored after all of them.
-    )
+    # Writes of objects that are not children. The status is stored after all of them.
+    plan: "Plan | None" = None
 
     def _outcome(self) -> dict[str, Any]:
         if isinstance(self.children, (dict, Resource)):

@@ -17,17 +17,18 @@ class WrongType(TypeError):
         super().__init__(value, wanted)
         # such as .spec.ports[0]; it grows while the error passes through the enclosing values
         self.path = ""
-        self.object = (
-            ""  # such as "Website default/blog"; empty if the value is not part of a resource
-        )
+        # Such as "Website default/blog"; empty if the value is not part of a resource.
+        self.object = ""
 
     def __str__(self) -> str:
         value, wanted = self.args
         place = " of ".join(filter(None, (self.path.lstrip(".") or "the value", self.object)))
+        found = JSON_TYPES.get(type(value), type(value).__name__)
+        if isinstance(value, str) and wanted.startswith("a text"):
+            found += " in another format"
         # The value itself is left out, because it may be a secret.
         return (
-            f"{place} must be {wanted}, but is {JSON_TYPES.get(type(value), type(value).__name__)}"
-            f"{' in another format' if isinstance(value, str) and wanted.startswith('a text') else ''}; "
+            f"{place} must be {wanted}, but is {found}; "
             "correct the stored value, or change the type in the schema"
         )
 

@@ -9,7 +9,8 @@ from .definition import definition
 from .model import BUILT_IN, Field, Struct, Type, flatten
 
 # The aliases keep a field named `list` or `datetime` from hiding these names.
-HEADER = """# Generated from {file} when the controller starts, for editors and type checkers. Do not edit.
+HEADER = """# Generated from {file} when the controller starts, \
+for editors and type checkers. Do not edit.
 from __future__ import annotations
 
 import builtins as _builtins
@@ -119,7 +120,8 @@ def _declaration(field: Field) -> tuple[str, str]:
     if source.element:
         return (
             hint,
-            f"_dataclasses.field(default_factory=_builtins.{'list' if source.name == 'list' else 'dict'})",
+            "_dataclasses.field(default_factory="
+            f"_builtins.{'list' if source.name == 'list' else 'dict'})",
         )
     always_present = source.name == "Metadata" or (source.name in BUILT_IN and field.required)
     if always_present or (
@@ -158,5 +160,6 @@ def _hint(source: Type) -> str:
 
 def _decoder(source: Type) -> str:
     if source.element:
-        return f"_decode.{'list_of' if source.name == 'list' else 'map_of'}({_decoder(source.element)})"
+        function = "list_of" if source.name == "list" else "map_of"
+        return f"_decode.{function}({_decoder(source.element)})"
     return f"{source.struct.path}.from_json" if source.struct else DECODERS[source.name]
