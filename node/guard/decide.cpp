@@ -3,13 +3,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "schema/base/backoff.hpp"
+
 namespace shoal::guard {
 
 int64_t restart_delay(Deaths& deaths, int64_t lived_ns) {
   deaths.fast = lived_ns < fast_death_ns ? std::min(deaths.fast + 1, 1000u) : 0;
   if (deaths.fast <= fast_deaths_free) return 0;
-  uint32_t doublings = std::min(deaths.fast - fast_deaths_free - 1, 10u);
-  return std::min(backoff_first_ns << doublings, backoff_max_ns);
+  const int64_t failures = deaths.fast - fast_deaths_free;
+  return exponential_backoff(Duration(backoff_first_ns), Duration(backoff_max_ns), failures)
+      .count();
 }
 
 bool spins(HeartbeatWatch& watch, uint64_t heartbeat, int64_t oldest_since_ns, int64_t now_ns,

@@ -1,5 +1,6 @@
 #include "node/identity/certificates_actor.hpp"
 
+#include "schema/base/backoff.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::identity {
@@ -25,7 +26,7 @@ void CertificatesActor::renew_now() {
 
 void CertificatesActor::on(const Renew&) {
   renew_now();
-  pause_ = std::min(2 * pause_, check_every);
+  pause_ = next_backoff(first_pause, check_every, pause_);
   send_later(pause_, Renew{});
 }
 

@@ -23,7 +23,8 @@ class CertificatesActor final : public Actor<CertificatesActor, CertificatesMail
   std::function<Status()> renew_;
   // The interval is short at first, because a new node learns the address of the Service kubernetes
   // only after its start.
-  Duration pause_ = std::chrono::milliseconds(100);
+  static constexpr Duration first_pause = 100ms;
+  Duration pause_ = first_pause;
 };
 
 }  // namespace shoal::identity

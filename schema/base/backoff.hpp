@@ -3,11 +3,17 @@
 // keeps either the number of failures or the last delay, and adds jitter if it needs any.
 
 #include <algorithm>
+#include <cstdint>
 
-#include "schema/base/rate_limiter.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal {
+
+// Returns `first` for up to one failure, and doubles it for each further one, up to `max`.
+constexpr Duration exponential_backoff(Duration first, Duration max, int64_t failures) {
+  for (; failures > 1 && first < max; --failures) first *= 2;
+  return std::min(first, max);
+}
 
 // Returns the delay that follows `previous`: twice as long, but at least `first` and at most `max`.
 // A `previous` of zero means that nothing has failed yet.

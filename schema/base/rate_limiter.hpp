@@ -1,5 +1,5 @@
 #pragma once
-// Rate limits and exponential backoff. Pure: the time is an argument. Not thread safe.
+// Rate limits. Pure: the time is an argument. Not thread safe.
 
 #include <algorithm>
 #include <cstdint>
@@ -37,11 +37,5 @@ class RateLimiter {
  private:
   MonoTime full_at_ = MonoTime::min();
 };
-
-// Returns `first` for up to one failure, and doubles it for each further one, up to `max`.
-constexpr Duration exponential_backoff(Duration first, Duration max, int64_t failures) {
-  for (; failures > 1 && first < max; --failures) first *= 2;
-  return std::min(first, max);
-}
 
 }  // namespace shoal

@@ -1,6 +1,7 @@
 #include "actors/cluster/failure_detection/failure_detector_actor.hpp"
 
 #include "actors/cluster/context/peer_comparison.hpp"
+#include "schema/base/backoff.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/log/transaction.hpp"
 #include "storage/planted/planted.hpp"
@@ -284,9 +285,8 @@ void FailureDetectorActor::write(const objects::View& view, const NodeName& host
       correct_nodes(view, host, outdated, cluster_->setup.comparison->wall(), context().random());
   // The backoff grows while the same Nodes are corrected again, because a client undoes that.
   const bool advances = verdict || transaction.preconditions.size() < outdated.nodes.size();
-  writes.backoff = advances
-                       ? write_backoff_first
-                       : std::clamp(2 * writes.backoff, write_backoff_first, write_backoff_max);
+  writes.backoff = advances ? write_backoff_first
+                            : next_backoff(write_backoff_first, write_backoff_max, writes.backoff);
   const auto record = view.snapshot().get(member_key(host));
   if (verdict)
     put_member(transaction, *wanted, record);

@@ -5,6 +5,7 @@
 
 #include "actors/cluster/identity/join_key.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
+#include "schema/base/backoff.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
@@ -115,7 +116,8 @@ Result<JoinAnswer> ask_to_join(const JoinOptions& options, const link::NodeKey& 
   };
   const MonoTime until = clock.mono() + options.timeout;
   std::string last;
-  for (Duration pause = try_again_first;; pause = std::min(pause * 2, try_again_max)) {
+  for (Duration pause = try_again_first;;
+       pause = next_backoff(try_again_first, try_again_max, pause)) {
     auto answer = attempt();
     if (answer.ok()) return decode_join_answer(*answer);
     if (answer.status().code() != Code::unavailable) return answer.status();

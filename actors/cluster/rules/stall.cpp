@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/base/backoff.hpp"
 #include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 
@@ -55,7 +56,7 @@ void StallDetector::follow_record(const Member& member, Position& position, Mono
   if (!member.stalled)
     position.recovered_at = now;
   else if (position.recovered_at && now - *position.recovered_at < rules_.relapse)
-    position.recovery = std::min(2 * position.recovery, rules_.recovery_max);
+    position.recovery = next_backoff(rules_.recovery_first, rules_.recovery_max, position.recovery);
   else
     position.recovery = rules_.recovery_first;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/worker_roles.hpp"
+#include "schema/base/backoff.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
@@ -88,7 +89,7 @@ void UpstreamActor::leave(const std::string& why) {
   ++poll_;
   requests_->set_upstream("");
   set_leader({}, cluster_->setup.leadership->term());
-  retry_after_ = std::clamp(2 * retry_after_, upstream_retry_first, upstream_retry_max);
+  retry_after_ = next_backoff(upstream_retry_first, upstream_retry_max, retry_after_);
   context().later(retry_after_, [this] { choose(); }, "choose");
 }
 
@@ -96,7 +97,7 @@ void UpstreamActor::postpone_return() {
   const MonoTime now = context().now();
   if (now >= return_at_ + upstream_calm_after) return_after_ = {};
   if (now >= return_at_)
-    return_after_ = std::clamp(2 * return_after_, upstream_return_first, upstream_return_max);
+    return_after_ = next_backoff(upstream_return_first, upstream_return_max, return_after_);
   return_at_ = now + return_after_ + Duration(context().random().below(return_after_.count()));
 }
 

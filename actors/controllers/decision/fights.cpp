@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "schema/apply/managers.hpp"
-#include "schema/base/rate_limiter.hpp"
+#include "schema/base/backoff.hpp"
 
 namespace shoal::decision {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
-#include "schema/base/rate_limiter.hpp"
+#include "schema/base/backoff.hpp"
 
 namespace shoal::controllers {
 namespace {

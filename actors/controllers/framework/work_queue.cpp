@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/base/backoff.hpp"
 #include "schema/base/invariant.hpp"
-#include "schema/base/rate_limiter.hpp"
 
 namespace shoal::controllers {
 

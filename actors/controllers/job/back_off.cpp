@@ -5,7 +5,7 @@
 
 #include "actors/controllers/framework/counts.hpp"
 #include "actors/controllers/framework/ownership.hpp"
-#include "schema/base/rate_limiter.hpp"
+#include "schema/base/backoff.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -13,6 +13,7 @@
 #include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/replicaset/deletion_order.hpp"
 #include "actors/controllers/replicaset/moves.hpp"
+#include "schema/base/backoff.hpp"
 #include "schema/base/invariant.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/outline.hpp"
@@ -282,8 +283,7 @@ Duration creation_back_off(const std::vector<objects::Typed<core::Pod>>& owned, 
   for (const auto& pod : owned) {
     int64_t created_s = pod->metadata.creationTimestamp.unix_s();
     if (pod->status.phase != "Failed" || has_run(*pod) || created_s < ran_s) continue;
-    delay = delay == Duration::zero() ? creation_back_off_first
-                                      : std::min<Duration>(2 * delay, creation_back_off_max);
+    delay = next_backoff(creation_back_off_first, creation_back_off_max, delay);
     failed_s = std::max(failed_s, created_s);
   }
   if (delay == Duration::zero()) return delay;

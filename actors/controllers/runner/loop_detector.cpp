@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "actors/controllers/framework/ownership.hpp"
-#include "schema/base/rate_limiter.hpp"
+#include "schema/base/backoff.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/base/backoff.hpp"
 #include "schema/base/json/parse.hpp"
-#include "schema/base/rate_limiter.hpp"
 #include "schema/kinds/external/controller_conditions.hpp"
 
 namespace shoal::controllers {

@@ -6,6 +6,7 @@
 #include "actors/net/link/frame_codec.hpp"
 #include "actors/net/link/link_metrics.hpp"
 #include "schema/actor/caller_runs.hpp"
+#include "schema/base/backoff.hpp"
 
 namespace shoal::link {
 namespace {
@@ -221,7 +222,7 @@ void Peer::dial_failed(LinkClass lane, Connection::CloseReason why, const std::s
 void Peer::redial_later(LinkClass lane) {
   LaneState& state = state_of(lane);
   const auto& options = context_.options;
-  state.wait = std::clamp(state.wait * 2, options.reconnect_first, options.reconnect_max);
+  state.wait = next_backoff(options.reconnect_first, options.reconnect_max, state.wait);
   state.retry.expires_after(state.wait + (dials_first() ? Duration() : options.second_waits));
   state.retry.async_wait([self = shared_from_this(), lane](boost::system::error_code error) {
     if (!error && !self->state_of(lane).dialing) self->dial(lane);

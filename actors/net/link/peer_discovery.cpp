@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/base/backoff.hpp"
+
 namespace shoal::link {
 namespace {
 
@@ -49,7 +51,7 @@ void PeerDiscovery::failed(const std::string& why) {
   if (std::exchange(last_failure_, why) != why)
     context_.log("link: looking for a member at " + place_.host + ":" +
                  std::to_string(place_.port) + ": " + why + "; trying again");
-  wait_ = std::clamp(wait_ * 2, context_.options.reconnect_first, scout_wait_max);
+  wait_ = next_backoff(context_.options.reconnect_first, scout_wait_max, wait_);
   retry_.expires_after(wait_);
   retry_.async_wait([self = shared_from_this()](boost::system::error_code error) {
     if (!error) self->discover();

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "schema/base/rate_limiter.hpp"
+#include "schema/base/backoff.hpp"
 #include "schema/kinds/core/restart_rules.hpp"
 
 namespace shoal::agent {

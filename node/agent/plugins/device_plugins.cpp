@@ -5,6 +5,7 @@
 
 #include "actors/net/http/grpc/grpc_server.hpp"
 #include "node/runtime/shim/host/files.hpp"
+#include "schema/base/backoff.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/log/logging.hpp"
 
@@ -180,7 +181,7 @@ void DevicePlugins::allocate(Jobs& jobs, const Uid& pod, const DeviceOrder& orde
       failures_.erase(found);
       return checkpoint_.grants.push_back(std::move(*grant));
     }
-    const Duration backoff = std::clamp(2 * found->second.backoff, retry_min, retry_max);
+    const Duration backoff = next_backoff(retry_min, retry_max, found->second.backoff);
     found->second = {grant.status(), now + backoff, backoff};
   };
   Link& link = links_[order.resource];

@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "node/agent/plugins/rules/use_tracker.hpp"
+#include "schema/base/backoff.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::plugins {
@@ -74,7 +75,7 @@ void PluginWatcher::scan(Jobs& jobs, const Accept& accept, MonoTime now) {
     if (socket.registered() || socket.busy || now < socket.retry_at) continue;
     // Only pods that may mount the folder of plugins can fill these places, until calls time out.
     if (inflight_ == registrations_inflight_max) continue;
-    socket.backoff = std::clamp(2 * socket.backoff, retry_min, retry_max);
+    socket.backoff = next_backoff(retry_min, retry_max, socket.backoff);
     socket.retry_at = now + socket.backoff;
     socket.busy = true;
     ++inflight_;

@@ -8,6 +8,7 @@
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
+#include "schema/base/backoff.hpp"
 #include "storage/objects/read_check.hpp"
 
 namespace shoal::agent {
@@ -126,7 +127,7 @@ void PodVolumes::on(const VolumesWritten& m) {
   if (status.ok() || !wanted_) return pod_.reconcile();
   pod_.volumes_error = status.message();
   pod_.events.record_problem("FailedMount", pod_.volumes_error);
-  backoff_ = std::clamp<Duration>(2 * backoff_, 1s, outdated_volume_retry);
+  backoff_ = next_backoff(1s, outdated_volume_retry, backoff_);
   retry_at_ = pod_.context.now() + backoff_;
   pod_.requeue_in(backoff_);
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/base/backoff.hpp"
+
 namespace shoal::node {
 namespace {
 
@@ -65,7 +67,7 @@ void WritesActor::send(const OpenPtr& open) {
 void WritesActor::failed(const OpenPtr& open, const Status& why) {
   const bool is_passing = why.code() == Code::unavailable || why.code() == Code::timeout ||
                           why.code() == Code::too_many_requests;
-  open->backoff = std::clamp<Duration>(2 * open->backoff, first_backoff, backoff_max);
+  open->backoff = next_backoff(first_backoff, backoff_max, open->backoff);
   // The workers of a lost replica must not arrive at the next one together.
   const Duration delay = open->backoff * (64 + int(context().random().next() % 64)) / 128;
   if (is_passing && context().now() + delay < open->deadline) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/base/backoff.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::identity {
@@ -21,8 +22,8 @@ Status RenewalActor::start() {
 void RenewalActor::on(const AskForCertificate&) {
   const auto answered = [this](const Result<WorkerCertificate>& answer) {
     const Status status = install(answer);
-    pause_ = status.ok() ? Duration::zero()
-                         : std::clamp(2 * pause_, renewal_pause_min, renewal_pause_max);
+    pause_ =
+        status.ok() ? Duration::zero() : next_backoff(renewal_pause_min, renewal_pause_max, pause_);
     // A brief failure, such as a change of the upstream, is not reported.
     const std::string problem = pause_ == renewal_pause_max ? status.message() : "";
     if (std::exchange(problem_, problem) != problem && !problem.empty())

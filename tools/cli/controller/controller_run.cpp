@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "schema/base/backoff.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/controller/controller_commands.hpp"
 #include "tools/cli/controller/controller_registration.hpp"
@@ -142,7 +143,7 @@ class ControllerRun {
     if (!end) return;
     process_.reset();
     if (now - started_at_ > crash_backoff_max) backoff_ = {};
-    backoff_ = std::clamp(2 * backoff_, crash_backoff_min, crash_backoff_max);
+    backoff_ = next_backoff(crash_backoff_min, crash_backoff_max, backoff_);
     restart_at_ = now + backoff_;
     report("ended", fmt::format("the program {}; starting it again in {:g} s", *end,
                                 std::chrono::duration<double>(backoff_).count()));

@@ -9,6 +9,7 @@
 
 #include "actors/net/http/uri.hpp"
 #include "schema/base/actor_path.hpp"
+#include "schema/base/backoff.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
@@ -123,7 +124,8 @@ Result<KillReport> kill_actor(const SendRequest& send, const std::string& path, 
     return Status(answer.status == 404 ? Code::not_found : Code::unavailable, answer.failure());
   KillReport report{path};
   const auto deadline = std::chrono::steady_clock::now() + wait;
-  for (Duration pause = first_pause; measures; pause = std::min(2 * pause, pause_max)) {
+  for (Duration pause = first_pause; measures;
+       pause = next_backoff(first_pause, pause_max, pause)) {
     if (const auto after = read_subtree(send, path); after.ok())
       report = compare(path, *before, *after);
     if (report.recovered || std::chrono::steady_clock::now() >= deadline) break;

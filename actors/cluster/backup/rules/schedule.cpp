@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/base/backoff.hpp"
+
 namespace shoal::backup {
 namespace {
 
 constexpr int64_t day_s = 86400;
-constexpr int64_t retry_min_s = 5, retry_max_s = 900;
+constexpr Duration retry_first = 5s, retry_max = 15min;
 constexpr uint64_t parts_of_disk = 10;
 constexpr uint64_t parts_of_room = 4;  // a trial needs twice the size of the new backup
 constexpr int64_t late_slack_s = 60;
@@ -32,7 +34,7 @@ bool is_due(const Backups& own, int64_t interval_s, Turn turn, int64_t now_s) {
 }
 
 int64_t retry_delay_s(int failures) {
-  return std::min(retry_min_s << std::clamp(failures - 1, 0, 10), retry_max_s);
+  return exponential_backoff(retry_first, retry_max, failures) / 1s;
 }
 
 uint64_t free_bytes_min(const Disk& disk, uint64_t needed, std::span<const uint64_t> wanted) {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/base/backoff.hpp"
+
 namespace shoal::plugins {
 namespace {
 
@@ -65,7 +67,7 @@ void UseTracker::finish(const Use& use, JobResult result, MonoTime now) {
   entry.busy = false;
   entry.ready |= ok;
   entry.finished = now;
-  entry.backoff = ok ? Duration() : std::clamp(2 * entry.backoff, retry_min, retry_max);
+  entry.backoff = ok ? Duration() : next_backoff(retry_min, retry_max, entry.backoff);
 }
 
 void UseTracker::end_backoff(const DriverName& driver) {

@@ -87,9 +87,9 @@ TEST_F(Acme, does_not_take_an_invalid_host_for_the_secret_of_another_namespace) 
 
 TEST_F(Acme, fails_at_most_five_orders_in_the_first_hour) {
   Duration pause{}, waited{};
-  for (int i = 0; i < 5; ++i) waited += pause = next_backoff(pause, true);
+  for (int i = 0; i < 5; ++i) waited += pause = next_order_backoff(pause, true);
   EXPECT_GT(waited, 1h);
-  EXPECT_EQ(next_backoff(6h, true), 6h);
+  EXPECT_EQ(next_order_backoff(6h, true), 6h);
 }
 
 }  // namespace

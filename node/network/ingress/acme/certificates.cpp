@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "actors/routing/hosts.hpp"
+#include "schema/base/backoff.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/operation.hpp"
@@ -118,8 +119,8 @@ Result<objects::Plan> plan_secret(const objects::View& view, const Wanted& wante
   return plan;
 }
 
-Duration next_backoff(Duration previous, bool order_was_placed) {
-  return std::clamp<Duration>(2 * previous, order_was_placed ? 180s : 5s, backoff_max);
+Duration next_order_backoff(Duration previous, bool order_was_placed) {
+  return next_backoff(order_was_placed ? 180s : 5s, backoff_max, previous);
 }
 
 namespace {

@@ -40,7 +40,7 @@ Result<objects::Plan> plan_secret(const objects::View& view, const Wanted& wante
 
 inline constexpr Duration backoff_max = 6h;
 // Doubles the pause after each failure. Servers allow only a few failed orders per hour.
-Duration next_backoff(Duration previous, bool order_was_placed);
+Duration next_order_backoff(Duration previous, bool order_was_placed);
 
 // The pauses after failed orders. They are stored in the ConfigMap kube-system/shoal-acme-pauses,
 // so that an issuer that restarts or moves stays within the rate limits of the server. These

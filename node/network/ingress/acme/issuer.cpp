@@ -204,7 +204,7 @@ class Issuer final : public node::Sync {
   }
 
   void fail(const objects::View& view, const Wanted& wanted, const Status& why, Job& job) {
-    job.backoff = next_backoff(job.backoff, job.order && job.order->is_placed());
+    job.backoff = next_order_backoff(job.backoff, job.order && job.order->is_placed());
     const Duration pause = std::max(job.backoff, job.order ? job.order->pause() : Duration());
     job.not_before = now_ + pause;
     if (job.order) job.pause = {true_clock_of(*setup_.clock).wall() + pause, job.backoff};

@@ -13,6 +13,7 @@
 
 #include "actors/controllers/sdk/call.hpp"
 #include "actors/controllers/sdk/definition.hpp"
+#include "schema/base/backoff.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "tools/sdk/cpp/runtime/probes.hpp"
@@ -124,7 +125,7 @@ void handle_signals() {
     // The other servers are tried quickly. The delay grows with each round.
     const bool last = (attempt + 1) % servers.size() == 0;
     std::this_thread::sleep_for(last ? backoff : backoff_min);
-    if (last) backoff = std::min(2 * backoff, backoff_max);
+    if (last) backoff = next_backoff(backoff_min, backoff_max, backoff);
   }
 }
 
