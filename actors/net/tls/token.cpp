@@ -1,10 +1,7 @@
 #include "actors/net/tls/token.hpp"
 
 #include <openssl/crypto.h>
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
 #include <openssl/rand.h>
-#include <openssl/sha.h>
 
 #include <array>
 
@@ -34,15 +31,6 @@ std::string random_token(size_t length) {
 
 bool constant_time_equal(std::string_view a, std::string_view b) {
   return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
-}
-
-std::string hmac_sha256(std::string_view key, std::string_view text) {
-  std::string digest(hmac_bytes, '\0');
-  SHOAL_CHECK(HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
-                   reinterpret_cast<const unsigned char*>(text.data()), text.size(),
-                   reinterpret_cast<unsigned char*>(digest.data()), nullptr) != nullptr,
-              "OpenSSL cannot compute an HMAC");
-  return digest;
 }
 
 }  // namespace shoal::tls

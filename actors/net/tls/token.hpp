@@ -1,5 +1,5 @@
 #pragma once
-// Random secrets, comparison in constant time, and HMAC-SHA-256. Thread safe.
+// Random secrets, and comparison in constant time. Thread safe.
 
 #include <string>
 #include <string_view>
@@ -14,9 +14,5 @@ std::string random_bytes(size_t count);
 std::string random_token(size_t length);
 // Takes the same time regardless of where two texts of equal length differ.
 bool constant_time_equal(std::string_view a, std::string_view b);
-
-inline constexpr size_t hmac_bytes = 32;
-
-std::string hmac_sha256(std::string_view key, std::string_view text);
 
 }  // namespace shoal::tls

@@ -2,13 +2,13 @@
 
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
-#include <openssl/hmac.h>
 
 #include <algorithm>
 #include <array>
 #include <cstdint>
 
 #include "schema/base/check.hpp"
+#include "schema/base/sha256.hpp"
 
 namespace shoal::objects {
 namespace {
@@ -17,13 +17,12 @@ constexpr uint8_t version = 1;
 constexpr size_t nonce_bytes = 12;
 constexpr size_t tag_bytes = 16;
 constexpr size_t head_bytes = 1 + 4 + nonce_bytes;
-constexpr size_t digest_bytes = 32;
 
 struct Free {
   void operator()(EVP_CIPHER_CTX* context) const { EVP_CIPHER_CTX_free(context); }
 };
 using Cipher = std::unique_ptr<EVP_CIPHER_CTX, Free>;
-using Digest = std::array<uint8_t, digest_bytes>;
+using Digest = std::array<uint8_t, hmac_bytes>;
 
 const uint8_t* bytes_of(std::string_view text) {
   return reinterpret_cast<const uint8_t*>(text.data());
@@ -32,21 +31,12 @@ int length_of(std::string_view text) {
   return static_cast<int>(text.size());
 }
 
-Digest keyed_digest(std::string_view key, std::string_view text) {
-  Digest digest;
-  unsigned size = digest_bytes;
-  SHOAL_CHECK(HMAC(EVP_sha256(), key.data(), length_of(key), bytes_of(text), text.size(),
-                   digest.data(), &size) != nullptr,
-              "OpenSSL makes no digest");
-  return digest;
-}
-
 // Begins with the length of the key, so different pairs of key and text never give the same input.
 std::array<uint8_t, nonce_bytes> nonce_of(std::string_view key, std::string_view object_key,
                                           std::string_view text) {
   std::string whole = std::to_string(object_key.size()) + ":";
   (whole += object_key) += text;
-  const Digest digest = keyed_digest(key, whole);
+  const Digest digest = hmac_sha256_array(key, whole);
   OPENSSL_cleanse(whole.data(), whole.size());
   std::array<uint8_t, nonce_bytes> nonce;
   std::copy_n(digest.begin(), nonce_bytes, nonce.begin());
@@ -74,8 +64,8 @@ class DataKeys : public Keyring {
     if (!keys_.empty()) OPENSSL_cleanse(keys_.data(), keys_.size() * sizeof(Key));
   }
   void add(const std::string& data_key) {
-    keys_.push_back({data_key_id(data_key), keyed_digest(data_key, "shoal: bodies of objects"),
-                     keyed_digest(data_key, "shoal: nonces of objects")});
+    keys_.push_back({data_key_id(data_key), hmac_sha256_array(data_key, "shoal: bodies of objects"),
+                     hmac_sha256_array(data_key, "shoal: nonces of objects")});
   }
 
   Bytes seal(std::string_view object_key, std::string_view text) const override;
@@ -158,7 +148,7 @@ Result<std::shared_ptr<const Keyring>> make_keyring(const std::vector<std::strin
 }
 
 uint32_t data_key_id(std::string_view data_key) {
-  return id_at(keyed_digest(data_key, "shoal: id of a data key").data());
+  return id_at(hmac_sha256_array(data_key, "shoal: id of a data key").data());
 }
 
 std::optional<uint32_t> sealed_with(std::string_view sealed) {

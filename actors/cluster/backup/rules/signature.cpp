@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <openssl/hmac.h>
 
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
@@ -25,15 +24,6 @@ std::string_view host_header(std::string_view endpoint) {
   const std::string_view port = endpoint.starts_with("https:") ? ":443" : ":80";
   if (endpoint.ends_with(port)) endpoint.remove_suffix(port.size());
   return endpoint.substr(endpoint.find("//") + 2);
-}
-
-// A pure module cannot link the one in actors/net/tls.
-std::string hmac_sha256(std::string_view key, std::string_view text) {
-  unsigned char digest[EVP_MAX_MD_SIZE];
-  unsigned size = 0;
-  HMAC(EVP_sha256(), key.data(), int(key.size()),
-       reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest, &size);
-  return {digest, digest + size};
 }
 
 // Returns the time and the scope of the credential.

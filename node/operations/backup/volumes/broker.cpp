@@ -10,6 +10,7 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/base/metrics/metrics.hpp"
 #include "schema/base/random.hpp"
+#include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::backup {
@@ -82,7 +83,7 @@ Result<std::string> Broker::next_order(const Situation& situation, bool restores
   const Repository repository =
       find_repository(situation.view, next.order->ticket.repository).value();
   next.order->password =
-      to_hex(tls::hmac_sha256(setup_.key, "restic " + repository.id + " " + repository.salt));
+      to_hex(hmac_sha256(setup_.key, "restic " + repository.id + " " + repository.salt));
   return json::print(json_of(*next.order));
 }
 
