@@ -1,28 +1,11 @@
 #include "actors/routing/route.hpp"
 
 #include <algorithm>
-#include <charconv>
+
+#include "schema/base/escaping.hpp"
 
 namespace shoal::routing {
 namespace {
-
-// Removes one character or escape from the start of the text, and returns its value.
-char take_character(std::string_view& text) {
-  const char first = text[0];
-  uint8_t value = 0;
-  const bool escaped = first == '%' && text.size() >= 3 &&
-                       std::from_chars(&text[1], &text[1] + 2, value, 16).ptr == &text[1] + 2;
-  text.remove_prefix(escaped ? 3 : 1);
-  return escaped ? char(value) : first;
-}
-
-// Like take_character(), but several slashes count as one, as they do for many backends. Otherwise,
-// a request for //admin would bypass the rule for /admin.
-char take_path_character(std::string_view& text) {
-  const char taken = take_character(text);
-  for (auto rest = text; taken == '/' && !rest.empty() && take_character(rest) == '/';) text = rest;
-  return taken;
-}
 
 // If a field is repeated, only its first value is used.
 bool has_all(std::span<const Field> given, const std::vector<FieldMatch>& wanted) {
@@ -52,9 +35,11 @@ bool Match::precedes(const Match& other) const {
 }
 
 std::string decoded_path(std::string_view target) {
-  std::string path;
-  for (auto rest = target.substr(0, target.find('?')); !rest.empty();)
-    path += take_path_character(rest);
+  std::string path = percent_decode_leniently(target.substr(0, target.find('?')));
+  // Several slashes count as one, as they do for many backends. Otherwise, a request for //admin
+  // would bypass the rule for /admin.
+  const auto are_slashes = [](char a, char b) { return a == '/' && b == '/'; };
+  path.erase(std::unique(path.begin(), path.end(), are_slashes), path.end());
   return path;
 }
 

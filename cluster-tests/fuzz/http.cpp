@@ -94,7 +94,7 @@ bool read_h1_response(std::string_view bytes) {
 }
 
 bool read_request_target(std::string_view text) {
-  require(*http::percent_decode(http::percent_encode(text, false), true) == text,
+  require(*percent_decode(http::percent_encode(text, false), true) == text,
           "percent-encoding can be reversed");
   http::Request request;
   return http::parse_target(text, request).ok();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/base/escaping.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/cel/chars.hpp"
 
@@ -61,31 +62,16 @@ std::string user_error(std::string_view user) {
   return valid ? escape_error(user) : "net/url: invalid userinfo";
 }
 
-// Replaces + and valid escapes in a part of a query. Returns false if an escape is invalid.
-bool unescape_query(std::string_view text, std::string& plain) {
-  for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      plain += text[i] == '+' ? ' ' : text[i];
-      continue;
-    }
-    if (i + 2 >= text.size() || !is_hex(text[i + 1]) || !is_hex(text[i + 2])) return false;
-    const auto digit = [](char c) { return is_digit(c) ? c - '0' : (c | 0x20) - 'a' + 10; };
-    plain += static_cast<char>(digit(text[i + 1]) * 16 + digit(text[i + 2]));
-    i += 2;
-  }
-  return true;
-}
-
 void read_query(std::string_view text, Url& url) {
   while (!text.empty()) {
     const std::string_view pair = text.substr(0, text.find('&'));
     text.remove_prefix(std::min(pair.size() + 1, text.size()));
     const size_t equals = std::min(pair.find('='), pair.size());
-    std::string key, value;
-    if (!pair.empty() && pair.find(';') == std::string_view::npos &&
-        unescape_query(pair.substr(0, equals), key) &&
-        unescape_query(pair.substr(std::min(equals + 1, pair.size())), value))
-      url.query.emplace_back(std::move(key), std::move(value));
+    if (pair.empty() || pair.find(';') != std::string_view::npos) continue;
+    const auto key = percent_decode(pair.substr(0, equals), /*plus_is_space=*/true);
+    const auto value =
+        percent_decode(pair.substr(std::min(equals + 1, pair.size())), /*plus_is_space=*/true);
+    if (key.ok() && value.ok()) url.query.emplace_back(*key, *value);
   }
 }
 

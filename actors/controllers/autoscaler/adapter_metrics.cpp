@@ -4,6 +4,7 @@
 
 #include "actors/controllers/autoscaler/behavior.hpp"
 #include "actors/controllers/framework/ownership.hpp"
+#include "schema/base/escaping.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/kinds/apiregistration/apiregistration.hpp"
 
@@ -13,22 +14,10 @@ namespace {
 // Kubernetes, too, ignores the CPU of a pod that has become ready for at most this long.
 constexpr Duration window_max = std::chrono::minutes(5);
 
-std::string escaped_for_url(std::string_view text) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
-  std::string out;
-  for (const uint8_t c : text) {
-    if (isalnum(c) || c == '-' || c == '_' || c == '.')
-      out += char(c);
-    else
-      out += {'%', digits[c >> 4], digits[c & 15]};
-  }
-  return out;
-}
-
 Result<std::string> path_segment(const std::string& name) {
   if (name.empty() || name == "." || name == ".." || name.find('/') != name.npos)
     return Status(Code::invalid, "\"" + name + "\" is not a valid name");
-  return "/" + escaped_for_url(name);
+  return "/" + percent_encode(name);
 }
 
 Result<std::string> adapter_root(const objects::View& view, const std::string& group) {
@@ -100,7 +89,7 @@ Result<std::string> adapter_path(const objects::View& view, const std::string& n
   if (!needs_adapter(view, metric)) return std::string();
   if (!metric.pods && !metric.object && !metric.external)
     return resource_metrics_root(view) + "/namespaces/" + namespace_ +
-           "/pods?labelSelector=" + escaped_for_url(pods);
+           "/pods?labelSelector=" + percent_encode(pods);
   const auto& wanted = metric.external ? metric.external->metric
                        : metric.pods   ? metric.pods->metric
                                        : metric.object->metric;
@@ -108,13 +97,13 @@ Result<std::string> adapter_path(const objects::View& view, const std::string& n
   SHOAL_ASSIGN(
       const auto selector,
       schema::label_selector_of(wanted.selector ? *wanted.selector : meta::LabelSelector()));
-  const std::string labels = escaped_for_url(selector.to_string());
+  const std::string labels = percent_encode(selector.to_string());
   const std::string group = metric.external ? "external.metrics.k8s.io" : "custom.metrics.k8s.io";
   SHOAL_ASSIGN(auto path, adapter_root(view, group));
   path += "/namespaces/" + namespace_;
   if (metric.external) return path + name + "?labelSelector=" + labels;
   const std::string end = name + "?metricLabelSelector=" + labels;
-  if (metric.pods) return path + "/pods/%2A" + end + "&labelSelector=" + escaped_for_url(pods);
+  if (metric.pods) return path + "/pods/%2A" + end + "&labelSelector=" + percent_encode(pods);
   SHOAL_ASSIGN(const auto object, object_segments(view, metric.object->describedObject));
   return path + object + end;
 }

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "actors/net/http/message.hpp"
+#include "schema/base/escaping.hpp"
 #include "schema/base/result.hpp"
 
 namespace shoal::http {
@@ -13,10 +14,7 @@ namespace shoal::http {
 constexpr size_t target_bytes_max = 32 * 1024;
 constexpr size_t query_parameters_max = 1024;
 
-// Decodes %XX, and with plus_is_space also '+' as in query strings. Refuses invalid escapes.
-Result<std::string> percent_decode(std::string_view text, bool plus_is_space);
-// Encodes all characters except unreserved ones, and '/' if keep_slash is set.
-std::string percent_encode(std::string_view text, bool keep_slash);
+using shoal::percent_encode;  // for the callers that build a target
 
 // Sets target, path, raw_query and query. Accepts "/path?query" and "http(s)://host/path?query".
 // Refuses a NUL in the decoded path. Dot segments are kept, because paths are never mapped to

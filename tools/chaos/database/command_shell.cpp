@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "node/base/spawn/spawn.hpp"
-#include "tools/machines/remote/ssh.hpp"
+#include "schema/base/escaping.hpp"
 
 namespace shoal::chaos {
 namespace {
@@ -60,7 +60,7 @@ CommandOutput CommandShell::run(const std::string& variables, const std::string&
                                 Duration timeout, const std::stop_token& stop) {
   if (pid_ == 0) start_shell();
   const std::string line = fmt::format("{} sh -c {} </dev/null; echo {}$?\n", variables,
-                                       remote::shell_quoted(command), exit_marker);
+                                       shell_quoted(command), exit_marker);
   send(in_.get(), line.data(), line.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
   CommandOutput output;
   const MonoTime deadline = system_clock().mono() + timeout;

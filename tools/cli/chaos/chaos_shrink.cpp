@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "schema/base/escaping.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/chaos/runner/run_control.hpp"
@@ -14,7 +15,6 @@
 #include "tools/chaos/verdict/wording.hpp"
 #include "tools/cli/chaos/chaos_commands.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/machines/remote/ssh.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -136,9 +136,7 @@ std::string command_to_repeat(const ShrinkTrials& trials, const std::string& pat
   const chaos::RunRequest& request = trials.request;
   std::string text = fmt::format("shoal chaos {} {}", trials.installer ? "test" : "run", path);
   const auto add = [&](const char* option, const std::string& value) {
-    const bool plain = value.find_first_of(" \t\n'\"$&;|<>()*?`\\") == std::string::npos;
-    if (!value.empty())
-      text += fmt::format(" {} {}", option, plain ? value : remote::shell_quoted(value));
+    if (!value.empty()) text += fmt::format(" {} {}", option, shell_quoted(value));
   };
   if (request.force) text += " --force";
   add("--target", request.target.name);

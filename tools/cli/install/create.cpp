@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "schema/base/escaping.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/machine_options.hpp"
@@ -107,7 +108,7 @@ std::string text_of(const install::CreatedCluster& cluster, const install::Creat
   text += "\n";
   // A local cluster would come before ~/.kube/config.
   if (request.kubeconfig != install::default_kubeconfig_path() || !local::cluster_names().empty())
-    text += "  export KUBECONFIG=" + remote::shell_quoted(request.kubeconfig) + "\n";
+    text += "  export KUBECONFIG=" + shell_quoted(request.kubeconfig) + "\n";
   return text + "  shoal status\n  shoal deploy ./app.tar --host app.example.com --port 8080\n";
 }
 

@@ -5,6 +5,7 @@
 
 #include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/rules/join_token.hpp"
+#include "schema/base/escaping.hpp"
 #include "schema/base/fd.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
@@ -13,7 +14,6 @@
 #include "tools/cli/machine_options.hpp"
 #include "tools/machines/install/own_machine.hpp"
 #include "tools/machines/install/rules/machine_checks.hpp"
-#include "tools/machines/remote/ssh.hpp"
 
 namespace shoal::cli {
 namespace {
@@ -140,7 +140,7 @@ Status print_invitation(const install::OwnMachine& machine, int64_t seconds, boo
   std::string line = fmt::format("shoal join {} --token {}", made.join, made.token);
   json::Array settings;
   for (const auto& setting : install::shared_settings(machine.settings())) {
-    line += " --set " + remote::shell_quoted(setting.to_string());
+    line += " --set " + shell_quoted(setting.to_string());
     settings.push_back(setting.to_string());
   }
   const json::Value all(json::Members{{"cluster", machine.cluster()},

@@ -7,12 +7,12 @@
 #include <filesystem>
 #include <thread>
 
+#include "schema/base/escaping.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "schema/model/api/time.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/machines/local/processes.hpp"
-#include "tools/machines/remote/ssh.hpp"
 #include "tools/sdk/operators/runner/isolation.hpp"
 #include "tools/sdk/operators/runner/search.hpp"
 
@@ -116,15 +116,14 @@ Result<std::string> new_log_folder(const Arguments& arguments) {
 }
 
 std::string repeat_command(const Arguments& arguments, const operators::Plan& plan) {
-  std::string text =
-      "shoal test-operator --scenario " + remote::shell_quoted(arguments.get("scenario"));
+  std::string text = "shoal test-operator --scenario " + shell_quoted(arguments.get("scenario"));
   if (arguments.has("host-network")) text += " --host-network";
   for (const auto& option : test_operator_command().options)
     if ((option.name == "quiet-period" || option.name == "patience") &&
         arguments.get(option.name) != option.otherwise)
       text += " --" + option.name + " " + arguments.get(option.name);
   text += " --plan " + operators::print_plan(plan) + " --";
-  for (const auto& word : arguments.rest()) text += " " + remote::shell_quoted(word);
+  for (const auto& word : arguments.rest()) text += " " + shell_quoted(word);
   return text;
 }
 

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <map>
 
+#include "schema/base/escaping.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/text.hpp"
 #include "tools/machines/install/creation_steps.hpp"
@@ -28,7 +29,7 @@ constexpr std::string_view repeatable =
 
 std::string shell_line(const std::vector<std::string>& words) {
   std::string line;
-  for (const auto& word : words) line += remote::shell_quoted(word) + " ";
+  for (const auto& word : words) line += shell_quoted(word) + " ";
   return line;
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "node/operations/doctor/rules/ranges.hpp"
+#include "schema/base/escaping.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "tools/machines/remote/ssh.hpp"
 
@@ -23,14 +24,14 @@ std::string doctor_script(const Settings& settings, const std::vector<std::strin
   for (const auto& setting : settings) replaced += "|" + setting.name;
   for (const std::string name : {pod_range, service_range})
     if (const auto value = value_of(settings, name); !value.empty())
-      flags += " " + remote::shell_quoted("--" + name + "=" + value);
+      flags += " " + shell_quoted("--" + name + "=" + value);
   for (const auto& peer : peers) flags += " --peer=" + peer;
   return fmt::format(R"sh(file=$(mktemp -p /run); trap 'rm -f "$file"' EXIT
 {{ grep -vE {} /etc/shoal/shoald.conf || true; printf %s {}; }} > "$file"
 shoal doctor -o json --config "$file" --advertise {}{})sh",
-                     remote::shell_quoted("^ *(" + replaced + ") *="),
-                     remote::shell_quoted(with_settings("", settings)),
-                     remote::shell_quoted(value_of(settings, "advertise")), flags);
+                     shell_quoted("^ *(" + replaced + ") *="),
+                     shell_quoted(with_settings("", settings)),
+                     shell_quoted(value_of(settings, "advertise")), flags);
 }
 
 Result<DoctorReport> read_doctor_report(const remote::Finished& finished) {

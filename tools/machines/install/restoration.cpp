@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "schema/base/base64.hpp"
+#include "schema/base/escaping.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::install {
@@ -28,8 +29,7 @@ Status restore_backup(remote::Machine& first, const CreateRequest& request, bool
       R"sh(rm -rf restore-trial; mkdir restore-trial; trap 'rm -rf restore-trial' EXIT
 cp -RLp identity restore-trial/; cat > restore-trial/identity/recovery.key
 shoal backup restore {} --data-dir "$PWD{}" {} -o json)sh",
-      remote::shell_quoted((is_path ? "" : "backups/") + request.backup),
-      on_trial ? "/restore-trial" : "",
+      shell_quoted((is_path ? "" : "backups/") + request.backup), on_trial ? "/restore-trial" : "",
       request.recovery_key.empty() ? "" : "--recovery-key restore-trial/identity/recovery.key");
   return run_in_data_dir(first, script, request.recovery_key).status();
 }

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "schema/base/escaping.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/sha256.hpp"
 #include "tools/client/api_client.hpp"
@@ -30,7 +31,7 @@ Result<std::string> working_kubeconfig(remote::Machine& first, const CreateReque
   if (tried.ok()) return usual;
   bool reaches_node = false;
   if (const auto host = first.host(); host.ok()) {
-    const auto other = first.run("shoal kubeconfig --server " + remote::shell_quoted(*host));
+    const auto other = first.run("shoal kubeconfig --server " + shell_quoted(*host));
     reaches_node = other.ok() && try_api(*other).ok();
     if (reaches_node && request.api_host.empty()) return other;
   }

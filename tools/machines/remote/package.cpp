@@ -8,6 +8,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "schema/base/escaping.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::remote {

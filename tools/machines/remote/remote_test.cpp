@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <set>
 
+#include "schema/base/escaping.hpp"
 #include "tools/machines/remote/package.hpp"
 
 namespace shoal::remote {

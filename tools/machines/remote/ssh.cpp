@@ -10,6 +10,7 @@
 #include <cstring>
 #include <sstream>
 
+#include "schema/base/escaping.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/text.hpp"
 
@@ -55,13 +56,11 @@ Fd open_own_folder(const std::string& path) {
   return folder;
 }
 
-bool is_plain(char c) {
-  return std::isalnum(static_cast<unsigned char>(c)) ||
-         std::string_view("@%_-+=:,./").find(c) != std::string_view::npos;
-}
-
 Status check_destination(const std::string& destination) {
-  const auto is_allowed = [](char c) { return is_plain(c) || c == '[' || c == ']'; };
+  const auto is_allowed = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) ||
+           std::string_view("@%_-+=:,./[]").find(c) != std::string_view::npos;
+  };
   if (!destination.empty() && !destination.starts_with('-') && !destination.ends_with('@') &&
       !destination.starts_with('@') && std::ranges::all_of(destination, is_allowed))
     return {};
@@ -76,13 +75,6 @@ std::string for_ssh(const std::string& destination) {
 }
 
 }  // namespace
-
-std::string shell_quoted(std::string_view word) {
-  if (!word.empty() && std::ranges::all_of(word, is_plain)) return std::string(word);
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
-}
 
 bool is_localhost(std::string_view destination) {
   return destination == "localhost" || destination.ends_with("@localhost");

@@ -68,7 +68,4 @@ bool is_localhost(std::string_view destination);
 // Explains why ssh could not log in, from its stderr. Pure.
 Status login_error(const std::string& destination, const std::string& complaint);
 
-// Returns `word` as one word of a shell.
-std::string shell_quoted(std::string_view word);
-
 }  // namespace shoal::remote

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "schema/base/escaping.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::upgrade {
@@ -99,7 +100,7 @@ class SshMachine final : public NodeMachine {
   Status claim(const std::string& run_id) override {
     SHOAL_TRY(run(claim_script, {.input = run_id}));
     claim_check_ = fmt::format("[ \"$(cat \"$folder/owner\")\" = {} ] || exit {}\n",
-                               remote::shell_quoted(run_id), claimed_by_another);
+                               shell_quoted(run_id), claimed_by_another);
     return {};
   }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "schema/base/escaping.hpp"
 #include "tools/sdk/tester/conversions.hpp"
 #include "tools/sdk/tester/property.hpp"
 
@@ -193,21 +194,14 @@ class Search {
   size_t round_trips_ = 0;
 };
 
-std::string shell_word(const std::string& word) {
-  const auto plain = [](unsigned char c) { return std::isalnum(c) || std::strchr("./-_", c); };
-  if (std::ranges::all_of(word, plain)) return word;
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
-}
-
 // State may come from the calls of any property.
 std::string repeat_command(const Options& options, const std::string& property) {
   const std::string only = property == "state" ? options.only : property;
-  return fmt::format("shoal controller test {}{} --seed {}{}",
-                     options.program.empty() ? "." : shell_word(options.program),
-                     options.scenario.empty() ? "" : " --scenario " + shell_word(options.scenario),
-                     options.seed, only.empty() ? "" : " --only " + only);
+  return fmt::format(
+      "shoal controller test {}{} --seed {}{}",
+      options.program.empty() ? "." : shell_quoted(options.program),
+      options.scenario.empty() ? "" : " --scenario " + shell_quoted(options.scenario), options.seed,
+      only.empty() ? "" : " --only " + only);
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "schema/base/escaping.hpp"
+
 namespace shoal::api {
 namespace {
 
@@ -41,7 +43,7 @@ std::optional<Caller> ClientTrust::proxied_user(const tls::Identity& peer,
   for (const auto& prefix : extra_prefixes)
     for (const auto& [name, value] : headers)
       if (name.starts_with(prefix))
-        caller.extra[unescape_extra_key(name.substr(prefix.size()))].push_back(value);
+        caller.extra[percent_decode_leniently(name.substr(prefix.size()))].push_back(value);
   if (caller.user != "system:anonymous" && !caller.in_group(group_unauthenticated) &&
       !caller.in_group(group_authenticated))
     caller.groups.emplace_back(group_authenticated);
@@ -53,22 +55,6 @@ bool ClientTrust::is_proxy_header(std::string_view name) const {
     if (std::ranges::count(*names, name)) return true;
   return std::ranges::any_of(extra_prefixes,
                              [&](const auto& one) { return name.starts_with(one); });
-}
-
-std::string unescape_extra_key(std::string_view key) {
-  std::string out;
-  for (size_t i = 0; i < key.size(); ++i) {
-    unsigned value = 0;
-    const char* digits = key.data() + i + 1;
-    if (key[i] == '%' && i + 2 < key.size() &&
-        std::from_chars(digits, digits + 2, value, 16).ptr == digits + 2) {
-      out += static_cast<char>(value);
-      i += 2;
-    } else {
-      out += key[i];
-    }
-  }
-  return out;
 }
 
 }  // namespace shoal::api

@@ -30,7 +30,4 @@ struct ClientTrust {
   bool is_proxy_header(std::string_view name) const;
 };
 
-// Decodes the key of an extra attribute in the name of a header, where "/" is written as %2F.
-std::string unescape_extra_key(std::string_view key);
-
 }  // namespace shoal::api

@@ -4,6 +4,7 @@
 
 #include "actors/api/access/auth/client_trust.hpp"
 #include "actors/api/access/auth/token_claims.hpp"
+#include "schema/base/escaping.hpp"
 
 namespace shoal::api {
 namespace {
@@ -62,7 +63,7 @@ Result<std::shared_ptr<const Impersonation>> impersonation_of(
     if (name == "impersonate-uid") other->uid = value;
     if (name == "impersonate-group") other->groups.push_back(value);
     if (name.starts_with(extra_prefix))
-      other->extra[unescape_extra_key(std::string_view(name).substr(extra_prefix.size()))]
+      other->extra[percent_decode_leniently(std::string_view(name).substr(extra_prefix.size()))]
           .push_back(value);
   }
   if (!other || !other->user.empty()) return std::shared_ptr<const Impersonation>(std::move(other));

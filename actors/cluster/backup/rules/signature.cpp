@@ -3,21 +3,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "schema/base/escaping.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
 #include "schema/model/api/time.hpp"
 
 namespace shoal::backup {
 namespace {
-
-std::string url_encoded(std::string_view text) {
-  std::string encoded;
-  for (const unsigned char c : text) {
-    const bool plain = std::isalnum(c) || c == '-' || c == '.' || c == '_' || c == '~';
-    encoded += plain ? std::string(1, c) : fmt::format("%{:02X}", c);
-  }
-  return encoded;
-}
 
 // Clients omit the default port from the header.
 std::string_view host_header(std::string_view endpoint) {
@@ -53,7 +45,7 @@ std::string signed_url(const Bucket& bucket, const std::string& method, const st
                 {"X-Amz-SignedHeaders", "host"}});
   std::string parameters;
   for (const auto& [name, value] : query)
-    parameters += (parameters.empty() ? "" : "&") + name + "=" + url_encoded(value);
+    parameters += (parameters.empty() ? "" : "&") + name + "=" + percent_encode(value);
   const std::string request = fmt::format("{}\n{}\n{}\nhost:{}\n\nhost\nUNSIGNED-PAYLOAD", method,
                                           path, parameters, host_header(bucket.endpoint));
   return fmt::format("{}{}?{}&X-Amz-Signature={}", bucket.endpoint, path, parameters,

@@ -11,6 +11,7 @@
 
 #include "actors/cluster/backup/rules/signature.hpp"
 #include "schema/base/base64.hpp"
+#include "schema/base/escaping.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
 
@@ -147,13 +148,6 @@ class S3Request {
   char error_[CURL_ERROR_SIZE] = "";
 };
 
-std::string query_encoded(const std::string& text) {
-  char* encoded = curl_easy_escape(nullptr, text.c_str(), 0);
-  const std::string result = encoded ? encoded : "";
-  curl_free(encoded);
-  return result;
-}
-
 class RunningDigest {
  public:
   explicit RunningDigest(const EVP_MD* algorithm)
@@ -230,7 +224,7 @@ Result<std::string> send_signed(const Bucket& bucket, const SignedRequest& wante
 
 Result<Backups> list_bucket(const Bucket& bucket, std::string_view series) {
   Backups backups;
-  const auto query = "list-type=2&prefix=" + query_encoded(bucket.prefix + std::string(series));
+  const auto query = "list-type=2&prefix=" + percent_encode(bucket.prefix + std::string(series));
   std::string next;
   for (int page = 0; page < pages_max; ++page) {
     SHOAL_ASSIGN(const auto xml, S3Request(bucket, "GET", "?" + next + query).send());
@@ -241,7 +235,7 @@ Result<Backups> list_bucket(const Bucket& bucket, std::string_view series) {
         backups.push_back(*backup);
     }
     if (!listing.next) return backups;
-    next = "continuation-token=" + query_encoded(*listing.next) + "&";
+    next = "continuation-token=" + percent_encode(*listing.next) + "&";
   }
   return Status(Code::too_large, bucket.url() + " has too many objects; use another folder");
 }

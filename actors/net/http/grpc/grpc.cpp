@@ -13,23 +13,11 @@
 #include <optional>
 
 #include "actors/runtime/tasks/waits.hpp"
+#include "schema/base/escaping.hpp"
 #include "schema/base/fd.hpp"
 
 namespace shoal::http {
 namespace {
-
-std::string percent_decoded(std::string_view text) {
-  std::string out;
-  for (size_t i = 0; i < text.size(); ++i) {
-    uint8_t byte = 0;
-    const char* digits = text.data() + i + 1;
-    const bool escape = text[i] == '%' && i + 2 < text.size() &&
-                        std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-    out += escape ? char(byte) : text[i];
-    if (escape) i += 2;
-  }
-  return out;
-}
 
 Status connection_broke() {
   return {Code::unavailable, "the connection broke"};
@@ -191,7 +179,7 @@ class GrpcExchange {
     std::string_view key(reinterpret_cast<const char*>(name), name_size);
     std::string text(reinterpret_cast<const char*>(value), value_size);
     if (key == "grpc-status") exchange.code_ = GrpcCode(std::atoi(text.c_str()));
-    if (key == "grpc-message") exchange.error_ = percent_decoded(text);
+    if (key == "grpc-message") exchange.error_ = percent_decode_leniently(text);
     return 0;
   }
   static int on_data(nghttp2_session*, uint8_t, int32_t, const uint8_t* data, size_t size,
