@@ -5,6 +5,7 @@
 #include <xxhash.h>
 
 #include "cluster-tests/fuzz/parser.hpp"
+#include "schema/base/fd.hpp"
 #include "storage/archive/snapshot_file.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/log/stored_entry.hpp"
@@ -154,7 +155,7 @@ Texts snapshot_pair_seeds() {
 bool read_archive(std::string_view bytes) {
   const int file = memfd_create("archive", 0);
   require(write(file, bytes.data(), bytes.size()) == ssize_t(bytes.size()), "memory is available");
-  const bool valid = archive::verify("/proc/self/fd/" + std::to_string(file)).ok();
+  const bool valid = archive::verify(descriptor_path(file)).ok();
   close(file);
   return valid;
 }

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <string>
 #include <utility>
 
 namespace shoal {
@@ -34,5 +35,11 @@ class Fd {
  private:
   int fd_ = -1;
 };
+
+// Returns a path that opens the file of a descriptor again, also if the file has no name. It is
+// valid in this process, and in children that inherit the descriptor.
+inline std::string descriptor_path(int fd) {
+  return "/proc/self/fd/" + std::to_string(fd);
+}
 
 }  // namespace shoal

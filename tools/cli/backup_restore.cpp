@@ -6,6 +6,7 @@
 
 #include "actors/cluster/backup/s3/s3.hpp"
 #include "actors/cluster/recovery/backup_keys.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/time.hpp"
@@ -123,7 +124,7 @@ Status run_backup_restore(const Arguments& arguments) {
 Status with_temporary_file(const std::string& content,
                            const std::function<Status(const std::string& path)>& use) {
   SHOAL_ASSIGN(const auto temporary, push::open_temporary_file());
-  const std::string file = fmt::format("/proc/self/fd/{}", fileno(temporary.get()));
+  const std::string file = descriptor_path(fileno(temporary.get()));
   const Status status = use(file);
   if (status.ok()) return status;
   const std::string name =

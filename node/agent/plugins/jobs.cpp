@@ -9,6 +9,7 @@
 #include "actors/net/http/grpc/grpc.hpp"
 #include "node/base/spawn/spawn.hpp"
 #include "node/runtime/shim/host/files.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/text.hpp"
 
@@ -101,8 +102,7 @@ Task<Status> Jobs::run_program(std::vector<std::string> command, Duration timeou
     co_return Status(Code::unavailable, name + " did not finish within " + seconds + " s");
   if (WEXITSTATUS(status) == command_not_found)
     co_return Status(Code::not_found, name + " is not installed on this node");
-  const std::string text =
-      shim::read_end("/proc/self/fd/" + std::to_string(output.get()), output_bytes_quoted);
+  const std::string text = shim::read_end(descriptor_path(output.get()), output_bytes_quoted);
   co_return Status(Code::unavailable,
                    text.empty() ? name + " has failed" : json::repair_utf8(trim(text)));
 }

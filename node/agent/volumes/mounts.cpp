@@ -12,13 +12,10 @@
 #include <fstream>
 
 #include "node/runtime/shim/host/files.hpp"
+#include "schema/base/fd.hpp"
 
 namespace shoal::agent {
 namespace {
-
-std::string path_of(const Fd& fd) {
-  return "/proc/self/fd/" + std::to_string(fd.get());
-}
 
 Fd open_beneath(const Fd& folder, const std::string& path, uint64_t links = RESOLVE_NO_MAGICLINKS) {
   open_how how{.flags = O_PATH | O_CLOEXEC, .resolve = RESOLVE_BENEATH | links};
@@ -39,7 +36,8 @@ Fd open_sub_path(const runtime::Mount& mount) {
     walked /= part;
     at = open_beneath(at, part, RESOLVE_NO_SYMLINKS);
     if (!at) at = open_beneath(volume, walked);
-    if (!at || (created && chmod(path_of(at).c_str(), facts.st_mode & 07777) != 0)) return {};
+    if (!at || (created && chmod(descriptor_path(at.get()).c_str(), facts.st_mode & 07777) != 0))
+      return {};
   }
   return at;
 }
@@ -51,7 +49,8 @@ bool pin_at(const Fd& source, const std::string& target) {
   if (fstat(source.get(), &facts) != 0) return false;
   const int failed = S_ISDIR(facts.st_mode) ? mkdir(target.c_str(), 0700)
                                             : mknod(target.c_str(), S_IFREG | 0600, 0);
-  return !failed && mount(path_of(source).c_str(), target.c_str(), nullptr, MS_BIND, nullptr) == 0;
+  return !failed && mount(descriptor_path(source.get()).c_str(), target.c_str(), nullptr, MS_BIND,
+                          nullptr) == 0;
 }
 
 // The kernel writes white space and backslashes in paths as three octal digits.

@@ -44,7 +44,7 @@ bool share_with_group(const std::string& path, const Walk& walk, int depth) {
   }
   const Fd fd(open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
   if (!fd) return errno == ENOENT;
-  const std::string pinned = "/proc/self/fd/" + std::to_string(fd.get());
+  const std::string pinned = descriptor_path(fd.get());
   struct stat facts{};
   bool ok = fstat(fd.get(), &facts) == 0;
   const bool folder = S_ISDIR(facts.st_mode);

@@ -17,6 +17,7 @@
 #include "node/base/spawn/spawn.hpp"
 #include "node/runtime/cri/pod_files.hpp"
 #include "node/runtime/shim/host/files.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/log/logging.hpp"
@@ -86,8 +87,7 @@ class CtrProcess {
     int status = -1;
     waitpid(std::exchange(pid_, 0), &status, 0);
     if (status == 0) return {};
-    const std::string text =
-        shim::read_end("/proc/self/fd/" + std::to_string(errors_.get()), ctr_message_bytes_max);
+    const std::string text = shim::read_end(descriptor_path(errors_.get()), ctr_message_bytes_max);
     std::string_view line = split_at(trim(text), '\n').back();
     if (line.starts_with("ctr: ")) line.remove_prefix(5);
     return {Code::internal, line.empty() ? "ctr has failed" : json::repair_utf8(line)};

@@ -9,6 +9,7 @@
 #include <filesystem>
 
 #include "schema/base/escaping.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::remote {
@@ -154,7 +155,7 @@ Result<std::vector<Package>> read_packages(const std::vector<std::string>& paths
                     fmt::format("{} is a second package for {}; name one for each architecture",
                                 path, package.architecture));
     if (const int fd = open(path.c_str(), O_RDONLY | O_CLOEXEC); fd >= 0)
-      package.path = fmt::format("/proc/self/fd/{}", fd);
+      package.path = descriptor_path(fd);
     packages.push_back(std::move(package));
   }
   return packages;

@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "schema/base/escaping.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/text.hpp"
 
@@ -43,10 +44,6 @@ folder=$(trap '' HUP INT TERM; mktemp -d /tmp/shoal-ssh-XXXXXX) && echo "$folder
   "$0" -oControlPath="$folder/socket" "$@"
 finish
 )sh";
-
-std::string path_of(int descriptor) {
-  return fmt::format("/proc/self/fd/{}", descriptor);
-}
 
 // Returns no descriptor if the folder is missing, or belongs to another user.
 Fd open_own_folder(const std::string& path) {
@@ -128,8 +125,8 @@ Status Machine::open_connection() {
   command.push_back(
       fmt::format("sh -c 'echo {} $(id -u) $SSH_CONNECTION; exec cat >/dev/null'", marker));
   const RunOptions options{.timeout = connection_life_max,
-                           .input_file = path_of(ends[0]),
-                           .output_file = path_of(greeting_.get())};
+                           .input_file = descriptor_path(ends[0]),
+                           .output_file = descriptor_path(greeting_.get())};
   connection_ = std::async(std::launch::async, [command, options, read_end = ends[0]] {
     auto finished = run_program(command, options);
     close(read_end);
@@ -141,7 +138,7 @@ Status Machine::open_connection() {
 Result<std::string> Machine::wait_for_greeting() {
   const MonoTime deadline = system_clock().mono() + login_timeout;
   while (connection_.wait_for(std::chrono::milliseconds(10)) != std::future_status::ready) {
-    const std::string text = read_file(path_of(greeting_.get()), 1 << 20);
+    const std::string text = read_file(descriptor_path(greeting_.get()), 1 << 20);
     if (const size_t end = text.find('\n'); end != text.npos && !folder_)
       folder_ = open_own_folder(text.substr(0, end));
     if (const size_t at = text.find(marker); at != text.npos && text.ends_with('\n'))

@@ -10,6 +10,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <map>
 
+#include "schema/base/fd.hpp"
 #include "schema/base/files.hpp"
 
 namespace shoal::dns {
@@ -31,7 +32,7 @@ class Resolver::Unbound : public std::enable_shared_from_this<Unbound> {
       : context_(ub_ctx_create(), ub_ctx_delete), results_(io) {
     // Only a file can describe several forward zones.
     const Fd file(memfd_create("unbound.conf", MFD_CLOEXEC));
-    const std::string path = "/proc/self/fd/" + std::to_string(file.get());
+    const std::string path = descriptor_path(file.get());
     const bool configured = context_ && write_all(file.get(), configuration) &&
                             ub_ctx_config(context_.get(), path.c_str()) == 0 &&
                             ub_ctx_async(context_.get(), 1) == 0;

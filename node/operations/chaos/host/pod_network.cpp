@@ -13,6 +13,7 @@
 #include "node/operations/chaos/host/pod_faults.hpp"
 #include "node/operations/chaos/host/rules/packet_rules.hpp"
 #include "node/runtime/shim/host/subfolders.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/kinds/core/pod.hpp"
 
 namespace shoal::chaos {
@@ -31,7 +32,7 @@ std::string network_file(pid_t pid) {
 Fd open_if_named(const std::string& path, const std::string& name) {
   if (link_target(path) != name) return {};
   Fd fd(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-  if (link_target(fmt::format("/proc/self/fd/{}", fd.get())) != name) fd.reset();
+  if (link_target(descriptor_path(fd.get())) != name) fd.reset();
   return fd;
 }
 
