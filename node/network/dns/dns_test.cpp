@@ -79,7 +79,7 @@ TEST(Names, keep_every_byte_when_they_are_escaped) {
   EXPECT_EQ(escaped_name("\x05"
                          "A.b \xff\x02"
                          "_x\0\0\1"s),
-            R"(A\046b\032\255.\095x.)");
+            R"(A\.b\032\255._x)");
   EXPECT_EQ(escaped_name("\0"s), ".");
 }
 
@@ -101,6 +101,52 @@ std::string pointer(size_t offset) {
 }
 
 const Query www = *parse_query(print_query("www.example", Type::a));
+
+TEST(Queries, keep_the_case_of_the_question_in_the_response) {
+  const std::string message = print_query("wWw.Example", Type::a);
+  const Query query = *parse_query(message);
+  EXPECT_EQ(query.name, "www.example");
+  const Answer answer{.records = {{"www.example", Type::a, "abcd"}}};
+  const std::string printed = print_response(query, answer, 512);
+  EXPECT_TRUE(printed.substr(12).starts_with(message.substr(12) + pointer(12)));
+}
+
+TEST(Queries, may_have_the_longest_name_and_any_bytes_in_a_label) {
+  const std::string label(63, 'x');
+  const std::string longest = label + "." + label + "." + label + "." + label.substr(2);
+  EXPECT_EQ(parse_query(print_query(longest, Type::a))->name, longest);
+  EXPECT_EQ(parse_query(print_query(longest + "x", Type::a))->error, Rcode::format_error);
+  EXPECT_EQ(parse_query(print_query("a-\0.b"s, Type::a).replace(14, 1, "."))->name, "a?\0.b"s);
+}
+
+TEST(Queries, are_malformed_if_the_question_is_compressed) {
+  const std::string header = print_query("", Type::a).substr(0, 12);
+  const std::string question = "\1a" + pointer(6) + encode_16(1) + encode_16(1);
+  EXPECT_EQ(parse_query(header + question)->error, Rcode::format_error);
+}
+
+TEST(Queries, have_at_most_eight_additional_records) {
+  const auto error_with = [](size_t count) {
+    std::string message = print_query("www.example", Type::a).replace(10, 2, encode_16(count));
+    for (size_t i = 0; i < count; ++i) message += record(pointer(12), Type::a, "abcd");
+    return parse_query(message)->error;
+  };
+  EXPECT_EQ(error_with(8), Rcode::ok);
+  EXPECT_EQ(error_with(9), Rcode::format_error);
+}
+
+TEST(Responses, keep_room_for_edns_when_they_are_truncated) {
+  Query query = www;
+  query.edns = query.wants_signatures = true;
+  const Answer answer{.records = std::vector(40, Record{query.name, Type::a, "abcd"})};
+  std::string printed = print_response(query, answer, 512);
+  EXPECT_EQ(addresses_in(printed, Type::a).size(), 29u);
+  EXPECT_EQ(printed.substr(2, 2), encode_16(0x8780));
+
+  const Query echoed = *parse_query(printed.replace(2, 2, encode_16(0)));
+  EXPECT_TRUE(echoed.wants_signatures);
+  EXPECT_EQ(echoed.udp_bytes_max, 1232u);
+}
 
 TEST(Relay, leaves_out_signatures_and_keeps_the_names_after_them) {
   const auto signature = record(pointer(12), Type::rrsig, "12345");

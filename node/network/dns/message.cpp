@@ -1,266 +1,260 @@
 #include "node/network/dns/message.hpp"
 
+#include <arpa/inet.h>
+#include <arpa/nameser.h>
+
 #include <algorithm>
-#include <map>
+
+#include "schema/base/text.hpp"
 
 namespace shoal::dns {
 namespace {
 
-constexpr size_t header_bytes = 12, label_bytes_max = 63, name_bytes_max = 253;
+constexpr size_t name_bytes_max = 253;
 constexpr size_t edns_bytes_max = 1232;  // avoids fragmentation
-constexpr uint16_t class_internet = 1;
 constexpr uint32_t ttl_s = 5;
-constexpr uint16_t flag_response = 0x8000, opcode_bits = 0x7800, flag_authoritative = 0x400,
-                   flag_truncated = 0x200, flag_recursion_desired = 0x100,
-                   flag_recursion_available = 0x80, rcode_bits = 0xf;
-constexpr uint8_t pointer_bits = 0xc0;
+// A query needs one for EDNS and one for a signature. Without a limit, thousands of names could
+// each lead the parser through thousands of compression pointers.
+constexpr int query_additional_records_max = 8;
 
-// After an error, `ok` is false and all reads return zeros.
-struct Reader {
-  std::string_view rest;
-  bool ok = true;
+using EncodedName = uint8_t[NS_MAXCDNAME];
 
-  std::string_view bytes(size_t count) {
-    ok = ok && count <= rest.size();
-    if (!ok) return {};
-    const auto taken = rest.substr(0, count);
-    rest.remove_prefix(count);
-    return taken;
-  }
-  uint16_t number(size_t size = 2) {
-    uint16_t value = 0;
-    for (const uint8_t byte : bytes(size)) value = static_cast<uint16_t>(value << 8 | byte);
-    return value;
-  }
-  // The name of a question comes first, so it cannot be compressed.
-  std::string question_name() {
-    std::string name;
-    while (const size_t length = number(1)) {
-      if (!name.empty()) name += '.';
-      // A dot inside a label must not act as a separator.
-      for (const char c : bytes(length))
-        name += c == '.' ? '?' : c >= 'A' && c <= 'Z' ? char(c + 32) : c;
-      ok = ok && length <= label_bytes_max && name.size() <= name_bytes_max;
-    }
-    return name;
-  }
-  void skip_name() {
-    while (const size_t length = number(1)) {
-      if (length >= pointer_bits) return void(bytes(1));
-      bytes(length);
-    }
-  }
-};
-
-struct Header {
-  explicit Header(Reader& in)
-      : id(in.number()),
-        flags(in.number()),
-        questions(in.number()),
-        answers(in.number()),
-        authorities(in.number()),
-        additionals(in.number()) {}
-  uint16_t id, flags, questions, answers, authorities, additionals;
-};
-
-struct RawRecord {
-  explicit RawRecord(Reader& in) {
-    in.skip_name();
-    type = Type{in.number()};
-    class_ = in.number();
-    ttl = in.bytes(4);
-    value = in.bytes(in.number());
-  }
-  Type type;
-  uint16_t class_;
-  std::string_view ttl, value;
-};
-
-std::string encode_record(const Query& query, const Record& record) {
-  return (record.name == query.name ? encode_16(pointer_bits << 8 | header_bytes)
-                                    : encode_name(record.name)) +
-         encode_16(size_t(record.type)) + encode_16(class_internet) + encode_32(ttl_s) +
-         encode_16(record.value.size()) + record.value;
+const uint8_t* octets(std::string_view bytes) {
+  return reinterpret_cast<const uint8_t*>(bytes.data());
 }
 
-std::string encode_options(const Query& query, uint32_t code) {
-  if (!query.edns) return {};
-  return encode_name("") + encode_16(size_t(Type::opt)) + encode_16(edns_bytes_max) +
-         encode_32(code >> 4 << 24 | (query.wants_signatures ? 0x8000 : 0)) + encode_16(0);
+std::string_view value_of(const ns_rr& record) {
+  return {reinterpret_cast<const char*>(record.rdata), record.rdlength};
 }
 
-// Reads a name of `message`, and returns it encoded without compression.
-std::string expanded_name(Reader& in, std::string_view message) {
-  std::string name;
-  Reader elsewhere;
-  Reader* from = &in;
-  for (size_t steps = 0; steps <= name_bytes_max && name.size() <= name_bytes_max + 1; ++steps) {
-    const size_t length = from->number(1);
-    if (!from->ok) break;
-    if (length == 0) return name + '\0';
-    if (length <= label_bytes_max) {
-      name += char(length) + std::string(from->bytes(length));
-      continue;
-    }
-    const size_t offset = (length & label_bytes_max) << 8 | from->number(1);
-    if (length < pointer_bits || !from->ok || offset >= message.size()) break;
-    elsewhere = {message.substr(offset)};
-    from = &elsewhere;
+// The fields that a short message lacks are zero.
+HEADER header_of(std::string_view message) {
+  HEADER header{};
+  message.copy(reinterpret_cast<char*>(&header), sizeof header);
+  return header;
+}
+
+// Returns nothing unless the message consists of its sections, and has exactly one question.
+std::optional<ns_msg> open_message(std::string_view message) {
+  ns_msg parser;
+  if (ns_initparse(octets(message), int(message.size()), &parser) < 0) return std::nullopt;
+  if (ns_msg_count(parser, ns_s_qd) != 1) return std::nullopt;
+  return parser;
+}
+
+// Fills in what follows the header. Returns the code with which the query must be refused, or ok.
+Rcode read_sections(std::string_view message, Query& query) {
+  auto parser = open_message(message);
+  if (!parser || ns_msg_count(*parser, ns_s_ar) > query_additional_records_max)
+    return Rcode::format_error;
+
+  // The name of the question comes first, so it cannot be compressed. ns_name_ntop() checks that.
+  const std::string_view body = message.substr(NS_HFIXEDSZ);
+  ns_rr record;
+  if (ns_parserr(&*parser, ns_s_qd, 0, &record) < 0 || escaped_name(body).empty())
+    return Rcode::format_error;
+  query.question = body.substr(0, ns_skiprr(octets(body), ns_msg_end(*parser), ns_s_qd, 1));
+  query.name = to_lower(decode_name(body));
+  query.type = Type{record.type};
+  const bool is_transfer = query.type == Type::axfr || query.type == Type::ixfr;
+  Rcode code = record.rr_class != ns_c_in || is_transfer ? Rcode::refused : Rcode::ok;
+
+  for (int index = 0; index < ns_msg_count(*parser, ns_s_ar); ++index) {
+    if (ns_parserr(&*parser, ns_s_ar, index, &record) < 0) return Rcode::format_error;
+    if (Type{record.type} != Type::opt) continue;
+    // EDNS keeps the size in the class, and its version and flags in the TTL.
+    query.edns = true;
+    query.wants_signatures = record.ttl & NS_OPT_DNSSEC_OK;
+    query.udp_bytes_max = std::clamp<size_t>(record.rr_class, NS_PACKETSZ, edns_bytes_max);
+    if (uint8_t(record.ttl >> 16) != 0) code = Rcode::bad_version;
   }
-  in.ok = false;
-  return {};
+  return code;
 }
 
-// Copies records from one message into another. Their names are compressed anew, because they may
-// point into records that are left out.
-class RecordCopier {
+// Writes the response to a query. Records must come in the order of their sections. The first one
+// that does not fit is left out, and so are all later ones.
+class ResponseWriter {
  public:
-  RecordCopier(const Query& query, std::string_view source) : query_(query), source_(source) {
-    append_name(std::string_view(query.question).substr(0, query.question.size() - 4));
-    body = query.question;
+  ResponseWriter(const Query& query, Rcode code, size_t bytes_max) : query_(query), code_(code) {
+    if (query.edns) {
+      const uint32_t flags = query.wants_signatures ? NS_OPT_DNSSEC_OK : 0;
+      options_ = encode_name("") + encode_16(ns_t_opt) + encode_16(edns_bytes_max) +
+                 encode_32(uint32_t(code) >> 4 << 24 | flags) + encode_16(0);
+    }
+    buffer_.reserve(bytes_max);
+    buffer_.resize(bytes_max - options_.size());
+    names_[0] = octets(buffer_);
+    if (!query.question.empty()) {
+      append_name(octets(query.question));
+      append(std::string_view(query.question).substr(query.question.size() - NS_QFIXEDSZ));
+    }
+    complete_bytes_ = used_bytes_;
   }
+  ResponseWriter(const ResponseWriter&) = delete;
 
-  // Returns false if the client does not want the record.
-  bool copy(Reader& in) {
-    const std::string name = expanded_name(in, source_);
-    const Type type{in.number()};
-    const auto class_and_ttl = in.bytes(6);
-    Reader value{in.bytes(in.number())};
-    const bool is_proof = type == Type::rrsig || type == Type::nsec || type == Type::nsec3;
-    if (!in.ok || (is_proof && !query_.wants_signatures && type != query_.type)) return false;
+  bool is_full() const { return is_full_; }
+
+  // The value of the record is what is appended until end_record().
+  void begin_record(const uint8_t* name, Type type, uint16_t record_class, uint32_t ttl) {
     append_name(name);
-    body += encode_16(size_t(type)) + std::string(class_and_ttl) + encode_16(0);
-    const size_t start = body.size();
-    if (type == Type::mx) body += value.bytes(2);
-    for (int left = compressed_names_in(type); left > 0; --left)
-      append_name(expanded_name(value, source_));
-    body += value.rest;
-    body.replace(start - 2, 2, encode_16(body.size() - start));
-    return in.ok = value.ok;
+    append(encode_16(size_t(type)) + encode_16(record_class) + encode_32(ttl) + encode_16(0));
+    value_offset_ = used_bytes_;
   }
 
-  std::string body;  // the message without its header
+  void append(std::string_view bytes) {
+    is_full_ |= bytes.size() > buffer_.size() - used_bytes_;
+    if (!is_full_) used_bytes_ += bytes.copy(&buffer_[used_bytes_], bytes.size());
+  }
+
+  void append_name(const uint8_t* name) {
+    if (is_full_) return;
+    const int size = ns_name_pack(name, reinterpret_cast<uint8_t*>(&buffer_[used_bytes_]),
+                                  int(buffer_.size() - used_bytes_), names_, std::end(names_));
+    is_full_ = size < 0;
+    if (!is_full_) used_bytes_ += size;
+  }
+
+  void end_record(ns_sect section) {
+    if (is_full_) {
+      // The client needs all answers. Without any, it needs the authority to cache that fact.
+      is_truncated_ |= section == ns_s_an || counts_[ns_s_an] == 0;
+      return;
+    }
+    encode_16(used_bytes_ - value_offset_).copy(&buffer_[value_offset_ - NS_INT16SZ], NS_INT16SZ);
+    complete_bytes_ = used_bytes_;
+    ++counts_[section];
+  }
+
+  std::string finish(bool is_authoritative) && {
+    HEADER header{};
+    header.id = htons(query_.id);
+    header.qr = header.ra = 1;
+    header.opcode = query_.opcode;
+    header.aa = is_authoritative;
+    header.tc = is_truncated_;
+    header.rd = query_.wants_recursion;
+    header.rcode = uint8_t(code_) & 0xf;  // the other bits are in options_
+    header.qdcount = htons(!query_.question.empty());
+    header.ancount = htons(counts_[ns_s_an]);
+    header.nscount = htons(counts_[ns_s_ns]);
+    header.arcount = htons(counts_[ns_s_ar] + query_.edns);
+    buffer_.replace(0, sizeof header, reinterpret_cast<const char*>(&header), sizeof header);
+    buffer_.resize(complete_bytes_);
+    return std::move(buffer_) + options_;
+  }
 
  private:
-  // RFC 3597 allows compression only in the types of RFC 1035.
-  static int compressed_names_in(Type type) {
-    constexpr int by_type[] = {0, 0, 1, 1, 1, 1, 2, 1, 1, 1, 0, 0, 1, 0, 2, 1};
-    return size_t(type) < std::size(by_type) ? by_type[size_t(type)] : 0;
-  }
-
-  void append_name(std::string_view name) {
-    for (; name.size() > 1; name.remove_prefix(1 + name[0])) {
-      if (const auto known = offsets_.find(name); known != offsets_.end())
-        return void(body += encode_16(pointer_bits << 8 | known->second));
-      if (const size_t offset = header_bytes + body.size(); offset < 1 << 14)
-        offsets_.emplace(name, offset);
-      body += name.substr(0, 1 + name[0]);
-    }
-    body += '\0';
-  }
-
   const Query& query_;
-  const std::string_view source_;
-  std::map<std::string, size_t, std::less<>> offsets_;
+  const Rcode code_;
+  std::string options_;  // the record of EDNS, which ends the message
+  std::string buffer_;   // for everything before it; never moves, because names_ points into it
+  size_t used_bytes_ = NS_HFIXEDSZ;
+  size_t complete_bytes_ = 0;  // up to the end of the last record that has fitted
+  size_t value_offset_ = 0;    // of the current record
+  // The start of the message, and then the names that later ones may point to. The library searches
+  // them one by one, so there are only a few.
+  const uint8_t* names_[32] = {};
+  uint16_t counts_[ns_s_max] = {};
+  bool is_full_ = false, is_truncated_ = false;
 };
+
+// RFC 3597 allows compression only in the types of RFC 1035.
+int compressed_names_in(Type type) {
+  constexpr int by_type[] = {0, 0, 1, 1, 1, 1, 2, 1, 1, 1, 0, 0, 1, 0, 2, 1};
+  return size_t(type) < std::size(by_type) ? by_type[size_t(type)] : 0;
+}
+
+// Compresses the names of the record anew, because they may point into records that are left out.
+// Returns false if the record is malformed.
+bool copy_record(const ns_msg& source, const ns_rr& record, ResponseWriter& out) {
+  const Type type{record.type};
+  EncodedName name;
+  if (ns_name_pton(record.name, name, sizeof name) < 0) return false;
+  out.begin_record(name, type, record.rr_class, record.ttl);
+
+  std::string_view value = value_of(record);
+  const auto preference = value.substr(0, type == Type::mx ? NS_INT16SZ : 0);
+  out.append(preference);
+  value.remove_prefix(preference.size());
+  for (int left = compressed_names_in(type); left > 0; --left) {
+    const int size =
+        ns_name_unpack(ns_msg_base(source), ns_msg_end(source), octets(value), name, sizeof name);
+    if (size < 0 || size_t(size) > value.size()) return false;
+    out.append_name(name);
+    value.remove_prefix(size);
+  }
+  out.append(value);
+  return true;
+}
 
 }  // namespace
 
 std::optional<Query> parse_query(std::string_view message) {
-  Reader in{message};
-  const Header header(in);
-  if (!in.ok || (header.flags & flag_response)) return std::nullopt;
-  Query query{header.id, header.flags};
-  query.name = in.question_name();
-  query.type = Type{in.number()};
-  if (in.number() != class_internet || query.type == Type::axfr || query.type == Type::ixfr)
-    query.error = Rcode::refused;
-  in.ok = in.ok && header.questions == 1;
-  if (in.ok)
-    query.question = message.substr(header_bytes, message.size() - header_bytes - in.rest.size());
-  for (int left = header.answers + header.authorities + header.additionals; left > 0 && in.ok;
-       --left) {
-    const RawRecord record(in);
-    if (!in.ok || record.type != Type::opt) continue;
-    query.edns = true;
-    query.wants_signatures = record.ttl[2] & 0x80;
-    query.udp_bytes_max = std::clamp<size_t>(record.class_, 512, edns_bytes_max);
-    if (record.ttl[1] != 0) query.error = Rcode::bad_version;
-  }
-  if (!in.ok) query.error = Rcode::format_error;
-  if (header.flags & opcode_bits) query.error = Rcode::not_implemented;
+  const HEADER header = header_of(message);
+  if (message.size() < NS_HFIXEDSZ || header.qr) return std::nullopt;
+  Query query{ntohs(header.id), uint8_t(header.opcode), bool(header.rd)};
+  query.error = read_sections(message, query);
+  if (query.opcode != ns_o_query) query.error = Rcode::not_implemented;
   return query;
 }
 
 std::string print_response(const Query& query, const Answer& answer, size_t bytes_max) {
-  const auto code = static_cast<uint32_t>(answer.code);
-  const std::string options = encode_options(query, code);
-  std::string body = query.question;
-  auto add = [&](const std::vector<Record>& records) {
-    size_t count = 0;
-    for (; count < records.size(); ++count) {
-      const auto bytes = encode_record(query, records[count]);
-      if (header_bytes + body.size() + bytes.size() + options.size() > bytes_max) break;
-      body += bytes;
+  ResponseWriter out(query, answer.code, bytes_max);
+  const auto add = [&](ns_sect section, const std::vector<Record>& records) {
+    for (const Record& record : records) {
+      if (out.is_full()) return;
+      // Only the question has the exact bytes of the client's name.
+      const std::string other_name = record.name == query.name ? "" : encode_name(record.name);
+      out.begin_record(octets(other_name.empty() ? query.question : other_name), record.type,
+                       ns_c_in, ttl_s);
+      out.append(record.value);
+      out.end_record(section);
     }
-    return count;
   };
-  const size_t records = add(answer.records), authority = add(answer.authority),
-               additional = add(answer.additional);
-  size_t flags = flag_response | flag_recursion_available | (code & rcode_bits) |
-                 (query.flags & (opcode_bits | flag_recursion_desired));
-  if (answer.code == Rcode::ok || answer.code == Rcode::no_such_name) flags |= flag_authoritative;
-  if (records < answer.records.size()) flags |= flag_truncated;
-  return encode_16(query.id) + encode_16(flags) + encode_16(!query.question.empty()) +
-         encode_16(records) + encode_16(authority) + encode_16(additional + query.edns) + body +
-         options;
+  add(ns_s_an, answer.records);
+  add(ns_s_ns, answer.authority);
+  add(ns_s_ar, answer.additional);
+  return std::move(out).finish(answer.code == Rcode::ok || answer.code == Rcode::no_such_name);
 }
 
 std::string print_query(std::string_view name, Type type) {
-  return encode_16(0) + encode_16(flag_recursion_desired) + encode_16(1) + std::string(6, '\0') +
-         encode_name(name) + encode_16(size_t(type)) + encode_16(class_internet);
+  HEADER header{};
+  header.rd = 1;
+  header.qdcount = htons(1);
+  return std::string(reinterpret_cast<const char*>(&header), sizeof header) + encode_name(name) +
+         encode_16(size_t(type)) + encode_16(ns_c_in);
 }
 
 std::string relay_response(const Query& query, std::string_view message, size_t bytes_max) {
-  Reader in{message};
-  const Header header(in);
-  in.skip_name();
-  in.bytes(4);
-  const std::string options = encode_options(query, 0);
-  size_t flags = flag_response | flag_recursion_available | (header.flags & rcode_bits) |
-                 (query.flags & flag_recursion_desired);
-  RecordCopier out(query, message);
-  size_t answers = 0, authorities = 0;
-  for (int at = 0; at < header.answers + header.authorities && in.ok; ++at) {
-    const size_t before = out.body.size();
-    if (!out.copy(in)) continue;
-    if (header_bytes + out.body.size() + options.size() > bytes_max) {
-      out.body.resize(before);
-      if (at < header.answers || answers == 0) flags |= flag_truncated;
-      break;
+  auto parser = open_message(message);
+  if (!parser) return {};
+  ResponseWriter out(query, code_of(message), bytes_max);
+  for (const ns_sect section : {ns_s_an, ns_s_ns}) {
+    for (int index = 0; index < ns_msg_count(*parser, section) && !out.is_full(); ++index) {
+      ns_rr record;
+      if (ns_parserr(&*parser, section, index, &record) < 0) return {};
+      const Type type{record.type};
+      const bool is_proof = type == Type::rrsig || type == Type::nsec || type == Type::nsec3;
+      if (is_proof && !query.wants_signatures && type != query.type) continue;
+      if (!copy_record(*parser, record, out)) return {};
+      out.end_record(section);
     }
-    ++(at < header.answers ? answers : authorities);
   }
-  if (!in.ok || header.questions != 1) return {};
-  return encode_16(query.id) + encode_16(flags) + encode_16(1) + encode_16(answers) +
-         encode_16(authorities) + encode_16(query.edns) + out.body + options;
+  return std::move(out).finish(/*is_authoritative=*/false);
 }
 
 Rcode code_of(std::string_view response) {
-  Reader in{response};
-  return static_cast<Rcode>(Header(in).flags & rcode_bits);
+  return static_cast<Rcode>(header_of(response).rcode);
 }
 
 std::vector<std::string> addresses_in(std::string_view response, Type type) {
-  Reader in{response};
-  const Header header(in);
-  in.skip_name();
-  in.bytes(4);
+  const size_t address_bytes = type == Type::a ? NS_INADDRSZ : NS_IN6ADDRSZ;
   std::vector<std::string> addresses;
-  for (int left = header.answers; left > 0 && in.ok; --left)
-    if (const RawRecord record(in);
-        record.type == type && record.value.size() == (type == Type::a ? 4 : 16))
-      addresses.emplace_back(record.value);
+  auto parser = open_message(response);
+  ns_rr record;
+  for (int index = 0; parser && ns_parserr(&*parser, ns_s_an, index, &record) == 0; ++index)
+    if (Type{record.type} == type && record.rdlength == address_bytes)
+      addresses.emplace_back(value_of(record));
   return addresses;
 }
 
@@ -274,7 +268,7 @@ std::vector<std::string> labels_of(std::string_view name) {
 bool is_name(std::string_view name) {
   return name.size() <= name_bytes_max &&
          std::ranges::all_of(labels_of(name), [](const auto& label) {
-           return !label.empty() && label.size() <= label_bytes_max;
+           return !label.empty() && label.size() <= NS_MAXLABEL;
          });
 }
 
@@ -284,16 +278,17 @@ bool is_within(std::string_view name, std::string_view domain) {
 }
 
 std::string escaped_name(std::string_view bytes) {
-  Reader in{bytes};
+  char text[NS_MAXDNAME];
+  return ns_name_ntop(octets(bytes), text, sizeof text) < 0 ? "" : text;
+}
+
+std::string decode_name(std::string_view bytes) {
   std::string name;
-  while (const size_t length = in.number(1)) {
-    for (const uint8_t c : in.bytes(length)) {
-      const bool plain = c == '-' || (c >= '0' && c <= '9') || ((c | 32) >= 'a' && (c | 32) <= 'z');
-      name += plain ? std::string(1, char(c)) : "\\" + std::to_string(1000 + c).substr(1);
-    }
-    name += '.';
+  for (size_t at = 0; bytes[at] != 0; at += 1 + bytes[at]) {
+    if (at > 0) name += '.';
+    std::ranges::replace_copy(bytes.substr(at + 1, bytes[at]), std::back_inserter(name), '.', '?');
   }
-  return name.empty() ? "." : name;
+  return name;
 }
 
 std::string encode_name(std::string_view name) {

@@ -1,6 +1,7 @@
 #pragma once
 // The parts of the DNS message format (RFC 1035, RFC 6891) that the cluster's name server needs.
-// The parsers accept any bytes. Names have no final dot. Pure.
+// The C library's libresolv parses messages and compresses names. The functions that read a message
+// accept any bytes. Names have no final dot. Pure.
 
 #include <cstdint>
 #include <optional>
@@ -42,8 +43,9 @@ enum class Rcode : uint8_t {
 
 struct Query {
   uint16_t id = 0;
-  uint16_t flags = 0;
-  std::string question;  // the question section as it was sent; empty if it is malformed
+  uint8_t opcode = 0;
+  bool wants_recursion = false;
+  std::string question;  // the question section as it was sent; empty if the query is malformed
   std::string name;      // in lower case
   Type type = Type::a;
   bool edns = false;
@@ -67,6 +69,7 @@ struct Answer {
 // Returns nothing for messages that must not be answered: responses, and those without a header.
 std::optional<Query> parse_query(std::string_view message);
 // Leaves out the records that do not fit into `bytes_max`, and then tells the client to use TCP.
+// `bytes_max` is at least 512.
 std::string print_response(const Query& query, const Answer& answer, size_t bytes_max);
 
 std::string print_query(std::string_view name, Type type);  // with the ID 0
@@ -80,8 +83,9 @@ std::vector<std::string> addresses_in(std::string_view response, Type type);
 // Whether the name and its labels have lengths that DNS allows. encode_name() requires it.
 bool is_name(std::string_view name);
 bool is_within(std::string_view name, std::string_view domain);  // also if they are equal
-// Returns the encoded name at the beginning of `bytes` as in a zone file, with a final dot.
-std::string escaped_name(std::string_view bytes);
+// These two require `bytes` to begin with a valid encoded name, without compression.
+std::string escaped_name(std::string_view bytes);  // as in a zone file, so no byte is lost
+std::string decode_name(std::string_view bytes);   // a dot inside a label becomes '?'
 std::string encode_name(std::string_view name);
 std::string encode_16(size_t number);
 std::string encode_32(uint32_t number);

@@ -22,11 +22,7 @@ Record start_of_authority(const std::string& domain) {
 
 // Returns the name that a CNAME or SRV record of this zone refers to.
 std::string target_of(const Record& record) {
-  std::string name;
-  const auto& bytes = record.value;
-  for (size_t at = record.type == Type::srv ? 6 : 0; bytes[at] != 0; at += 1 + bytes[at])
-    name += (name.empty() ? "" : ".") + bytes.substr(at + 1, bytes[at]);
-  return name;
+  return decode_name(std::string_view(record.value).substr(record.type == Type::srv ? 6 : 0));
 }
 
 // 10-244-1-7.NAMESPACE.pod.DOMAIN stands for 10.244.1.7. Returns the labels before "pod".

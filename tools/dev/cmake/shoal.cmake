@@ -74,6 +74,7 @@ shoal_external(nghttp2 LIBS nghttp2)
 shoal_external(cares LIBS cares)
 shoal_external(curl LIBS curl)
 shoal_external(unbound LIBS unbound)
+shoal_external(resolv LIBS resolv)  # pure modules may use its ns_ functions, which only read and write buffers
 shoal_external(asio LIBS Threads::Threads DEFINES BOOST_ASIO_NO_DEPRECATED)
 shoal_external(options LIBS boost_program_options)
 shoal_external(simdjson LIBS simdjson)
