@@ -149,6 +149,14 @@ class Rules(unittest.TestCase):
         ):
             self.breaks(words.awaits, "a.cpp", code)
 
+    def test_backoffs_are_not_written_by_hand(self):
+        self.keeps(words.one_backoff, "a.cpp", "size = std::min(2 * other, size_max);")
+        for code in (
+            "pause = std::min(pause * 2, pause_max);",
+            "a->b_ = ok ? Duration()\n : std::clamp<Duration>(2 * a->b_, first, last);",
+        ):
+            self.breaks(words.one_backoff, "a.cpp", code)
+
     def test_includes_go_left(self):
         self.keeps(includes.direction, "storage/a.cpp", '#include "schema/base/ids.hpp"\n')
         self.breaks(includes.direction, "storage/a.cpp", '#include "actors/x.hpp"\n')

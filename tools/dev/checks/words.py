@@ -17,6 +17,11 @@ MACHINES_ALLOWED = re.compile(r"^(schema|docs|cluster-tests)/")
 UNSAFE_AWAIT = re.compile(
     r"(?<!operator )\bco_await\b[^;]*[{[?]|(\b(if|while|switch) \(\W*|(\?|&&|\|\|)[^;(){]*)co_await\b"
 )
+# A variable that is assigned twice its own value, up to a limit.
+DOUBLING = re.compile(
+    r"(?<![\w.>])([\w.]+(?:->[\w.]+)*) =\s[^;{}]*?"
+    r"\bstd::(?:min|clamp)(?:<\w+>)?\(\s*(?:2 \* \1|\1 \* 2),"
+)
 # Threads and timers may "wake up". The type journal::Wake is declared outside of these folders.
 WAKE = re.compile(r"(?<!journal::)(?:(?<![A-Za-z])w|W)(?:akes?|oken)(?![a-z]|[ -]up)")
 ENQUEUERS = ("actors/controllers/", "actors/scheduler/", "actors/timeline/")
@@ -121,6 +126,17 @@ def awaits(tree):
                 file.code.count("\n", 0, match.start()) + 1,
                 "g++ 12 miscompiles co_await in a condition, and with a lambda or a braced initializer",
                 "Give the value a name in a statement of its own",
+            )
+
+
+def one_backoff(tree):
+    for file in tree.cpp():
+        for match in DOUBLING.finditer(file.code):
+            yield fault(
+                file,
+                file.code.count("\n", 0, match.start()) + 1,
+                "a backoff is written by hand",
+                "Call next_backoff() of schema/base/backoff.hpp",
             )
 
 
