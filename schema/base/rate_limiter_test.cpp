@@ -32,12 +32,5 @@ TEST(RateLimiter, a_charge_beyond_the_burst_causes_a_delay) {
   EXPECT_EQ(limiter.delay(MonoTime(4s), 3s), 0s);
 }
 
-TEST(ExponentialBackoff, doubles_up_to_the_limit) {
-  EXPECT_EQ(exponential_backoff(1s, 10s, 0), 1s);
-  EXPECT_EQ(exponential_backoff(1s, 10s, 1), 1s);
-  EXPECT_EQ(exponential_backoff(1s, 10s, 4), 8s);
-  EXPECT_EQ(exponential_backoff(1s, 10s, INT64_MAX), 10s);
-}
-
 }  // namespace
 }  // namespace shoal

@@ -10,6 +10,8 @@
 #include <cstring>
 #include <sstream>
 
+#include "schema/base/escaping.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/text.hpp"
 
@@ -43,10 +45,6 @@ folder=$(trap '' HUP INT TERM; mktemp -d /tmp/shoal-ssh-XXXXXX) && echo "$folder
 finish
 )sh";
 
-std::string path_of(int descriptor) {
-  return fmt::format("/proc/self/fd/{}", descriptor);
-}
-
 // Returns no descriptor if the folder is missing, or belongs to another user.
 Fd open_own_folder(const std::string& path) {
   Fd folder(open(path.c_str(), O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
@@ -55,13 +53,11 @@ Fd open_own_folder(const std::string& path) {
   return folder;
 }
 
-bool is_plain(char c) {
-  return std::isalnum(static_cast<unsigned char>(c)) ||
-         std::string_view("@%_-+=:,./").find(c) != std::string_view::npos;
-}
-
 Status check_destination(const std::string& destination) {
-  const auto is_allowed = [](char c) { return is_plain(c) || c == '[' || c == ']'; };
+  const auto is_allowed = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) ||
+           std::string_view("@%_-+=:,./[]").find(c) != std::string_view::npos;
+  };
   if (!destination.empty() && !destination.starts_with('-') && !destination.ends_with('@') &&
       !destination.starts_with('@') && std::ranges::all_of(destination, is_allowed))
     return {};
@@ -76,13 +72,6 @@ std::string for_ssh(const std::string& destination) {
 }
 
 }  // namespace
-
-std::string shell_quoted(std::string_view word) {
-  if (!word.empty() && std::ranges::all_of(word, is_plain)) return std::string(word);
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
-}
 
 bool is_localhost(std::string_view destination) {
   return destination == "localhost" || destination.ends_with("@localhost");
@@ -136,8 +125,8 @@ Status Machine::open_connection() {
   command.push_back(
       fmt::format("sh -c 'echo {} $(id -u) $SSH_CONNECTION; exec cat >/dev/null'", marker));
   const RunOptions options{.timeout = connection_life_max,
-                           .input_file = path_of(ends[0]),
-                           .output_file = path_of(greeting_.get())};
+                           .input_file = descriptor_path(ends[0]),
+                           .output_file = descriptor_path(greeting_.get())};
   connection_ = std::async(std::launch::async, [command, options, read_end = ends[0]] {
     auto finished = run_program(command, options);
     close(read_end);
@@ -149,7 +138,7 @@ Status Machine::open_connection() {
 Result<std::string> Machine::wait_for_greeting() {
   const MonoTime deadline = system_clock().mono() + login_timeout;
   while (connection_.wait_for(std::chrono::milliseconds(10)) != std::future_status::ready) {
-    const std::string text = read_file(path_of(greeting_.get()), 1 << 20);
+    const std::string text = read_file(descriptor_path(greeting_.get()), 1 << 20);
     if (const size_t end = text.find('\n'); end != text.npos && !folder_)
       folder_ = open_own_folder(text.substr(0, end));
     if (const size_t at = text.find(marker); at != text.npos && text.ends_with('\n'))
