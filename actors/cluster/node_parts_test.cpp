@@ -66,7 +66,7 @@ void TestNode::make_disk(std::unique_ptr<log::LogStore> log, const Identity& ide
 }
 
 void TestNode::ask_rebuild(const std::string& why) {
-  std::lock_guard lock(machine_.mutex);
+  Lock lock(machine_.mutex);
   machine_.rebuild = why;
 }
 

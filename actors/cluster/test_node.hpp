@@ -18,6 +18,7 @@
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "schema/base/log/logging.hpp"
+#include "schema/base/mutex.hpp"
 #include "storage/engine/fault/faulty_disk.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
@@ -56,7 +57,7 @@ struct TestMachine {
     log = std::make_unique<engine::MemoryDisk>(engine::Durability::log);
     state = std::make_unique<engine::MemoryDisk>(engine::Durability::state);
     std::filesystem::remove(data_dir + "/apply.page");
-    std::lock_guard lock(mutex);
+    Lock lock(mutex);
     rebuild.clear();
   }
 
@@ -92,20 +93,20 @@ struct TestMachine {
   }
   // Returns why the state must be rebuilt, or an empty string if it need not.
   std::string rebuild_asked() {
-    std::lock_guard lock(mutex);
+    Lock lock(mutex);
     return rebuild;
   }
   // Whether any node has logged a line with this text since this machine was created.
   bool reported(const std::string& text) {
-    std::lock_guard lock(mutex);
+    Lock lock(mutex);
     return std::any_of(lines.begin(), lines.end(),
                        [&](const auto& line) { return line.find(text) != std::string::npos; });
   }
-  std::mutex mutex;
-  std::string rebuild;
-  std::vector<std::string> lines;
+  Mutex mutex;
+  std::string rebuild GUARDED_BY(mutex);
+  std::vector<std::string> lines GUARDED_BY(mutex);
   LogListener listener{[this](std::string_view line) {
-    std::lock_guard lock(mutex);
+    Lock lock(mutex);
     lines.emplace_back(line);
     if (name == "n1" && getenv("SHOW")) fprintf(stderr, "%s\n", lines.back().c_str());
   }};

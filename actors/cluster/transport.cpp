@@ -31,7 +31,7 @@ Transport::Transport(ClusterContextPtr cluster)
 void Transport::close() {
   std::unique_ptr<Executor> ending;  // its thread is joined after the lock is released
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     ending.swap(reader_);
   }
   ending.reset();
@@ -157,7 +157,7 @@ void Transport::send_snapshot(raft::Message message, const Member& to) {
 }
 
 void Transport::on_reader(std::function<void()> job) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (reader_) reader_->post(std::move(job));
 }
 

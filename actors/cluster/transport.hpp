@@ -4,10 +4,10 @@
 // Thread safe. For this folder only.
 
 #include <atomic>
-#include <mutex>
 
 #include "actors/cluster/rules/snapshot_backoff.hpp"
 #include "actors/cluster/snapshots/snapshot_sender.hpp"
+#include "schema/base/mutex.hpp"
 #include "storage/replica/commit_pacing.hpp"
 #include "storage/replica/heartbeat_repeater.hpp"
 
@@ -55,8 +55,8 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
   replica::CommitPacing commit_pacing_;
   SnapshotBackoff snapshot_backoff_;  // for incoming snapshots; used on the snapshot thread only
   // Reads snapshots, so that neither links nor applying entries are delayed.
-  std::unique_ptr<Executor> reader_;
-  std::mutex mutex_;  // guards reader_
+  std::unique_ptr<Executor> reader_ GUARDED_BY(mutex_);
+  Mutex mutex_;
   std::optional<ActorSpec> reader_actor_;
   std::shared_ptr<SnapshotTransfers> transfers_;
   std::shared_ptr<SnapshotSender> sender_;

@@ -2,8 +2,8 @@
 // Avoids reading all routes again after a write that cannot affect them, such as a status update.
 
 #include <algorithm>
-#include <mutex>
 
+#include "schema/base/mutex.hpp"
 #include "schema/kinds/common/meta.hpp"
 #include "storage/objects/quarantine.hpp"
 #include "storage/objects/view.hpp"
@@ -38,7 +38,7 @@ struct Reused {
     std::pair skipped(objects::Quarantine(view, hosts_component).skipped(),
                       objects::Quarantine(view, routes_component).skipped());
     const auto last = objects::cache_local<State>(view);
-    std::lock_guard lock(last->mutex);
+    Lock lock(last->mutex);
     if (!last->value || skipped != last->skipped || !std::ranges::equal(inputs, last->inputs, same))
       last->value = std::make_shared<const T>(T::build(view, last->value.get()));
     last->inputs = std::move(inputs);
@@ -50,10 +50,10 @@ struct Reused {
 
  private:
   struct State {
-    std::mutex mutex;
-    std::vector<objects::BoxPtr> inputs;
-    std::pair<objects::Quarantine::Keys, objects::Quarantine::Keys> skipped;
-    std::shared_ptr<const T> value;
+    Mutex mutex;
+    std::vector<objects::BoxPtr> inputs GUARDED_BY(mutex);
+    std::pair<objects::Quarantine::Keys, objects::Quarantine::Keys> skipped GUARDED_BY(mutex);
+    std::shared_ptr<const T> value GUARDED_BY(mutex);
   };
 };
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 #include <chrono>
-#include <mutex>
 
+#include "schema/base/mutex.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal::bench {
@@ -21,20 +21,20 @@ double milliseconds(Steady::duration time) {
 class Record {
  public:
   void open(Steady::time_point from, Steady::time_point to) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     from_ = from;
     to_ = to;
   }
   void add(Steady::time_point began, Steady::time_point ended, bool acknowledged) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     ++(acknowledged ? total_ : failed_);
     if (!acknowledged || ended < from_ || ended > to_) return;
     took_.push_back(static_cast<float>(milliseconds(ended - began)));
   }
   std::string text(const LoadOptions& load) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     std::sort(took_.begin(), took_.end());
-    auto at = [&](double share) {
+    auto at = [&](double share) REQUIRES(mutex_) {
       auto index = static_cast<size_t>(share * static_cast<double>(took_.size()));
       return took_.empty() ? 0.0F : took_[std::min(took_.size() - 1, index)];
     };
@@ -46,12 +46,12 @@ class Record {
   }
 
  private:
-  std::mutex mutex_;
-  Steady::time_point from_ = Steady::time_point::max();
-  Steady::time_point to_;
-  std::vector<float> took_;
-  size_t total_ = 0;  // all acknowledged writes, also outside the period
-  size_t failed_ = 0;
+  Mutex mutex_;
+  Steady::time_point from_ GUARDED_BY(mutex_) = Steady::time_point::max();
+  Steady::time_point to_ GUARDED_BY(mutex_);
+  std::vector<float> took_ GUARDED_BY(mutex_);
+  size_t total_ GUARDED_BY(mutex_) = 0;  // all acknowledged writes, also outside the period
+  size_t failed_ GUARDED_BY(mutex_) = 0;
 };
 
 // A closed-loop client: it sends the next write when the previous one is answered.

@@ -8,6 +8,7 @@
 
 #include "actors/api/writes/registry/write.hpp"
 #include "node/agent/agent.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/kinds/coordination/coordination.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -44,7 +45,7 @@ class Replica : public objects::LocalReplica {
   }
 
   store::Outcome apply(log::Transaction transaction) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     transaction.origin = {log::node_origin("n1"), 1};
     transaction.sequence = {++sequence_};
     auto bytes = log::encode(transaction);
@@ -141,18 +142,21 @@ class Replica : public objects::LocalReplica {
       if (each.type == "Ready") return each.status == "True";
     return false;
   }
-  size_t writes() const { return writes_; }
+  size_t writes() const {
+    const Lock lock(mutex_);
+    return writes_;
+  }
 
   std::vector<AgentRef> agents;
   std::atomic<bool> notifies = true;
 
  private:
-  std::mutex mutex_;
+  mutable Mutex mutex_;
   store::Store store_;
   std::shared_ptr<objects::Cache> cache_ = std::make_shared<objects::Cache>();
-  uint64_t sequence_ = 0;
+  uint64_t sequence_ GUARDED_BY(mutex_) = 0;
   uint64_t seed_ = 100;
-  size_t writes_ = 0;
+  size_t writes_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace shoal::agent

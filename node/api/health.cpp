@@ -1,9 +1,9 @@
 #include "node/api/health.hpp"
 
 #include <memory>
-#include <mutex>
 #include <utility>
 
+#include "schema/base/mutex.hpp"
 #include "storage/replica/replica.capnp.hpp"
 
 namespace shoal::api {
@@ -20,7 +20,7 @@ class Shared : public std::enable_shared_from_this<Shared<T>> {
 
   void ask(Callback callback) {
     {
-      std::lock_guard lock(mutex_);
+      Lock lock(mutex_);
       // Any client can fill the list, but it is emptied after health_timeout at the latest.
       if (waiting_.size() >= health_waiters_max)
         return callback(Status(Code::too_many_requests, "too many ask"));
@@ -37,7 +37,7 @@ class Shared : public std::enable_shared_from_this<Shared<T>> {
   void answer(const Result<T>& result) {
     std::vector<Callback> waiting;
     {
-      std::lock_guard lock(mutex_);
+      Lock lock(mutex_);
       waiting.swap(waiting_);
     }
     for (auto& callback : waiting) callback(result);
@@ -45,8 +45,8 @@ class Shared : public std::enable_shared_from_this<Shared<T>> {
 
   Ask ask_;
   Later later_;
-  std::mutex mutex_;
-  std::vector<Callback> waiting_;
+  Mutex mutex_;
+  std::vector<Callback> waiting_ GUARDED_BY(mutex_);
 };
 
 Result<Done> reported(bool good, const std::string& otherwise) {

@@ -16,6 +16,7 @@ constexpr shoal::Duration retired_authority_grace = std::chrono::seconds(1);
 
 Result<std::shared_ptr<WorkerListener>> WorkerListener::open(const options::Endpoint& endpoint) {
   std::shared_ptr<WorkerListener> self(new WorkerListener());
+  const Lock lock(self->mutex_);
   self->server_ = {.address = endpoint.host, .port = endpoint.port, .limits = worker_port_limits};
   if (const Status opened = http::open_port(self->server_); !opened.ok())
     return Status(opened.code(), opened.message() + "; see --listen-kubelet");
@@ -33,7 +34,7 @@ Status WorkerListener::install(const identity::WorkerCertificate& issued,
   const tls::KeyPair pair{issued.certificate, key_pem};
   const auto authorities = tls::fingerprints_in(issued.client_authorities);
   const auto is_retired = [&](const auto& each) { return !std::ranges::count(authorities, each); };
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (stopped_) return {Code::unavailable, "this node is shutting down"};
   if (listener_) {
     SHOAL_TRY(listener_->set_certificate(pair, issued.client_authorities));
@@ -53,12 +54,12 @@ Status WorkerListener::install(const identity::WorkerCertificate& issued,
 }
 
 bool WorkerListener::serves() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return listener_ != nullptr;
 }
 
 void WorkerListener::stop() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   stopped_ = true;
   if (server_.listener >= 0) close(std::exchange(server_.listener, -1));
   const auto listener = listener_;

@@ -45,7 +45,7 @@ options::Options with_api_names(options::Options options, const objects::View& v
 }
 
 Status NodeCertificates::open(TlsServers& servers) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   std::vector<RenewableCertificate> certificates;
   certificates.emplace_back(
       "the client certificate of this node",
@@ -77,14 +77,14 @@ Status NodeCertificates::open(TlsServers& servers) {
 }
 
 void NodeCertificates::close() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   certificates_.clear();
   servers_ = nullptr;
 }
 
 RenewableCertificate NodeCertificates::api_certificate(TlsServers& servers,
                                                        RenewableCertificate::Source source) {
-  const auto make = [this, source](WallTime now) -> Result<tls::KeyPair> {
+  const auto make = [this, source](WallTime now) REQUIRES(mutex_) -> Result<tls::KeyPair> {
     if (source == RenewableCertificate::Source::file)
       return read_certificate(options_.tls_cert_file, options_.tls_private_key_file);
     SHOAL_ASSIGN(const auto signer, keys_.authority());
@@ -109,7 +109,7 @@ options::Options NodeCertificates::named_options() const {
 }
 
 Status NodeCertificates::renew() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const tls::ServerNames wanted = server_names(named_options());
   if (servers_ && (wanted.dns != certified_.dns || wanted.ips != certified_.ips))
     certificates_[issued_api_certificate].expire();
@@ -127,7 +127,7 @@ Status NodeCertificates::renew_locked(bool all) {
 }
 
 Status NodeCertificates::install_keys(const keys::KeySet& keys) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const Status renewed = renew_locked(true);
   // A watch or a stream is authenticated only when it begins, so it would outlive its credentials.
   const auto& oldest = keys.authorities.front().certificate_pem;

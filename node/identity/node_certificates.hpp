@@ -3,7 +3,6 @@
 // its client certificate, and the one in the administrator's kubeconfig. Thread safe.
 
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
@@ -11,6 +10,7 @@
 #include "actors/api/writes/api_settings/api_settings.hpp"
 #include "node/identity/cluster_keys.hpp"
 #include "node/identity/renewable_certificate.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/published.hpp"
 
 namespace shoal::identity {
@@ -55,7 +55,7 @@ class NodeCertificates {
  private:
   RenewableCertificate api_certificate(TlsServers& servers, RenewableCertificate::Source source);
   options::Options named_options() const;
-  Status renew_locked(bool all);
+  Status renew_locked(bool all) REQUIRES(mutex_);
 
   const options::Options& options_;
   const ClusterKeys& keys_;
@@ -63,11 +63,12 @@ class NodeCertificates {
   const Clock& clock_;
   Published<api::ClientTrust> client_trust_;
   Published<tls::KeyPair> client_certificate_;
-  std::mutex mutex_;  // protects all members below
-  TlsServers* servers_ = nullptr;
-  std::vector<RenewableCertificate> certificates_;
-  tls::ServerNames certified_;  // in the issued certificate of the API server
-  std::string oldest_authority_ = keys_.first_authority_pem();  // as of the last install_keys()
+  Mutex mutex_;
+  TlsServers* servers_ GUARDED_BY(mutex_) = nullptr;
+  std::vector<RenewableCertificate> certificates_ GUARDED_BY(mutex_);
+  tls::ServerNames certified_ GUARDED_BY(mutex_);  // in the issued certificate of the API server
+  std::string oldest_authority_ GUARDED_BY(mutex_) =
+      keys_.first_authority_pem();  // as of the last install_keys()
 };
 
 }  // namespace shoal::identity

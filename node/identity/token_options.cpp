@@ -1,11 +1,11 @@
 // The keys of service account tokens, from the options or from the cluster.
 
 #include <algorithm>
-#include <mutex>
 
 #include "actors/api/token_keys/token_keys.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "node/identity/credentials.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::identity {
 namespace {
@@ -66,7 +66,7 @@ class ClusterTokens {
       : options_(std::move(options)), keys_(std::move(keys)) {}
 
   Result<std::shared_ptr<const api::Tokens>> current() {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     const auto keys = keys_->current();
     if (keys == used_) return tokens_;
     std::vector<tls::PrivateKey> own_keys;
@@ -82,9 +82,9 @@ class ClusterTokens {
  private:
   const TokenOptions options_;
   const std::shared_ptr<const keys::NodeKeys> keys_;
-  std::mutex mutex_;
-  std::shared_ptr<const keys::KeySet> used_;
-  std::shared_ptr<const api::Tokens> tokens_;
+  Mutex mutex_;
+  std::shared_ptr<const keys::KeySet> used_ GUARDED_BY(mutex_);
+  std::shared_ptr<const api::Tokens> tokens_ GUARDED_BY(mutex_);
 };
 
 // If the new keys cannot be used, the old ones must not stay valid.

@@ -1,6 +1,7 @@
 #include "schema/actor/mailbox.hpp"
 
 #include "schema/actor/trace.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 
@@ -11,7 +12,7 @@ Mailbox::~Mailbox() {
 }
 
 Delivery Mailbox::post(std::unique_ptr<Letter> letter) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   if (closed_) return Delivery::refused_closed;
   if (letters_.size() >= letters_max_) return Delivery::refused_full;
   lock.unlock();
@@ -21,7 +22,7 @@ Delivery Mailbox::post(std::unique_ptr<Letter> letter) {
 
 void Mailbox::post_unbounded(std::unique_ptr<Letter> letter) {
   TraceContext context = current_trace();
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   if (closed_) {
     lock.unlock();
     return;
@@ -31,19 +32,19 @@ void Mailbox::post_unbounded(std::unique_ptr<Letter> letter) {
   letter->id = next_id_++;
   if (clock_) letter->posted = clock_->mono();
   letters_.push_back(std::move(letter));
-  wake_if_needed(lock);
+  const Wake wake = claim_wake();
+  lock.unlock();
+  if (wake) wake();
 }
 
-void Mailbox::wake_if_needed(std::unique_lock<std::mutex>& lock) {
-  if (awake_ || suspended_ || !wake_ || letters_.empty()) return;
+Mailbox::Wake Mailbox::claim_wake() {
+  if (awake_ || suspended_ || !wake_ || letters_.empty()) return nullptr;
   awake_ = true;
-  Wake wake = wake_;
-  lock.unlock();
-  wake();
+  return wake_;
 }
 
 std::optional<uint64_t> Mailbox::attach(Wake wake, const Clock& clock) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (wake_) {
     waiting_ = std::move(wake);
     return std::nullopt;
@@ -55,7 +56,7 @@ std::optional<uint64_t> Mailbox::attach(Wake wake, const Clock& clock) {
 }
 
 std::unique_ptr<Letter> Mailbox::take() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (letters_.empty() || suspended_) {
     awake_ = false;
     return nullptr;
@@ -68,13 +69,13 @@ std::unique_ptr<Letter> Mailbox::take() {
 bool Mailbox::put_back(std::unique_ptr<Letter> letter) {
   ++letter->deaths;
   if (letter->deaths >= poison_deaths_max) return true;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (!closed_) letters_.push_front(std::move(letter));
   return false;
 }
 
 void Mailbox::detach() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   wake_ = nullptr;
   awake_ = false;
   Wake next = std::exchange(waiting_, nullptr);
@@ -83,50 +84,52 @@ void Mailbox::detach() {
 }
 
 std::string Mailbox::path() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return path_;
 }
 
 void Mailbox::set_path(const std::string& path) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   path_ = path;
 }
 
 void Mailbox::close() {
   Letters gone;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   closed_ = true;
   gone.swap(letters_);
 }
 
 void Mailbox::reopen() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   closed_ = false;
 }
 
 void Mailbox::suspend(bool suspended) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   suspended_ = suspended;
-  wake_if_needed(lock);
+  const Wake wake = claim_wake();
+  lock.unlock();
+  if (wake) wake();
 }
 
 bool Mailbox::suspended() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return suspended_;
 }
 
 size_t Mailbox::depth() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return letters_.size();
 }
 
 uint64_t Mailbox::generation() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return generation_;
 }
 
 std::optional<MonoTime> Mailbox::oldest_posted() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (letters_.empty()) return std::nullopt;
   return letters_.front()->posted;
 }

@@ -12,12 +12,12 @@
 #include <functional>
 #include <list>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "schema/actor/letter.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 
@@ -71,21 +71,24 @@ class Mailbox {
   std::optional<MonoTime> oldest_posted() const;
 
  private:
-  void wake_if_needed(std::unique_lock<std::mutex>& lock);
+  // Returns the function that wakes the actor, or null if there is no need. The caller calls it
+  // after it has released the lock.
+  Wake claim_wake() REQUIRES(mutex_);
 
   const size_t letters_max_;
-  mutable std::mutex mutex_;
-  std::string path_;
-  Letters letters_;
-  Wake wake_;
-  Wake waiting_;  // belongs to the next incarnation, which waits until this one detaches
-  const Clock* clock_ = nullptr;
-  uint64_t generation_ = 0;
-  uint64_t next_id_ = 1;
+  mutable Mutex mutex_;
+  std::string path_ GUARDED_BY(mutex_);
+  Letters letters_ GUARDED_BY(mutex_);
+  Wake wake_ GUARDED_BY(mutex_);
+  Wake waiting_
+      GUARDED_BY(mutex_);  // belongs to the next incarnation, which waits until this one detaches
+  const Clock* clock_ GUARDED_BY(mutex_) = nullptr;
+  uint64_t generation_ GUARDED_BY(mutex_) = 0;
+  uint64_t next_id_ GUARDED_BY(mutex_) = 1;
   // An incarnation was woken but has not run yet, so it need not be woken again.
-  bool awake_ = false;
-  bool suspended_ = false;
-  bool closed_ = false;
+  bool awake_ GUARDED_BY(mutex_) = false;
+  bool suspended_ GUARDED_BY(mutex_) = false;
+  bool closed_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace shoal

@@ -4,8 +4,9 @@
 // safe. With several writers, one could overwrite the change of another, so there must be only one.
 
 #include <memory>
-#include <mutex>
 #include <utility>
+
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 
@@ -17,20 +18,20 @@ class Published {
 
   void publish(T value) {
     auto next = std::make_shared<const T>(std::move(value));
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     value_.swap(next);  // the previous value is destroyed after the lock is released
   }
 
   // Returns the latest snapshot, which is never null.
   std::shared_ptr<const T> get() const {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     return value_;
   }
 
  private:
   // ThreadSanitizer reports false races in std::atomic<std::shared_ptr> of libstdc++ 12.
-  mutable std::mutex mutex_;
-  std::shared_ptr<const T> value_;
+  mutable Mutex mutex_;
+  std::shared_ptr<const T> value_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal

@@ -39,7 +39,7 @@ class MemoryEngine : public Engine {
   }
 
   Result<std::optional<Bytes>> get(Family family, std::string_view key) const override {
-    std::lock_guard lock(disk_.mutex_);
+    Lock lock(disk_.mutex_);
     return disk_.live_.get(family, key);
   }
 
@@ -48,7 +48,7 @@ class MemoryEngine : public Engine {
   }
 
   std::unique_ptr<Reader> view() const override {
-    std::lock_guard lock(disk_.mutex_);
+    Lock lock(disk_.mutex_);
     return std::make_unique<MemoryDisk::Content>(disk_.live_);
   }
 
@@ -57,7 +57,7 @@ class MemoryEngine : public Engine {
   Status drop_files(Family, std::string_view) override { return {}; }
 
   Result<uint64_t> disk_bytes() const override {
-    std::lock_guard lock(disk_.mutex_);
+    Lock lock(disk_.mutex_);
     uint64_t bytes = 0;
     for (const auto& table : disk_.durable_.tables)
       for (const auto& [key, value] : table) bytes += key.size() + value.size();
@@ -103,7 +103,7 @@ Status MemoryDisk::Content::scan(Family family, const Range& range, const Visit&
 }
 
 std::unique_ptr<Engine> MemoryDisk::open() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (durability_ == Durability::state) {
     live_ = durable_;  // data that was not synced is lost with the process
     unsynced_.clear();
@@ -113,12 +113,12 @@ std::unique_ptr<Engine> MemoryDisk::open() {
 }
 
 void MemoryDisk::inject(uint64_t nth_write, Fault fault) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   faults_[nth_write] = fault;
 }
 
 void MemoryDisk::crash() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   ++generation_;
   live_ = durable_;
   unsynced_.clear();
@@ -126,12 +126,12 @@ void MemoryDisk::crash() {
 }
 
 uint64_t MemoryDisk::writes() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return writes_;
 }
 
 bool MemoryDisk::flip_bit(Family family, uint64_t random_bits) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   auto& table = durable_.tables[static_cast<size_t>(family)];
   if (table.empty()) return false;
   auto victim = std::next(table.begin(), static_cast<long>(random_bits % table.size()));
@@ -164,7 +164,7 @@ void MemoryDisk::make_durable() {
 }
 
 Status MemoryDisk::write(uint64_t generation, const WriteBatch& batch) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (broken_ || generation != generation_) return {Code::internal, "the engine is closed"};
   const auto fault = begin();
   const bool reaches = !fault || *fault == Fault::keep || *fault == Fault::drop;
@@ -178,7 +178,7 @@ Status MemoryDisk::write(uint64_t generation, const WriteBatch& batch) {
 }
 
 Status MemoryDisk::sync(uint64_t generation) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (broken_ || generation != generation_) return {Code::internal, "the engine is closed"};
   const auto fault = begin();
   if (fault == Fault::drop) lying_ = true;

@@ -5,8 +5,8 @@
 // over the life of the disk.
 
 #include <map>
-#include <mutex>
 
+#include "schema/base/mutex.hpp"
 #include "storage/engine/engine.hpp"
 
 namespace shoal::engine {
@@ -46,20 +46,21 @@ class MemoryDisk {
   Status write(uint64_t generation, const WriteBatch& batch);
   Status sync(uint64_t generation);
   // Counts a write and returns its injected fault; nothing if it has none.
-  std::optional<Fault> begin();
-  Status fail(Fault fault);
-  void make_durable();
+  std::optional<Fault> begin() REQUIRES(mutex_);
+  Status fail(Fault fault) REQUIRES(mutex_);
+  void make_durable() REQUIRES(mutex_);
 
-  mutable std::mutex mutex_;
-  Durability durability_;
-  std::map<uint64_t, Fault> faults_;
-  uint64_t writes_ = 0;
-  uint64_t generation_ = 0;
-  bool broken_ = false;  // an error was returned; all writes are refused until the next open()
-  bool lying_ = false;   // a write was dropped; nothing more becomes durable
-  Content live_;
-  std::vector<WriteBatch> unsynced_;
-  Content durable_;
+  mutable Mutex mutex_;
+  Durability durability_ GUARDED_BY(mutex_);
+  std::map<uint64_t, Fault> faults_ GUARDED_BY(mutex_);
+  uint64_t writes_ GUARDED_BY(mutex_) = 0;
+  uint64_t generation_ GUARDED_BY(mutex_) = 0;
+  bool broken_ GUARDED_BY(mutex_) =
+      false;  // an error was returned; all writes are refused until the next open()
+  bool lying_ GUARDED_BY(mutex_) = false;  // a write was dropped; nothing more becomes durable
+  Content live_ GUARDED_BY(mutex_);
+  std::vector<WriteBatch> unsynced_ GUARDED_BY(mutex_);
+  Content durable_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::engine

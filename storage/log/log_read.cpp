@@ -18,13 +18,13 @@ Status damaged(LogIndex index) {
 }  // namespace
 
 bool LogStore::should_hold(LogIndex index) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return index >= state_.first && index <= state_.last;
 }
 
 bool LogStore::read_tail(LogIndex from, LogIndex& end,
                          const std::function<bool(const raft::Entry&)>& take) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   end = std::min(end, state_.last.next());
   if (from < state_.first || from >= end) return true;
   const auto start = tail_.find(from.value);

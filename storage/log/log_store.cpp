@@ -30,7 +30,7 @@ Result<std::unique_ptr<LogStore>> LogStore::open(std::unique_ptr<engine::Engine>
 }
 
 LogState LogStore::state() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return state_;
 }
 
@@ -76,7 +76,7 @@ Status LogStore::save(std::span<const raft::Save> saves) {
                        hard_state.lost_up_to.first.value, hard_state.lost_up_to.second.value}));
     SHOAL_TRY(engine_->write(batch));
   }
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   state_.hard_state = reached.hard_state;
   for (const auto& save : saves) remember(save.entries);
   return {};
@@ -160,7 +160,7 @@ Status LogStore::start_at(LogIndex first, const raft::SnapshotMeta& meta, bool k
   {
     // The new start becomes visible before the entries are deleted, so that concurrent readers do
     // not report them as missing.
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (!keep_rest) forget_from(state_.first);
     forget_below(first);
     start_meta_ = meta;
@@ -179,17 +179,17 @@ Status LogStore::reclaim() {
 }
 
 std::optional<raft::SnapshotMeta> LogStore::start_meta() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return start_meta_;
 }
 
 void LogStore::offer_snapshot(std::optional<raft::SnapshotMeta> meta) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   offered_ = std::move(meta);
 }
 
 std::optional<raft::SnapshotMeta> LogStore::snapshot() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (!offered_ || offered_->index < state_.first.previous()) return {};
   return offered_;
 }
@@ -210,7 +210,7 @@ std::optional<Term> LogStore::term_locked(LogIndex index) const {
 }
 
 std::optional<Term> LogStore::term(LogIndex index) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return term_locked(index);
 }
 

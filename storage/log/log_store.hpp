@@ -12,9 +12,9 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <span>
 
+#include "schema/base/mutex.hpp"
 #include "storage/engine/engine.hpp"
 #include "storage/raft/log_reader.hpp"
 
@@ -115,11 +115,11 @@ class LogStore : public raft::LogReader {
   // far.
   [[nodiscard]] static Status gather(const raft::Save& save, LogState& reached,
                                      engine::WriteBatch& batch, bool& promise);
-  void remember(const std::vector<raft::Entry>& entries);
-  void forget_from(LogIndex index);
-  void forget_below(LogIndex first);
+  void remember(const std::vector<raft::Entry>& entries) REQUIRES(mutex_);
+  void forget_from(LogIndex index) REQUIRES(mutex_);
+  void forget_below(LogIndex first) REQUIRES(mutex_);
   [[nodiscard]] Status start_at(LogIndex first, const raft::SnapshotMeta& meta, bool keep_rest);
-  std::optional<Term> term_locked(LogIndex index) const;
+  std::optional<Term> term_locked(LogIndex index) const REQUIRES(mutex_);
   bool should_hold(LogIndex index) const;
   // Reads entries from memory. Returns false if `from` is not in memory.
   bool read_tail(LogIndex from, LogIndex& end,
@@ -129,13 +129,14 @@ class LogStore : public raft::LogReader {
   std::function<void(const Status&)> unreadable_;
   std::vector<LogStep> steps_;
   std::atomic<bool> cut_{true};
-  mutable std::mutex mutex_;
-  LogState state_;
-  std::map<uint64_t, Term> terms_;  // for each run of entries with the same term: its first index
-  std::map<uint64_t, raft::Entry> tail_;  // the newest entries
-  size_t tail_bytes_ = 0;
-  std::optional<raft::SnapshotMeta> start_meta_;
-  std::optional<raft::SnapshotMeta> offered_;
+  mutable Mutex mutex_;
+  LogState state_ GUARDED_BY(mutex_);
+  std::map<uint64_t, Term> terms_
+      GUARDED_BY(mutex_);  // for each run of entries with the same term: its first index
+  std::map<uint64_t, raft::Entry> tail_ GUARDED_BY(mutex_);  // the newest entries
+  size_t tail_bytes_ GUARDED_BY(mutex_) = 0;
+  std::optional<raft::SnapshotMeta> start_meta_ GUARDED_BY(mutex_);
+  std::optional<raft::SnapshotMeta> offered_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::log

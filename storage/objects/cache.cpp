@@ -1,6 +1,6 @@
 #include <map>
-#include <mutex>
 
+#include "schema/base/mutex.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/decoded_table.hpp"
 #include "storage/objects/defined_kinds.hpp"
@@ -29,8 +29,8 @@ View borrowed_view(const store::Snapshot& snapshot, Cache* cache) {
 
 struct Cache::State {
   struct Shard {
-    std::mutex mutex;
-    DecodedTable table;
+    Mutex mutex;
+    DecodedTable table GUARDED_BY(mutex);
   };
   Shard shard[shards];
   size_t shard_bytes_max = 0;
@@ -42,8 +42,9 @@ struct Cache::State {
     AnyValue value;
     Status reads;  // a failure counts for everybody who uses the value
   };
-  std::mutex derived_mutex;
-  std::map<std::type_index, Derived> derived;  // as many as there are types in this program
+  Mutex derived_mutex;
+  std::map<std::type_index, Derived> derived
+      GUARDED_BY(derived_mutex);  // as many as there are types in this program
 
   Shard& of(const store::Object* object) {
     return shard[(reinterpret_cast<uintptr_t>(object) >> 6) % shards];
@@ -72,13 +73,13 @@ BoxPtr Cache::get(const schema::Kind& kind, const store::ObjectPtr& object) {
   }
   auto& shard = state_->of(object.get());
   {
-    std::lock_guard lock(shard.mutex);
+    Lock lock(shard.mutex);
     if (auto found = shard.table.find(object.get(), kind)) return found;
   }
   auto decoded = decode(kind, *object, keys());
   if (!decoded.ok()) return nullptr;
   auto box = std::make_shared<const schema::Box>(std::move(*decoded));
-  std::lock_guard lock(shard.mutex);
+  Lock lock(shard.mutex);
   if (auto found = shard.table.find(object.get(), kind)) return found;
   const size_t factor = &whole_kind(kind) == &kind ? decoded_factor : 1;
   const size_t bytes = store::body_size(*object) * factor + entry_overhead_bytes;
@@ -88,7 +89,7 @@ BoxPtr Cache::get(const schema::Kind& kind, const store::ObjectPtr& object) {
 
 void Cache::drop_unused() {
   for (auto& shard : state_->shard) {
-    std::lock_guard lock(shard.mutex);
+    Lock lock(shard.mutex);
     shard.table.drop_unused();
   }
 }
@@ -101,7 +102,7 @@ std::shared_ptr<const KindTable> Cache::kinds_at(const store::Snapshot& snapshot
 Cache::AnyValue Cache::derived(std::type_index type, Revision last_change,
                                const std::function<AnyValue()>& derive) {
   {
-    std::lock_guard lock(state_->derived_mutex);
+    Lock lock(state_->derived_mutex);
     const auto found = state_->derived.find(type);
     if (found != state_->derived.end() && found->second.last_change == last_change) {
       ReadCheck::note(found->second.reads);
@@ -114,7 +115,7 @@ Cache::AnyValue Cache::derived(std::type_index type, Revision last_change,
     made.value = derive();
     made.reads = reads.status();
   }
-  std::lock_guard lock(state_->derived_mutex);
+  Lock lock(state_->derived_mutex);
   auto& known = state_->derived[type];
   if (!known.value || known.last_change < last_change) known = made;
   ReadCheck::note(made.reads);

@@ -61,7 +61,7 @@ void DefinedKinds::forget_deleted(const store::Snapshot& snapshot) {
 
 std::shared_ptr<const KindTable> DefinedKinds::table(const View& view) {
   const store::Snapshot& snapshot = view.snapshot();
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (table_ && table_at_ == snapshot.revision()) {
     ReadCheck::note(table_read_);
     return table_;
@@ -94,7 +94,7 @@ schema::KindPtr DefinedKinds::find(const View& view, std::string_view group,
     note_quarantined_definition(name);
     return nullptr;
   }
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   for (const auto& kind : kinds_of(object, quarantine))
     if (version.empty() ? !kind->stored : kind->version == version) return kind;
   return nullptr;

@@ -5,11 +5,11 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "schema/base/mutex.hpp"
 #include "schema/base/status.hpp"
 #include "schema/kinds/kind_table.hpp"
 #include "storage/objects/quarantine.hpp"
@@ -31,18 +31,17 @@ class DefinedKinds {
     std::vector<schema::KindPtr> kinds;
     Status read;  // why the definition cannot be decoded
   };
-  // Both are called with the lock held.
   const std::vector<schema::KindPtr>& kinds_of(const store::ObjectPtr& object,
-                                               const Quarantine& quarantine);
-  void forget_deleted(const store::Snapshot& snapshot);
+                                               const Quarantine& quarantine) REQUIRES(mutex_);
+  void forget_deleted(const store::Snapshot& snapshot) REQUIRES(mutex_);
 
-  std::mutex mutex_;
-  std::map<std::string, Definition, std::less<>> definitions_;  // by key
+  Mutex mutex_;
+  std::map<std::string, Definition, std::less<>> definitions_ GUARDED_BY(mutex_);  // by key
   // The newest table, and the definitions that it was computed from.
-  std::shared_ptr<const KindTable> table_;
-  std::vector<store::ObjectPtr> table_from_;
-  Revision table_at_;
-  Status table_read_;
+  std::shared_ptr<const KindTable> table_ GUARDED_BY(mutex_);
+  std::vector<store::ObjectPtr> table_from_ GUARDED_BY(mutex_);
+  Revision table_at_ GUARDED_BY(mutex_);
+  Status table_read_ GUARDED_BY(mutex_);
 };
 
 // Fails the caller's ReadCheck if the namespace has objects that View::kinds() hides, because their

@@ -1,8 +1,8 @@
 #include "storage/objects/quarantine.hpp"
 
 #include <algorithm>
-#include <mutex>
 
+#include "schema/base/mutex.hpp"
 #include "schema/codec/mail/mail.hpp"
 #include "storage/objects/quarantine_records.hpp"
 #include "storage/objects/view.hpp"
@@ -13,8 +13,8 @@ namespace shoal::objects {
 namespace {
 
 struct UnrecordedCharges {
-  std::mutex mutex;
-  std::vector<Charge> all;
+  Mutex mutex;
+  std::vector<Charge> all GUARDED_BY(mutex);
 };
 
 std::string quarantine_key(const std::string& component, const std::string& key) {
@@ -47,8 +47,8 @@ struct HeldKeys {
     Revision last_change;  // of the held resources
     std::shared_ptr<const Quarantine::Keys> keys;
   };
-  std::mutex mutex;
-  std::map<std::string, Entry> by_component;
+  Mutex mutex;
+  std::map<std::string, Entry> by_component GUARDED_BY(mutex);
 };
 
 std::shared_ptr<const Quarantine::Keys> skipped_with_holds(
@@ -60,7 +60,7 @@ std::shared_ptr<const Quarantine::Keys> skipped_with_holds(
     last_change =
         std::max(last_change, view.snapshot().last_change(store::ResourceFilter::bit_of(hold.key)));
   const auto cache = cache_local<HeldKeys>(view);
-  std::unique_lock lock(cache->mutex);
+  Lock lock(cache->mutex);
   auto& entry = cache->by_component[component];
   if (entry.records == records && entry.last_change == last_change) return entry.keys;
   lock.unlock();  // other components must not wait for the scan
@@ -130,7 +130,7 @@ QuarantineRecords QuarantineRecords::derive(const View& view) {
   });
   // A charge ends for good, because a release removes its strike from the record again.
   const auto charges = cache_local<UnrecordedCharges>(view);
-  const std::lock_guard lock(charges->mutex);
+  const Lock lock(charges->mutex);
   std::erase_if(charges->all, [&](const Charge& each) {
     return records.find(each.component, each.key).covers(each.strike);
   });
@@ -146,7 +146,7 @@ StoredQuarantine QuarantineRecords::find(const std::string& component,
 
 void skip_until_recorded(const View& view, std::vector<Charge> charges) {
   const auto unrecorded = cache_local<UnrecordedCharges>(view);
-  const std::lock_guard lock(unrecorded->mutex);
+  const Lock lock(unrecorded->mutex);
   unrecorded->all = std::move(charges);
 }
 

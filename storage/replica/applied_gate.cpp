@@ -4,7 +4,7 @@ namespace shoal::replica {
 
 void AppliedGate::wait_index(LogIndex index, MonoTime deadline, std::function<void(bool)> done) {
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (applied_ < index.value) {
       by_index_.emplace(index.value, Waiter{deadline, std::move(done)});
       return;
@@ -16,7 +16,7 @@ void AppliedGate::wait_index(LogIndex index, MonoTime deadline, std::function<vo
 void AppliedGate::wait_revision(Revision revision, MonoTime deadline,
                                 std::function<void(bool)> done) {
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (revision_ < revision.value) {
       by_revision_.emplace(revision.value, Waiter{deadline, std::move(done)});
       return;
@@ -45,7 +45,7 @@ void AppliedGate::take_expired(Queue& queue, MonoTime now, std::vector<Waiter>& 
 void AppliedGate::advance(LogIndex applied, Revision revision) {
   std::vector<Waiter> reached;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     applied_ = applied.value;
     revision_ = revision.value;
     take_reached(by_index_, applied_, reached);
@@ -58,7 +58,7 @@ bool AppliedGate::expire(MonoTime now) {
   std::vector<Waiter> late;
   bool more = false;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     take_expired(by_index_, now, late);
     take_expired(by_revision_, now, late);
     more = !by_index_.empty() || !by_revision_.empty();

@@ -5,10 +5,10 @@
 
 #include <functional>
 #include <map>
-#include <mutex>
 #include <vector>
 
 #include "schema/base/ids.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal::replica {
@@ -34,11 +34,11 @@ class AppliedGate {
   static void take_reached(Queue& queue, uint64_t reached, std::vector<Waiter>& out);
   static void take_expired(Queue& queue, MonoTime now, std::vector<Waiter>& out);
 
-  std::mutex mutex_;
-  uint64_t applied_ = 0;
-  uint64_t revision_ = 0;
-  Queue by_index_;
-  Queue by_revision_;
+  Mutex mutex_;
+  uint64_t applied_ GUARDED_BY(mutex_) = 0;
+  uint64_t revision_ GUARDED_BY(mutex_) = 0;
+  Queue by_index_ GUARDED_BY(mutex_);
+  Queue by_revision_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::replica

@@ -3,14 +3,14 @@
 namespace shoal::replica {
 
 void CommitPacing::note_write_of(MemberId follower, MonoTime now) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (!waits_until_.insert_or_assign(follower, now + writer_waits_for).second) return;
   std::erase_if(waits_until_, [now](const auto& each) { return each.second <= now; });
 }
 
 bool CommitPacing::may_wait(const raft::Message& message, MonoTime now) {
   if (message.type != raft::MessageType::append) return false;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (!message.entries.empty()) {
     back_to_back_ = now <= soon_until_;
     return false;

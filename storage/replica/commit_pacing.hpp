@@ -8,8 +8,8 @@
 // Pure, except for a lock; the time is an input. Thread safe.
 
 #include <map>
-#include <mutex>
 
+#include "schema/base/mutex.hpp"
 #include "schema/base/time.hpp"
 #include "storage/raft/types.hpp"
 
@@ -27,10 +27,10 @@ class CommitPacing {
   bool may_wait(const raft::Message& message, MonoTime now);
 
  private:
-  std::mutex mutex_;
-  MonoTime soon_until_ = MonoTime::min();
-  bool back_to_back_ = false;  // the last append came before soon_until_
-  std::map<MemberId, MonoTime> waits_until_;
+  Mutex mutex_;
+  MonoTime soon_until_ GUARDED_BY(mutex_) = MonoTime::min();
+  bool back_to_back_ GUARDED_BY(mutex_) = false;  // the last append came before soon_until_
+  std::map<MemberId, MonoTime> waits_until_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::replica

@@ -46,12 +46,12 @@ Status Disk::check_feature_level(uint32_t level) const {
 }
 
 void Disk::close() {
-  std::lock_guard lock(posting_mutex_);
+  Lock lock(posting_mutex_);
   generation_.store(closed);
 }
 
 void Disk::post(Executor* to, std::function<void()> job) {
-  std::lock_guard lock(posting_mutex_);
+  Lock lock(posting_mutex_);
   if (!current(closed)) to->post(std::move(job));
 }
 
@@ -61,7 +61,7 @@ Status Disk::flush() {
   auto done = std::make_shared<std::promise<Status>>();
   auto flushed = done->get_future();
   {
-    std::lock_guard lock(posting_mutex_);
+    Lock lock(posting_mutex_);
     if (current(closed)) return {Code::unavailable, "the disk is closed"};
     post(parts_.apply_executor, [this, done] {
       if (state_fault_.ok()) state_fault_ = parts_.state->flush();
@@ -103,7 +103,7 @@ void Disk::open(uint64_t generation, std::function<void(Result<raft::Start>)> do
 void Disk::write(uint64_t generation, raft::Save save, std::function<void(Status)> done) {
   auto received = save.snapshot ? take_received(*save.snapshot) : nullptr;
   {
-    std::lock_guard lock(saves_mutex_);
+    Lock lock(saves_mutex_);
     saves_.push_back({generation, std::move(save), std::move(done), std::move(received)});
   }
   on_log([this] { write_waiting(); });
@@ -116,7 +116,7 @@ void Disk::write_waiting() {
   std::vector<WaitingSave> group;
   std::optional<WaitingSave> snapshot;
   {
-    std::lock_guard lock(saves_mutex_);
+    Lock lock(saves_mutex_);
     while (!saves_.empty() && !snapshot) {
       auto waiting = std::move(saves_.front());
       saves_.pop_front();

@@ -16,11 +16,11 @@
 #include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <vector>
 
 #include "schema/base/executor.hpp"
+#include "schema/base/mutex.hpp"
 #include "storage/log/log_store.hpp"
 #include "storage/replica/apply_page.hpp"
 #include "storage/replica/interfaces.hpp"
@@ -120,7 +120,7 @@ class Disk final : public LogDisk, public StateMachine {
   bool is_skipping(LogIndex entry) const;
   // Passes no more jobs to the executors, and makes waiting jobs do nothing. Must be called before
   // the executors are destroyed.
-  void close();
+  void close() EXCLUDES(posting_mutex_);
 
   // A consistent copy of the applied state, with its membership. `done` is called on the applier's
   // executor. unavailable: no entry was applied yet.
@@ -211,18 +211,23 @@ class Disk final : public LogDisk, public StateMachine {
   std::atomic<uint64_t> skips_{0};  // the newest entry that is skipped
   LogIndex sought_;  // used by the applier: the entries up to here were searched for a skip record
   LogTail tail_;     // used by the applier
-  mutable std::mutex staging_mutex_;
-  std::optional<Staging> staging_;             // incomplete
-  std::optional<Staging> whole_;               // complete; the next complete one replaces it
-  std::optional<Staging> claimed_;             // complete; Raft may have decided to install it
-  std::vector<std::weak_ptr<Staging>> taken_;  // owned by saves; guarded by staging_mutex_
+  mutable Mutex staging_mutex_;
+  std::optional<Staging> staging_ GUARDED_BY(staging_mutex_);  // incomplete
+  std::optional<Staging> whole_
+      GUARDED_BY(staging_mutex_);  // complete; the next complete one replaces it
+  std::optional<Staging> claimed_
+      GUARDED_BY(staging_mutex_);  // complete; Raft may have decided to install it
+  std::vector<std::weak_ptr<Staging>> taken_ GUARDED_BY(staging_mutex_);  // owned by saves
   // Used by the log's executor: while a snapshot is being installed on the applier's executor, jobs
   // for the log wait here in order.
   bool installing_ = false;
   std::deque<std::function<void()>> deferred_;
-  std::recursive_mutex posting_mutex_;  // recursive, because some executors run a job at once
-  std::mutex saves_mutex_;
-  std::deque<WaitingSave> saves_;  // passed to write() but not yet taken by the log's executor
+  // Serializes post() and close(), so that no job is posted after the close. It guards no data,
+  // and is recursive because some executors run a job at once.
+  RecursiveMutex posting_mutex_;
+  Mutex saves_mutex_;
+  std::deque<WaitingSave> saves_
+      GUARDED_BY(saves_mutex_);  // passed to write() but not yet taken by the log's executor
   std::atomic<bool> flushing_{false};
   std::atomic<bool> freeing_disk_space_{false};
   std::atomic<bool> reported_{false};

@@ -80,7 +80,7 @@ std::unique_ptr<store::SnapshotSource> Disk::report_damage_of(
 
 Status Disk::stage(MemberId source, const raft::SnapshotMeta& meta, uint64_t number,
                    const Bytes& bytes) {
-  std::lock_guard lock(staging_mutex_);
+  Lock lock(staging_mutex_);
   const auto is_it = [&](const std::optional<Staging>& one) {
     return one && one->source == source && one->meta == meta;
   };
@@ -104,7 +104,7 @@ Status Disk::stage(MemberId source, const raft::SnapshotMeta& meta, uint64_t num
 }
 
 MemberId Disk::receiving_from() const {
-  std::lock_guard lock(staging_mutex_);
+  Lock lock(staging_mutex_);
   if (staging_) return staging_->source;
   if (whole_) return whole_->source;
   return claimed_ ? claimed_->source : MemberId{};
@@ -112,7 +112,7 @@ MemberId Disk::receiving_from() const {
 
 bool Disk::claim_snapshot(const raft::SnapshotMeta& meta) {
   if (parts_.witness) return true;  // a witness receives no content
-  std::lock_guard lock(staging_mutex_);
+  Lock lock(staging_mutex_);
   if (whole_ && whole_->meta == meta) claimed_ = std::exchange(whole_, std::nullopt);
   return claimed_ && claimed_->meta == meta;
 }
@@ -120,7 +120,7 @@ bool Disk::claim_snapshot(const raft::SnapshotMeta& meta) {
 // The save owns the snapshot from now on, so that later ones cannot replace it while it waits.
 std::shared_ptr<Disk::Staging> Disk::take_received(const raft::SnapshotMeta& meta) {
   if (parts_.witness || !claim_snapshot(meta)) return nullptr;
-  std::lock_guard lock(staging_mutex_);
+  Lock lock(staging_mutex_);
   if (!claimed_) return nullptr;
   auto received = std::make_shared<Staging>(*std::exchange(claimed_, std::nullopt));
   taken_.push_back(received);
@@ -132,8 +132,8 @@ std::shared_ptr<Disk::Staging> Disk::take_received(const raft::SnapshotMeta& met
 // snapshots are destroyed outside the lock.
 void Disk::drop_passed() {
   std::optional<Staging> gone[3];
-  std::unique_lock lock(staging_mutex_, std::try_to_lock);
-  if (!lock) return;
+  Lock lock(staging_mutex_, std::defer_lock);
+  if (!lock.try_lock()) return;
   const auto passed = [&](const auto& one) { return one && one->meta.index <= store_.applied(); };
   if (passed(staging_)) gone[0] = std::exchange(staging_, std::nullopt);
   if (passed(whole_)) gone[1] = std::exchange(whole_, std::nullopt);

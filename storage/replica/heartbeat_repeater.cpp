@@ -4,7 +4,7 @@ namespace shoal::replica {
 
 void HeartbeatRepeater::set(std::vector<raft::RepeatedHeartbeat> repeated_heartbeats,
                             MonoTime until) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   repeated_heartbeats_ = std::move(repeated_heartbeats);
   heard_.clear();
   renew(until);
@@ -12,7 +12,7 @@ void HeartbeatRepeater::set(std::vector<raft::RepeatedHeartbeat> repeated_heartb
 
 std::optional<raft::Message> HeartbeatRepeater::due(MemberId peer, MonoTime now) const {
   if (!hold(now)) return std::nullopt;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   for (const raft::RepeatedHeartbeat& repeated : repeated_heartbeats_)
     if (repeated.follower == peer) return repeated.heartbeat();
   return std::nullopt;
@@ -22,7 +22,7 @@ HeartbeatRepeater::Taken HeartbeatRepeater::take(const raft::Message& message, M
   const bool asks = message.type == raft::MessageType::heartbeat;
   if (!asks && message.type != raft::MessageType::heartbeat_reply) return {};
   if (!hold(now)) return {};
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   for (const raft::RepeatedHeartbeat& repeated : repeated_heartbeats_) {
     if (asks && message == repeated.heartbeat()) {
       heard_[message.from.value] = now;
@@ -37,7 +37,7 @@ HeartbeatRepeater::Taken HeartbeatRepeater::take(const raft::Message& message, M
 }
 
 MonoTime HeartbeatRepeater::heard(MemberId peer) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   auto at = heard_.find(peer.value);
   return at == heard_.end() ? MonoTime::min() : at->second;
 }

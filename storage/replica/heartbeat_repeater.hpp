@@ -9,10 +9,10 @@
 
 #include <atomic>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <vector>
 
+#include "schema/base/mutex.hpp"
 #include "schema/base/time.hpp"
 #include "storage/raft/types.hpp"
 
@@ -38,9 +38,9 @@ class HeartbeatRepeater {
  private:
   bool hold(MonoTime now) const { return now.time_since_epoch().count() < until_.load(); }
   std::atomic<MonoTime::rep> until_{0};
-  mutable std::mutex mutex_;
-  std::vector<raft::RepeatedHeartbeat> repeated_heartbeats_;
-  std::map<uint64_t, MonoTime> heard_;  // by member
+  mutable Mutex mutex_;
+  std::vector<raft::RepeatedHeartbeat> repeated_heartbeats_ GUARDED_BY(mutex_);
+  std::map<uint64_t, MonoTime> heard_ GUARDED_BY(mutex_);  // by member
 };
 
 }  // namespace shoal::replica

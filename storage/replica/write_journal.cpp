@@ -16,7 +16,7 @@ Reply<store::Outcome> WriteJournal::record(const log::Transaction& transaction,
         // First, so that a client finds its own write in the timeline.
         if (outcome.ok() && outcome->committed()) {
           const Duration took = clock_.mono() - began;
-          const std::lock_guard lock(mutex_);
+          const Lock lock(mutex_);
           for (const auto& [position, record] : pending) {
             record->revision = {outcome->first.value + position};
             record->took = took;
@@ -28,7 +28,7 @@ Reply<store::Outcome> WriteJournal::record(const log::Transaction& transaction,
 }
 
 journal::Page WriteJournal::read(std::string_view namespace_) const {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const auto selection = journal_.select(namespace_);
   lock.unlock();
   journal::Page page;

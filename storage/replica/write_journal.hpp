@@ -3,9 +3,8 @@
 // belongs to the process, so it survives the restart of any actor. Thread safe. It must outlive the
 // replies that it returns.
 
-#include <mutex>
-
 #include "schema/actor/reply.hpp"
+#include "schema/base/mutex.hpp"
 #include "storage/journal/journal.hpp"
 #include "storage/store/outcome.hpp"
 
@@ -26,8 +25,8 @@ class WriteJournal {
  private:
   const Clock& clock_;
   const WallTime started_;
-  mutable std::mutex mutex_;
-  journal::Journal journal_;
+  mutable Mutex mutex_;
+  journal::Journal journal_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::replica

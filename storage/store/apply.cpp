@@ -217,7 +217,7 @@ void Store::Machine::publish() {
   state.reclaim_epoch = state.reclaim_epoch->begin_next();
   auto next = std::make_shared<const SnapshotState>(state);
   ++edits;  // nodes created under the previous number are shared now and must not be changed
-  std::lock_guard lock(mutex);
+  Lock lock(mutex);
   published.swap(next);  // the previous state is released outside the lock
 }
 

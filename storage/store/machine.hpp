@@ -4,9 +4,9 @@
 
 #include <atomic>
 #include <map>
-#include <mutex>
 #include <set>
 
+#include "schema/base/mutex.hpp"
 #include "storage/store/origins.hpp"
 #include "storage/store/record_entry.hpp"
 #include "storage/store/shared_bases.hpp"
@@ -30,8 +30,9 @@ struct Store::Machine {
   uint64_t edits = 1;                // one number for each published state
 
   std::atomic<LogIndex> applied_index{};  // a copy of state.applied, for other threads
-  mutable std::mutex mutex;
-  std::shared_ptr<const SnapshotState> published = std::make_shared<const SnapshotState>();
+  mutable Mutex mutex;
+  std::shared_ptr<const SnapshotState> published GUARDED_BY(mutex) =
+      std::make_shared<const SnapshotState>();
 
   ~Machine() { clear(); }
   Edit edit() const { return {edits, *state.reclaim_epoch}; }

@@ -103,7 +103,7 @@ Status StateStore::write(const Applied& applied) {
   for (const auto& record : applied.records)
     bytes += record.key.size() + (record.value ? record.value->size() : 0);
   for (const auto& one : applied.outcomes) bytes += one.remembered ? sizeof(RememberedOutcome) : 0;
-  std::unique_lock lock(unwritten_mutex_);
+  Lock lock(unwritten_mutex_);
   unwritten_->add(applied);
   const bool due = (unwritten_bytes_ += bytes) >= spill_bytes_;
   lock.unlock();
@@ -116,10 +116,10 @@ Status StateStore::write(const Applied& applied) {
 // Any thread may call this. Each batch ends with a whole entry, and the lock keeps the batches in
 // order. When this returns, the engine therefore has all entries that were written before the call.
 Status StateStore::spill() {
-  const std::lock_guard in_order(spill_mutex_);
+  const Lock in_order(spill_mutex_);
   auto changes = std::make_unique<UnwrittenChanges>();
   {
-    const std::lock_guard lock(unwritten_mutex_);
+    const Lock lock(unwritten_mutex_);
     changes.swap(unwritten_);
     unwritten_bytes_ = 0;
   }

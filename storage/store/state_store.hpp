@@ -11,10 +11,10 @@
 
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string_view>
 
+#include "schema/base/mutex.hpp"
 #include "storage/engine/engine.hpp"
 #include "storage/store/store.hpp"
 
@@ -130,11 +130,11 @@ class StateStore {
 
   std::unique_ptr<engine::Engine> engine_;
   size_t spill_bytes_;
-  std::mutex spill_mutex_;  // held from taking unwritten_ until the engine has the batch
-  Status fault_;            // of a failed batch; final
-  std::mutex unwritten_mutex_;
-  std::unique_ptr<UnwrittenChanges> unwritten_;
-  size_t unwritten_bytes_ = 0;
+  Mutex spill_mutex_;  // held from taking unwritten_ until the engine has the batch
+  Status fault_ GUARDED_BY(spill_mutex_);  // of a failed batch; final
+  Mutex unwritten_mutex_;
+  std::unique_ptr<UnwrittenChanges> unwritten_ GUARDED_BY(unwritten_mutex_);
+  size_t unwritten_bytes_ GUARDED_BY(unwritten_mutex_) = 0;
   LogIndex written_;  // used by the applier
   std::atomic<uint64_t> flushed_{0};
   std::atomic<size_t> unflushed_{0};

@@ -82,7 +82,7 @@ void Store::load(Content content) {
 }
 
 Snapshot Store::snapshot() const {
-  std::lock_guard lock(machine_->mutex);
+  Lock lock(machine_->mutex);
   return Snapshot(machine_->published);
 }
 

@@ -52,7 +52,7 @@ size_t WatchWindow::first_after(Revision after) const {
 
 WatchWindow::Reading WatchWindow::chunks_after(const ResourceFilter& wanted, Revision after,
                                                size_t examined_max) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   Reading reading{{}, last_, last_time_, after < horizon_};
   mark(planted::Mark::watch_behind_compaction, reading.expired);
   if (planted::on(planted::Bug::watch_skips_at_compaction)) reading.expired = false;
@@ -130,24 +130,24 @@ Result<std::vector<std::pair<std::string, ObjectPtr>>> WatchWindow::undo_since(
 }
 
 Revision WatchWindow::horizon() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return horizon_;
 }
 Revision WatchWindow::last() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return last_;
 }
 size_t WatchWindow::bytes() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return bytes_;
 }
 size_t WatchWindow::count() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return count_;
 }
 
 Revision WatchWindow::horizon_due(Revision old, size_t bytes_max) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   Revision due;
   size_t bytes = bytes_;
   for (const auto& chunk : chunks_) {
@@ -162,7 +162,7 @@ Revision WatchWindow::horizon_due(Revision old, size_t bytes_max) const {
 }
 
 void WatchWindow::append(std::vector<HistoryEntry> recorded) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   for (auto& one : recorded) {
     if (chunks_.empty() || chunks_.back()->filled == chunk_changes)
       chunks_.push_back(std::make_shared<Chunk>());
@@ -179,7 +179,7 @@ void WatchWindow::append(std::vector<HistoryEntry> recorded) {
 }
 
 std::vector<HistoryEntry> WatchWindow::compact(Revision horizon) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   std::vector<HistoryEntry> out;
   horizon_ = std::max(horizon_, horizon);
   last_ = std::max(last_, horizon_);
@@ -200,7 +200,7 @@ std::vector<HistoryEntry> WatchWindow::compact(Revision horizon) {
 }
 
 void WatchWindow::reset(Revision horizon) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   chunks_.clear();
   horizon_ = horizon;
   last_ = horizon;

@@ -7,10 +7,10 @@
 
 #include <deque>
 #include <memory>
-#include <mutex>
 #include <string_view>
 #include <vector>
 
+#include "schema/base/mutex.hpp"
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
 #include "storage/store/object.hpp"
@@ -81,15 +81,15 @@ class WatchWindow {
   Reading chunks_after(const ResourceFilter& wanted, Revision after, size_t examined_max) const;
   Result<Changes> read(const ResourceFilter& wanted, std::string_view prefix, Revision after,
                        size_t examined_max) const;
-  size_t first_after(Revision after) const;
+  size_t first_after(Revision after) const REQUIRES(mutex_);
 
-  mutable std::mutex mutex_;
-  std::deque<ChunkPtr> chunks_;
-  Revision horizon_;
-  Revision last_;
-  WallTime last_time_{};
-  size_t bytes_ = 0;
-  size_t count_ = 0;
+  mutable Mutex mutex_;
+  std::deque<ChunkPtr> chunks_ GUARDED_BY(mutex_);
+  Revision horizon_ GUARDED_BY(mutex_);
+  Revision last_ GUARDED_BY(mutex_);
+  WallTime last_time_ GUARDED_BY(mutex_){};
+  size_t bytes_ GUARDED_BY(mutex_) = 0;
+  size_t count_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace shoal::store

@@ -174,13 +174,13 @@ void Aggregator::fetch_as(const api::Caller& caller, const APIService& api, std:
 
 void Aggregator::set_discovered(const std::string& name,
                                 std::shared_ptr<const Discovered> discovered) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   discovered_.erase(name);
   if (discovered) discovered_[name] = std::move(discovered);
 }
 
 std::shared_ptr<const Discovered> Aggregator::discovered(const std::string& name) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const auto found = discovered_.find(name);
   return found == discovered_.end() ? nullptr : found->second;
 }

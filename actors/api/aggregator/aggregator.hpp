@@ -5,7 +5,6 @@
 
 #include <atomic>
 #include <map>
-#include <mutex>
 
 #include "actors/api/aggregator/front_proxy.hpp"
 #include "actors/api/aggregator/rules/api_services.hpp"
@@ -14,6 +13,7 @@
 #include "actors/api/server/extensions.hpp"
 #include "actors/net/http/client/proxy.hpp"
 #include "schema/actor/ref.hpp"
+#include "schema/base/mutex.hpp"
 #include "storage/objects/local_replica.hpp"
 
 namespace shoal::aggregator {
@@ -65,8 +65,8 @@ class Aggregator final : public api::Extensions {
 
   const AggregatorSetup setup_;
   std::atomic<uint64_t> next_endpoint_ = 0;
-  mutable std::mutex mutex_;
-  std::map<std::string, std::shared_ptr<const Discovered>> discovered_;
+  mutable Mutex mutex_;
+  std::map<std::string, std::shared_ptr<const Discovered>> discovered_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::aggregator

@@ -27,7 +27,7 @@ Status FrontProxy::derive_authority(WallTime now) {
 }
 
 Result<tls::KeyPair> FrontProxy::certificate(WallTime now) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   SHOAL_TRY(derive_authority(now));
   if (issued_ && !issued_->due_for_rotation(now)) return pair_;
   SHOAL_ASSIGN(pair_, authority_->issue_client(client_name, {}, now));
@@ -37,7 +37,7 @@ Result<tls::KeyPair> FrontProxy::certificate(WallTime now) {
 
 Result<FrontProxy::Entries> FrontProxy::publish(Entries published, const std::string& client_ca_pem,
                                                 WallTime now) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   SHOAL_TRY(derive_authority(now));
   std::string& pem = published["requestheader-client-ca-file"];
   if (pem != authority_pem_) {

@@ -6,12 +6,12 @@
 
 #include <functional>
 #include <map>
-#include <mutex>
 #include <optional>
 
 #include "actors/api/access/auth/caller.hpp"
 #include "actors/net/http/message.hpp"
 #include "actors/net/tls/authority.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::aggregator {
 
@@ -31,15 +31,15 @@ class FrontProxy {
   static void add_user(const api::Caller& caller, http::Headers& headers);
 
  private:
-  Status derive_authority(WallTime now);
+  Status derive_authority(WallTime now) REQUIRES(mutex_);
 
   const std::function<std::string()> secret_;
-  std::mutex mutex_;  // protects all members below
-  std::string derived_from_;
-  std::optional<tls::Authority> authority_;
-  std::string authority_pem_;
-  std::optional<tls::Certificate> issued_;
-  tls::KeyPair pair_;
+  Mutex mutex_;
+  std::string derived_from_ GUARDED_BY(mutex_);
+  std::optional<tls::Authority> authority_ GUARDED_BY(mutex_);
+  std::string authority_pem_ GUARDED_BY(mutex_);
+  std::optional<tls::Certificate> issued_ GUARDED_BY(mutex_);
+  tls::KeyPair pair_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::aggregator

@@ -5,7 +5,7 @@ namespace shoal::api {
 std::optional<TokenAnswer> OidcProvider::answer(const std::string& token) const {
   std::shared_ptr<const Keys> keys;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     keys = keys_;
   }
   if (!keys) return std::nullopt;
@@ -23,7 +23,7 @@ std::optional<TokenAnswer> OidcProvider::answer(const std::string& token) const 
 void OidcProvider::check(const std::string& token, ExternalTokens::Done done) {
   if (auto known = answer(token)) return done(std::move(*known));
   if (wait_for_keys(token, done)) return;
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const bool full = waiting_.size() >= tokens_waiting_max;
   lock.unlock();
   done({.error = full ? too_many_tokens : "oidc: no key of the issuer has signed the token"});
@@ -31,7 +31,7 @@ void OidcProvider::check(const std::string& token, ExternalTokens::Done done) {
 
 // Returns false if the keys are new enough.
 bool OidcProvider::wait_for_keys(const std::string& token, const ExternalTokens::Done& done) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (!worker_ || waiting_.size() >= tokens_waiting_max) return false;
   if (!refreshing_) {
     if (refreshed_ && setup_.clock->mono() - *refreshed_ < key_refresh_interval) return false;
@@ -46,7 +46,7 @@ void OidcProvider::refresh() {
   auto keys = setup_.fetch(setup_.settings);
   std::vector<Waiting> waiting;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     refreshing_ = false;
     refreshed_ = setup_.clock->mono();
     // The provider may be down for a while. Its old keys remain valid.
@@ -60,7 +60,7 @@ void OidcProvider::refresh() {
 
 void OidcProvider::close() {
   std::unique_ptr<Executor> worker;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   worker.swap(worker_);
 }
 

@@ -5,7 +5,6 @@
 
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,6 +13,7 @@
 #include "actors/api/oidc/jwt_authenticator.hpp"
 #include "actors/net/tls/jwt.hpp"
 #include "schema/base/executor.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal::api {
@@ -50,12 +50,12 @@ class OidcProvider {
   void refresh();
 
   Setup setup_;
-  mutable std::mutex mutex_;
-  std::shared_ptr<const Keys> keys_;
-  std::optional<MonoTime> refreshed_;
-  bool refreshing_ = false;
-  std::vector<Waiting> waiting_;
-  std::unique_ptr<Executor> worker_;  // its thread uses the members above
+  mutable Mutex mutex_;
+  std::shared_ptr<const Keys> keys_ GUARDED_BY(mutex_);
+  std::optional<MonoTime> refreshed_ GUARDED_BY(mutex_);
+  bool refreshing_ GUARDED_BY(mutex_) = false;
+  std::vector<Waiting> waiting_ GUARDED_BY(mutex_);
+  std::unique_ptr<Executor> worker_ GUARDED_BY(mutex_);  // its thread uses the members above
 };
 
 // Fetches the keys over HTTPS, from the URL in the provider's discovery document.

@@ -106,7 +106,7 @@ TokenWebhook::~TokenWebhook() {
 
 void TokenWebhook::close() {
   std::unique_ptr<http::Client> client;  // ends after the lock, because its callbacks take it
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   client.swap(client_);
 }
 
@@ -121,7 +121,7 @@ void TokenWebhook::check(const std::string& token, const std::string& client,
   const std::string hash = sha256_hex(token);
   TokenAnswer now{.error = too_many_tokens};
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     const TokenAnswer* known = find(hash);
     if (known) now = *known;
     if (!known && client_) {
@@ -171,7 +171,7 @@ TokenAnswer TokenWebhook::finish(uint64_t number, const std::string& hash,
   const MonoTime now = setup_.clock->mono();
   bool report = false;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     const bool was_cancelled = under_way_.erase(number) == 0;
     if (was_cancelled && !answer.ok()) return {.error = too_many_tokens};
     report = !answer.ok() && reports_.once_per(now, review_report_interval);

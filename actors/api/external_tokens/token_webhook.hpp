@@ -5,12 +5,12 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "actors/api/access/auth/external_tokens.hpp"
 #include "actors/api/external_tokens/webhook_config.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/rate_limiter.hpp"
 #include "schema/base/time.hpp"
 
@@ -59,18 +59,18 @@ class TokenWebhook {
   };
   TokenWebhook(Setup setup, std::string path, std::string authority,
                std::unique_ptr<http::Client> client);
-  const TokenAnswer* find(const std::string& hash) const;
-  void make_room();
+  const TokenAnswer* find(const std::string& hash) const REQUIRES(mutex_);
+  void make_room() REQUIRES(mutex_);
   TokenAnswer finish(uint64_t number, const std::string& hash, const Result<std::string>& review);
 
   const Setup setup_;
   const std::string path_, authority_;
-  std::mutex mutex_;
-  std::map<std::string, Known> known_;    // by hash of the token
-  std::map<uint64_t, Review> under_way_;  // by number, so the oldest comes first
-  uint64_t last_review_ = 0;
-  RateLimiter reports_;
-  std::unique_ptr<http::Client> client_;
+  Mutex mutex_;
+  std::map<std::string, Known> known_ GUARDED_BY(mutex_);    // by hash of the token
+  std::map<uint64_t, Review> under_way_ GUARDED_BY(mutex_);  // by number, so the oldest comes first
+  uint64_t last_review_ GUARDED_BY(mutex_) = 0;
+  RateLimiter reports_ GUARDED_BY(mutex_);
+  std::unique_ptr<http::Client> client_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::api

@@ -1,11 +1,11 @@
 #include "actors/api/rest/encoding_cache.hpp"
 
-#include <mutex>
 #include <random>
 #include <unordered_map>
 #include <vector>
 
 #include "actors/api/rest/print.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/versions.hpp"
@@ -53,7 +53,7 @@ struct EncodingCache::Shard {
   };
 
   Bytes find(uint64_t place, const store::Object* object) {
-    std::lock_guard lock(mutex);
+    Lock lock(mutex);
     const auto at = places.find(place);
     const bool known = at != places.end() && entries[at->second].address == object;
     ++(known ? found : missed);
@@ -64,7 +64,7 @@ struct EncodingCache::Shard {
 
   void insert(Entry entry, size_t bytes_max) {
     const size_t size = size_of(entry);
-    std::lock_guard lock(mutex);
+    Lock lock(mutex);
     if (size > bytes_max) return;
     const auto at = places.find(entry.place);
     if (at != places.end()) {
@@ -79,15 +79,15 @@ struct EncodingCache::Shard {
     entries.push_back(std::move(entry));
   }
 
-  std::mutex mutex;
-  size_t bytes = 0;
-  uint64_t found = 0, missed = 0;
+  Mutex mutex;
+  size_t bytes GUARDED_BY(mutex) = 0;
+  uint64_t found GUARDED_BY(mutex) = 0, missed GUARDED_BY(mutex) = 0;
 
  private:
   static size_t size_of(const Entry& entry) { return entry.text.size() + text_overhead_bytes; }
 
   // Returns a random text, if possible one that has not been used lately.
-  size_t choose() {
+  size_t choose() REQUIRES(mutex) {
     size_t at = 0;
     for (int i = 0; i < samples; ++i) {
       at = random() % entries.size();
@@ -96,7 +96,7 @@ struct EncodingCache::Shard {
     return at;
   }
 
-  void remove(size_t at) {
+  void remove(size_t at) REQUIRES(mutex) {
     bytes -= size_of(entries[at]);
     places.erase(entries[at].place);
     if (at + 1 != entries.size()) {
@@ -106,9 +106,9 @@ struct EncodingCache::Shard {
     entries.pop_back();
   }
 
-  std::vector<Entry> entries;
-  std::unordered_map<uint64_t, size_t> places;
-  std::minstd_rand random;
+  std::vector<Entry> entries GUARDED_BY(mutex);
+  std::unordered_map<uint64_t, size_t> places GUARDED_BY(mutex);
+  std::minstd_rand random GUARDED_BY(mutex);
 };
 
 EncodingCache::EncodingCache(size_t bytes_max)
@@ -136,7 +136,7 @@ Bytes EncodingCache::item(const schema::Kind& kind, const store::ObjectPtr& obje
 EncodingCache::Counters EncodingCache::counters() const {
   Counters sum;
   for (size_t i = 0; i < shard_count; ++i) {
-    std::lock_guard lock(shards_[i].mutex);
+    Lock lock(shards_[i].mutex);
     sum.bytes += shards_[i].bytes;
     sum.found += shards_[i].found;
     sum.missed += shards_[i].missed;

@@ -2,7 +2,8 @@
 
 #include <algorithm>
 #include <memory>
-#include <mutex>
+
+#include "schema/base/mutex.hpp"
 
 namespace shoal::api {
 namespace {
@@ -28,12 +29,12 @@ struct HealthRequest {
   bool verbose = false;
   bool alone = false;  // the path names a single check
   std::function<void(Answer)> done;
-  std::mutex mutex;
-  std::vector<Line> lines;
-  size_t unanswered = 0;
+  Mutex mutex;
+  std::vector<Line> lines GUARDED_BY(mutex);
+  size_t unanswered GUARDED_BY(mutex) = 0;
 
   int failure_code() const { return endpoint == "readyz" ? 503 : 500; }
-  Answer answer() const;
+  Answer answer() const REQUIRES(mutex);
   void take(size_t line, Status status);
 };
 
@@ -54,12 +55,12 @@ Answer HealthRequest::answer() const {
 }
 
 void HealthRequest::take(size_t line, Status status) {
-  {
-    std::lock_guard lock(mutex);
-    lines[line].status = std::move(status);
-    if (--unanswered > 0) return;
-  }
-  done(answer());
+  Lock lock(mutex);
+  lines[line].status = std::move(status);
+  if (--unanswered > 0) return;
+  Answer whole = answer();
+  lock.unlock();
+  done(std::move(whole));
 }
 
 std::vector<std::string_view> excluded_by(const Query& query) {
@@ -109,14 +110,18 @@ void answer_health(const std::vector<HealthCheck>& checks, std::string_view path
   if (asked.empty()) return request->done(plain(404, "404 page not found\n"));
   auto excluded = request->alone ? std::vector<std::string_view>() : excluded_by(query);
   request->warning = request->alone ? "" : warning_of(excluded, asked);
+  std::vector<HealthRequest::Line> lines;
   for (const auto& check : asked) {
     bool out = std::find(excluded.begin(), excluded.end(), check.name) != excluded.end();
-    request->lines.push_back({check.name, out, {}});
+    lines.push_back({check.name, out, {}});
   }
   // All lines must exist before the first check answers.
+  Lock lock(request->mutex);
+  request->lines = lines;
   request->unanswered = asked.size();
+  lock.unlock();
   for (size_t i = 0; i < asked.size(); ++i) {
-    if (request->lines[i].excluded)
+    if (lines[i].excluded)
       request->take(i, {});
     else
       asked[i].ask(Reply<Done>([request, i](Result<Done> r) { request->take(i, r.status()); }));

@@ -22,7 +22,7 @@ Result<VerifiedTokens::ClaimsPtr> VerifiedTokens::verify(std::string_view token)
 }
 
 VerifiedTokens::ClaimsPtr VerifiedTokens::find(const std::string& hash) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (auto at = recent_.find(hash); at != recent_.end()) return at->second;
   auto at = older_.find(hash);
   if (at == older_.end()) return nullptr;
@@ -32,7 +32,7 @@ VerifiedTokens::ClaimsPtr VerifiedTokens::find(const std::string& hash) {
 }
 
 void VerifiedTokens::keep(const std::string& hash, const ClaimsPtr& claims) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (recent_.size() >= tokens_max_) {
     older_ = std::move(recent_);
     recent_.clear();
@@ -41,7 +41,7 @@ void VerifiedTokens::keep(const std::string& hash, const ClaimsPtr& claims) {
 }
 
 size_t VerifiedTokens::size() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return recent_.size() + older_.size();
 }
 

@@ -4,7 +4,6 @@
 // hashes. Thread safe.
 
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -12,6 +11,7 @@
 
 #include "actors/api/access/auth/token_claims.hpp"
 #include "actors/net/tls/jwt.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::api {
 
@@ -37,9 +37,9 @@ class VerifiedTokens {
   const std::vector<tls::VerificationKey> keys_;
   const std::vector<std::string> issuers_;
   const size_t tokens_max_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   // When `recent_` is full, it replaces `older_`. Tokens in use are moved back.
-  Table recent_, older_;
+  Table recent_ GUARDED_BY(mutex_), older_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::api

@@ -11,7 +11,7 @@ namespace shoal::cluster {
 
 void ClusterContext::open(std::unique_ptr<Links> links) {
   {
-    std::unique_lock lock(links_mutex_);
+    Lock lock(links_mutex_);
     links_ = std::move(links);
   }
   const auto members = directory.members();
@@ -20,12 +20,12 @@ void ClusterContext::open(std::unique_ptr<Links> links) {
 }
 
 void ClusterContext::suggest(const PeerAddress& place) const {
-  std::shared_lock lock(links_mutex_);
+  SharedLock lock(links_mutex_);
   if (links_) links_->suggest(place);
 }
 
 std::unique_ptr<Links> ClusterContext::close() {
-  std::unique_lock lock(links_mutex_);
+  Lock lock(links_mutex_);
   return std::move(links_);
 }
 
@@ -34,7 +34,7 @@ std::unique_ptr<Links> ClusterContext::close() {
 void ClusterContext::remember(const Member& member) {
   if (member.name == name()) return;
   {
-    std::shared_lock lock(links_mutex_);
+    SharedLock lock(links_mutex_);
     if (!links_) return;
     if (!has_link_to(member)) return links_->forget(member.name);
     links_->remember(member.address());
@@ -58,7 +58,7 @@ void ClusterContext::refresh() {
     if (auto last = directory.find(other)) now.emplace(other, std::move(*last));
   }
   {
-    std::lock_guard lock(heard_mutex_);
+    Lock lock(heard_mutex_);
     // The list received from another member is newer than this replica's state.
     if (state.revision() < heard_) return;
     follow(std::move(now));
@@ -82,7 +82,7 @@ void ClusterContext::receive_members(MemberList reported) {
   if (witness() && setup.on_feature_level && reported.feature_level)
     setup.on_feature_level(reported.feature_level);
   if (!witness() && reported.as_of <= snapshot().revision()) return;
-  std::lock_guard lock(heard_mutex_);
+  Lock lock(heard_mutex_);
   if (reported.as_of <= heard_) return;
   heard_ = reported.as_of;
   follow(std::move(reported.all));
@@ -99,7 +99,7 @@ void ClusterContext::send_addresses(const NodeName& to) const {
     reported[of] = std::move(*member);
   };
   {
-    std::lock_guard lock(moved_mutex_);
+    Lock lock(moved_mutex_);
     for (const auto& [of, at] : moved_)
       if (of != to) add(of, at);
   }
@@ -124,7 +124,7 @@ void ClusterContext::receive_addresses(const NodeName& from, const Members& repo
 }
 
 bool ClusterContext::note_moved(const PeerAddress& at, bool moved) {
-  std::lock_guard lock(moved_mutex_);
+  Lock lock(moved_mutex_);
   if (!moved) {
     moved_.erase(at.name);
     return false;
@@ -155,11 +155,11 @@ void ClusterContext::follow(Members now) {
   }
   auto changes = directory.set(std::move(now), name());
   for (const auto& gone : changes.forget) {
-    std::shared_lock lock(links_mutex_);
+    SharedLock lock(links_mutex_);
     if (links_) links_->forget(gone);
     peer_observations.forget(gone);
     disks.forget(gone);
-    std::lock_guard moved(moved_mutex_);
+    Lock moved(moved_mutex_);
     moved_.erase(gone);
   }
   for (const auto& member : changes.remember) remember(member);
@@ -196,12 +196,12 @@ void ClusterContext::receive_unheard(const NodeName& from,
 }
 
 void ClusterContext::beats_began() const {
-  std::shared_lock lock(links_mutex_);
+  SharedLock lock(links_mutex_);
   if (links_) links_->beats_began();
 }
 
 bool ClusterContext::is_up(const NodeName& node, LinkClass lane) const {
-  std::shared_lock lock(links_mutex_);
+  SharedLock lock(links_mutex_);
   return node == name() || (links_ && links_->is_up(node, lane));
 }
 
@@ -219,13 +219,12 @@ Frame frame_for(const PeerMail& message) {
 
 Sent ClusterContext::send(const NodeName& to, const PeerMail& message) const {
   Frame frame = frame_for(message);
-  std::shared_lock lock(links_mutex_);
+  SharedLock lock(links_mutex_);
   return links_ ? links_->send(to, std::move(frame), lane_of(message)) : Sent::refused_down;
 }
 
 Sent ClusterContext::send_with_next(const NodeName& to, const PeerMail& message) const {
-  if (std::shared_lock lock(links_mutex_);
-      auto* real = dynamic_cast<link::RealLinks*>(links_.get()))
+  if (SharedLock lock(links_mutex_); auto* real = dynamic_cast<link::RealLinks*>(links_.get()))
     return real->send_with_next(to, frame_for(message));
   return send(to, message);
 }
@@ -246,7 +245,7 @@ void ClusterContext::request(const NodeName& to, std::string_view target, Remote
   };
   Frame frame{.target = std::string(target), .payload = std::move(remote.bytes)};
   {
-    std::shared_lock lock(links_mutex_);
+    SharedLock lock(links_mutex_);
     if (links_) return links_->request(to, std::move(frame), lane, deadline, done);
   }
   done(Status(Code::unavailable, "this node is stopping"));
@@ -272,7 +271,7 @@ void ClusterContext::ask_stranger(const PeerAddress& at, const KeyPin& pin, Byte
                                   Duration deadline,
                                   std::function<void(Result<Bytes>)> done) const {
   {
-    std::shared_lock lock(links_mutex_);
+    SharedLock lock(links_mutex_);
     if (links_) return links_->join(at, pin, std::move(request), deadline, std::move(done));
   }
   done(Status(Code::unavailable, "this node is stopping"));
@@ -280,14 +279,14 @@ void ClusterContext::ask_stranger(const PeerAddress& at, const KeyPin& pin, Byte
 
 void ClusterContext::respond(const NodeName& to, const Frame& request, Result<Bytes> answer,
                              LinkClass lane) const {
-  std::shared_lock lock(links_mutex_);
+  SharedLock lock(links_mutex_);
   if (links_) links_->respond(to, request, std::move(answer), lane);
 }
 
 Status ClusterContext::refuse(const NodeName& from, std::string_view message) {
   const Status why(Code::forbidden,
                    "the role of " + from + " does not allow the message " + std::string(message));
-  std::unique_lock lock(refused_mutex_);
+  Lock lock(refused_mutex_);
   const bool first = refused_.emplace(from, message).second;
   lock.unlock();
   if (first) log_warning("message_refused", {{"peer", from}, {"reason", why.message()}});

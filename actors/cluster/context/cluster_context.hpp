@@ -4,9 +4,7 @@
 // this folder only. Thread safe.
 
 #include <memory>
-#include <mutex>
 #include <set>
-#include <shared_mutex>
 
 #include "actors/cluster/context/cluster.hpp"
 #include "actors/cluster/context/directory.hpp"
@@ -17,6 +15,7 @@
 #include "actors/cluster/context/peer_observations.hpp"
 #include "actors/cluster/rules/peer_messages.hpp"
 #include "actors/net/link/links.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::cluster {
 
@@ -116,15 +115,16 @@ struct ClusterContext {
   bool note_moved(const PeerAddress& at, bool moved);
   void suggest(const PeerAddress& place) const;
   void follow(Members members);
-  mutable std::mutex heard_mutex_;
-  Revision heard_;  // the revision of the newest list of members received
-  mutable std::mutex moved_mutex_;
+  mutable Mutex heard_mutex_;
+  Revision heard_ GUARDED_BY(heard_mutex_);  // the revision of the newest list of members received
+  mutable Mutex moved_mutex_;
   // Members that report another address than the replicated state contains.
-  std::map<NodeName, PeerAddress> moved_;
-  std::mutex refused_mutex_;
-  std::set<std::pair<NodeName, std::string>> refused_;  // senders and messages that were logged
-  mutable std::shared_mutex links_mutex_;
-  std::unique_ptr<Links> links_;
+  std::map<NodeName, PeerAddress> moved_ GUARDED_BY(moved_mutex_);
+  Mutex refused_mutex_;
+  std::set<std::pair<NodeName, std::string>> refused_
+      GUARDED_BY(refused_mutex_);  // senders and messages that were logged
+  mutable SharedMutex links_mutex_;
+  std::unique_ptr<Links> links_ GUARDED_BY(links_mutex_);
 };
 using ClusterContextPtr = std::shared_ptr<ClusterContext>;
 

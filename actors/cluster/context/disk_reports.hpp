@@ -5,10 +5,10 @@
 
 #include <algorithm>
 #include <map>
-#include <mutex>
 #include <utility>
 
 #include "actors/cluster/rules/disk_decision.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::cluster {
 
@@ -16,40 +16,40 @@ class DiskReportTable {
  public:
   // Returns true for the member's first report, and if the state of its disk has changed.
   bool note(const NodeName& member, const DiskReport& report) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     const bool first = !reported_.contains(member);
     const auto before = std::exchange(reported_[member], report);
     return first || before.state != report.state;
   }
   void forget(const NodeName& member) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     reported_.erase(member);
   }
   std::map<NodeName, DiskReport> reported() const {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     return reported_;
   }
   // Whether any member, including this one, is low on disk space according to its last report.
   bool any_low() const {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     return std::any_of(reported_.begin(), reported_.end(), [](const auto& each) {
       return each.second.state != disk_pressure::DiskState::ok;
     });
   }
   void conclude(std::string full_disks) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     full_disks_ = std::move(full_disks);
   }
   // Returns DiskDecision::full_disks of the latest decision.
   std::string full_disks() const {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     return full_disks_;
   }
 
  private:
-  mutable std::mutex mutex_;
-  std::map<NodeName, DiskReport> reported_;
-  std::string full_disks_;
+  mutable Mutex mutex_;
+  std::map<NodeName, DiskReport> reported_ GUARDED_BY(mutex_);
+  std::string full_disks_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::cluster

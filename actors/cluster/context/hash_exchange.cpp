@@ -17,7 +17,7 @@ HashExchange::HashExchange(metrics::Registry* registry) {
 }
 
 std::deque<StateHash> HashExchange::own(const ClusterContext& cluster) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const auto found = reported_.find(cluster.setup.self.id);
   return found == reported_.end() ? std::deque<StateHash>() : found->second;
 }
@@ -25,7 +25,7 @@ std::deque<StateHash> HashExchange::own(const ClusterContext& cluster) const {
 void HashExchange::applied(const ClusterContext& cluster, StateHash hash) {
   if (!cluster.setup.self.has_replica() || hash.index.value % cluster.setup.hash_every != 0) return;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     remember(reported_, cluster.setup.self.id, hash);
     for (const auto& [member, hashes] : reported_)
       if (member != cluster.setup.self.id) count(hashes, hash);
@@ -46,7 +46,7 @@ void HashExchange::hear(const ClusterContext& cluster, MemberId from,
                         const ReportedHashes& hashes) {
   if (hashes.form != store::state_hash_form) return;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     const auto& own = reported_[cluster.setup.self.id];
     for (const auto& hash : hashes.all) {
       remember(reported_, from, hash);
@@ -71,7 +71,7 @@ void HashExchange::judge(const ClusterContext& cluster) {
   if (!meta) return;
   HashComparison verdict;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     std::erase_if(reported_, [&](const auto& one) {
       return one.first != cluster.setup.self.id && !meta->membership.contains(one.first);
     });

@@ -3,10 +3,10 @@
 // it requests a rebuild. Thread safe. For this folder only.
 
 #include <atomic>
-#include <mutex>
 
 #include "actors/cluster/rules/peer_messages.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::cluster {
 
@@ -27,9 +27,9 @@ class HashExchange {
   void count(const std::deque<StateHash>& hashes, StateHash other);
   std::deque<StateHash> own(const ClusterContext& cluster) const;
 
-  mutable std::mutex mutex_;
-  StateHashes reported_;
-  LogIndex disputed_;  // newest entry for which a dispute was logged
+  mutable Mutex mutex_;
+  StateHashes reported_ GUARDED_BY(mutex_);
+  LogIndex disputed_ GUARDED_BY(mutex_);  // newest entry for which a dispute was logged
   std::atomic<bool> wrong_{false};
   metrics::Counter* compared_ = nullptr;
   metrics::Counter* differing_ = nullptr;

@@ -65,7 +65,7 @@ void begin_when_current(const ClusterContextPtr& cluster, const NodeName& client
 }  // namespace
 
 Result<uint64_t> LiveExports::reserve(const NodeName& client, MonoTime now) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   expire(now);
   if (open_.size() >= live_exports_max)
     return Status(Code::too_many_requests, "other snapshots are being read; try again in a minute");
@@ -75,12 +75,12 @@ Result<uint64_t> LiveExports::reserve(const NodeName& client, MonoTime now) {
 }
 
 void LiveExports::fill(uint64_t id, Source source) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (auto found = open_.find(id); found != open_.end()) found->second.source = std::move(source);
 }
 
 LiveExports::Source LiveExports::find(uint64_t id, const NodeName& client, MonoTime now) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   expire(now);
   auto found = open_.find(id);
   if (found == open_.end() || found->second.client != client) return nullptr;
@@ -89,20 +89,20 @@ LiveExports::Source LiveExports::find(uint64_t id, const NodeName& client, MonoT
 }
 
 void LiveExports::close(uint64_t id) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   open_.erase(id);
   count_ = open_.size();
 }
 
 void LiveExports::close_all_of(const NodeName& client) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   std::erase_if(open_, [&](const auto& open) { return open.second.client == client; });
   count_ = open_.size();
 }
 
 void LiveExports::written(MonoTime now) {
   if (count_.load(std::memory_order_relaxed) == 0) return;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   expire(now);
 }
 

@@ -8,11 +8,11 @@
 #include <atomic>
 #include <map>
 #include <memory>
-#include <mutex>
 
 #include "schema/actor/reply.hpp"
 #include "schema/base/bytes.hpp"
 #include "schema/base/ids.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
 #include "storage/store/state_store.hpp"
@@ -46,11 +46,11 @@ class LiveExports {
     Source source;  // null while it is being created
     MonoTime used;
   };
-  void expire(MonoTime now);
-  std::mutex mutex_;
-  std::map<uint64_t, Open> open_;
+  void expire(MonoTime now) REQUIRES(mutex_);
+  Mutex mutex_;
+  std::map<uint64_t, Open> open_ GUARDED_BY(mutex_);
   std::atomic<size_t> count_{0};
-  uint64_t last_ = 0;
+  uint64_t last_ GUARDED_BY(mutex_) = 0;
 };
 
 // Does not block; the parts are read on another thread.

@@ -4,9 +4,9 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 
 #include "actors/cluster/rules/member.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::cluster {
 
@@ -25,10 +25,10 @@ class MemberRecords {
   [[nodiscard]] Status take_turn(const NodeName& worker, MonoTime now);
 
  private:
-  mutable std::mutex mutex_;
-  mutable Revision last_change_;
-  mutable std::shared_ptr<const Decoded> decoded_;
-  std::map<NodeName, MonoTime> turns_;
+  mutable Mutex mutex_;
+  mutable Revision last_change_ GUARDED_BY(mutex_);
+  mutable std::shared_ptr<const Decoded> decoded_ GUARDED_BY(mutex_);
+  std::map<NodeName, MonoTime> turns_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::cluster

@@ -27,7 +27,7 @@ PeerComparison::PeerComparison(NodeName self, const Clock& clock)
     : self_(std::move(self)), clock_(true_clock_of(clock)) {}
 
 void PeerComparison::follow(const Members& members) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const MonoTime now = mono();
   group_size_ =
       std::ranges::count_if(members, [](const auto& each) { return !each.second.worker; });
@@ -42,12 +42,12 @@ void PeerComparison::follow(const Members& members) {
 void PeerComparison::note_report(const Member& from, const NodeStatus& status) {
   Report report{mono(), {}, status.save_time, status.port_tests};
   if (status.wall != WallTime()) report.wall = comparable(status.wall);
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   (from.worker ? of_workers_ : of_group_)[from.name] = std::move(report);
 }
 
 void PeerComparison::note_save(Duration time) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   last_saves_.push_back(time);
   if (last_saves_.size() > compared_saves) last_saves_.pop_front();
   // This runs for each write to the log, so a fast disk skips the comparison.
@@ -61,13 +61,13 @@ void PeerComparison::note_save(Duration time) {
 }
 
 void PeerComparison::note_port_tests(std::vector<PortTest> tests) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   port_tests_ = std::move(tests);
   tested_at_ = mono();
 }
 
 void PeerComparison::describe(NodeStatus& own) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   own.wall = comparable(clock_.wall());
   own.save_time = save_time();
   if (mono() - tested_at_ <= other_report_life) own.port_tests = port_tests_;
@@ -81,14 +81,14 @@ GroupClocks PeerComparison::group_clocks(WallTime own) const {
 }
 
 WallTime PeerComparison::wall() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const WallTime own = comparable(clock_.wall());
   const GroupClocks clocks = group_clocks(own);
   return clocks.judge(own) == ClockVerdict::wrong ? *clocks.agreed() : own;
 }
 
 Status PeerComparison::check_clock() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const WallTime own = comparable(clock_.wall());
   const GroupClocks clocks = group_clocks(own);
   const auto verdict = clocks.judge(own);
@@ -104,7 +104,7 @@ Status PeerComparison::check_clock() const {
 }
 
 std::map<NodeName, ClockVerdict> PeerComparison::clock_verdicts() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const WallTime own = comparable(clock_.wall());
   const GroupClocks clocks = group_clocks(own);
   std::map<NodeName, ClockVerdict> verdicts;
@@ -131,12 +131,12 @@ std::vector<NodeName> PeerComparison::faster_now() const {
 }
 
 std::vector<NodeName> PeerComparison::much_faster_members() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return slow_ ? faster_now() : std::vector<NodeName>();
 }
 
 std::vector<PortTest> PeerComparison::failing_ports() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   std::vector<PortTest> tests = port_tests_;
   for (const auto& [name, report] : of_group_)
     if (mono() - report.received <= other_report_life)

@@ -4,9 +4,9 @@
 // The answers need no leader, and follow a step of this machine's clock at once. Thread safe.
 
 #include <deque>
-#include <mutex>
 
 #include "actors/cluster/rules/comparison.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::cluster {
 
@@ -44,22 +44,23 @@ class PeerComparison final : public Clock {
   };
   // These need the lock.
   WallTime time_of(const Report& report) const { return *report.wall + (mono() - report.received); }
-  GroupClocks group_clocks(WallTime own) const;
-  Duration save_time() const;
-  std::vector<NodeName> faster_now() const;
+  GroupClocks group_clocks(WallTime own) const REQUIRES(mutex_);
+  Duration save_time() const REQUIRES(mutex_);
+  std::vector<NodeName> faster_now() const REQUIRES(mutex_);
 
   const NodeName self_;
   const Clock& clock_;
   const MonoTime started_ = clock_.mono();
-  mutable std::mutex mutex_;  // protects all members below
-  size_t group_size_ = 1;     // the number of replicas and witnesses
-  std::map<NodeName, Report> of_group_, of_workers_;
-  std::deque<Duration> last_saves_;
+  mutable Mutex mutex_;
+  size_t group_size_ GUARDED_BY(mutex_) = 1;  // the number of replicas and witnesses
+  std::map<NodeName, Report> of_group_ GUARDED_BY(mutex_), of_workers_ GUARDED_BY(mutex_);
+  std::deque<Duration> last_saves_ GUARDED_BY(mutex_);
   // Since this time, each save has found another member to be much faster.
-  std::optional<MonoTime> slow_since_;
-  bool slow_ = false;                 // the last of these saves came long enough after the first
-  std::vector<PortTest> port_tests_;  // that this node has made at tested_at_
-  MonoTime tested_at_;
+  std::optional<MonoTime> slow_since_ GUARDED_BY(mutex_);
+  bool slow_ GUARDED_BY(mutex_) =
+      false;  // the last of these saves came long enough after the first
+  std::vector<PortTest> port_tests_ GUARDED_BY(mutex_);  // that this node has made at tested_at_
+  MonoTime tested_at_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::cluster

@@ -6,10 +6,10 @@
 // arguments.
 
 #include <map>
-#include <mutex>
 #include <utility>
 
 #include "actors/cluster/rules/death.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::cluster {
 
@@ -20,35 +20,35 @@ class PeerObservations {
  public:
   // Returns running_since().
   MonoTime note_running(MonoTime now) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (paused(now)) running_since_ = now;
     ran_at_ = now;
     return running_since_;
   }
   MonoTime running_since(MonoTime now) const {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     return paused(now) ? now : running_since_;
   }
   // Returns true if the observation of `peer` by `observer` has changed.
   bool note(const NodeName& observer, const NodeName& peer, PeerHealth health, MonoTime now) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     auto& seen = all_[peer][observer];
     if (seen.since != MonoTime{} && seen.health == health) return false;
     seen = {health, now};
     return true;
   }
   bool known(const NodeName& observer, const NodeName& peer) const {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     auto of = all_.find(peer);
     return of != all_.end() && of->second.contains(observer);
   }
   void forget(const NodeName& node) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     all_.erase(node);
     for (auto& [peer, observers] : all_) observers.erase(node);
   }
   std::vector<Observation> unheard_by(const NodeName& observer) const {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     std::vector<Observation> unheard;
     for (const auto& [peer, observers] : all_)
       if (auto by = observers.find(observer);
@@ -57,21 +57,23 @@ class PeerObservations {
     return unheard;
   }
   bool partly_cut_off(const NodeName& self, const Members& group) const {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     return is_partly_cut_off(self, group, all_);
   }
   Observations seen() const {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     return all_;
   }
 
  private:
-  bool paused(MonoTime now) const { return !ran_at_ || now - *ran_at_ > pause_min; }
+  bool paused(MonoTime now) const REQUIRES(mutex_) {
+    return !ran_at_ || now - *ran_at_ > pause_min;
+  }
 
-  mutable std::mutex mutex_;
-  Observations all_;
-  std::optional<MonoTime> ran_at_;
-  MonoTime running_since_{};
+  mutable Mutex mutex_;
+  Observations all_ GUARDED_BY(mutex_);
+  std::optional<MonoTime> ran_at_ GUARDED_BY(mutex_);
+  MonoTime running_since_ GUARDED_BY(mutex_){};
 };
 
 }  // namespace shoal::cluster

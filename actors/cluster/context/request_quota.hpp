@@ -4,10 +4,10 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 
 #include "schema/actor/remote.hpp"
 #include "schema/base/ids.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::cluster {
 
@@ -34,17 +34,17 @@ class RequestQuota {
  private:
   struct Counts {
     bool add(const NodeName& worker, size_t open_max) {
-      const std::lock_guard lock(mutex);
+      const Lock lock(mutex);
       if (open[worker] >= open_max) return false;
       ++open[worker];
       return true;
     }
     void remove(const NodeName& worker) {
-      const std::lock_guard lock(mutex);
+      const Lock lock(mutex);
       if (--open[worker] == 0) open.erase(worker);
     }
-    std::mutex mutex;
-    std::map<NodeName, size_t> open;
+    Mutex mutex;
+    std::map<NodeName, size_t> open GUARDED_BY(mutex);
   };
 
   size_t open_max_;

@@ -1,11 +1,9 @@
 #include "actors/cluster/identity/cluster_epoch.hpp"
 
-#include <condition_variable>
-#include <mutex>
-
 #include "actors/cluster/identity/ask_to_join.hpp"
 #include "actors/cluster/identity/join_key.hpp"
 #include "actors/runtime/services/service.hpp"
+#include "schema/base/mutex.hpp"
 #include "storage/log/transaction.hpp"
 
 namespace shoal::cluster {
@@ -44,18 +42,22 @@ struct Inquiry {
 // Returns the inquiry with the answers that have arrived within cluster_epoch_timeout.
 Result<Inquiry> ask_briefly(const Inquiry& inquiry) {
   if (inquiry.is_over()) return inquiry;
-  std::mutex mutex;
-  std::condition_variable changed;
-  Inquiry answered = inquiry;
+  struct {
+    Inquiry inquiry GUARDED_BY(mutex);
+    Mutex mutex;
+    ConditionVariable changed;
+  } answered{inquiry};
   const auto take = [&](const NodeName& name, const Status& answer) {
-    std::lock_guard lock(mutex);
-    answered.note(name, answer);
-    changed.notify_all();
+    Lock lock(answered.mutex);
+    answered.inquiry.note(name, answer);
+    answered.changed.notify_all();
   };
   SHOAL_ASSIGN(const auto links, inquiry.ask(take));
-  std::unique_lock lock(mutex);
-  changed.wait_for(lock, cluster_epoch_timeout, [&] { return answered.is_over(); });
-  return Inquiry(answered);  // a copy, because the end of the links fails the open questions
+  Lock lock(answered.mutex);
+  const auto is_over = [&]() REQUIRES(answered.mutex) { return answered.inquiry.is_over(); };
+  answered.changed.wait_for(lock, cluster_epoch_timeout, is_over);
+  return Inquiry(
+      answered.inquiry);  // a copy, because the end of the links fails the open questions
 }
 
 struct LateInquiry final : Service {

@@ -4,6 +4,7 @@
 
 #include "actors/cluster/inspection/views.hpp"
 #include "schema/actor/remote.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::cluster {
 
@@ -13,22 +14,24 @@ void gather(const ClusterContextPtr& cluster, const std::shared_ptr<const Member
             Request request, std::type_identity_t<std::function<void(Answers)>> done) {
   using Value = AnswerTo<Request>;
   struct Gathering {
-    std::mutex mutex;
-    Answers answers;
-    size_t missing = 0;
+    explicit Gathering(size_t asked) : missing(asked) {}
+    Mutex mutex;
+    Answers answers GUARDED_BY(mutex);
+    size_t missing GUARDED_BY(mutex);
   };
-  const auto gathering = std::make_shared<Gathering>();
-  gathering->missing = members->size() - members->count(cluster->name());
-  if (gathering->missing == 0) return done({});
+  const size_t others = members->size() - members->count(cluster->name());
+  if (others == 0) return done({});
+  const auto gathering = std::make_shared<Gathering>(others);
   const auto finish = std::make_shared<decltype(done)>(std::move(done));
   for (const auto& [name, member] : *members) {
     if (name == cluster->name()) continue;
     request.reply = Reply<Value>([gathering, finish, from = name](Result<Value> answer) {
-      std::unique_lock lock(gathering->mutex);
+      Lock lock(gathering->mutex);
       if (answer.ok()) gathering->answers.emplace(from, std::move(*answer));
       if (--gathering->missing != 0) return;
+      Answers answers = std::move(gathering->answers);
       lock.unlock();
-      (*finish)(std::move(gathering->answers));  // no other thread uses them now
+      (*finish)(std::move(answers));
     });
     cluster->inspect(name, request, view_deadline);
   }

@@ -28,7 +28,7 @@ Result<KeySet> NodeKeys::unlock(const KeyRecord& record) const {
 }
 
 NodeKeys::Known NodeKeys::refreshed() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const auto state = state_();
   const auto object = state.get(record_key);
   if (!object || std::exchange(seen_, object->revision) == object->revision) return known_;

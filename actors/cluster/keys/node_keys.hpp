@@ -4,9 +4,9 @@
 // returns to older keys, even while the node replays old log entries. Thread safe.
 
 #include <functional>
-#include <mutex>
 
 #include "actors/cluster/keys/key_set.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::keys {
 
@@ -28,14 +28,14 @@ class NodeKeys final : public objects::Keyring {
     std::shared_ptr<const objects::Keyring> keyring;
   };
   Known refreshed() const;
-  Result<KeySet> unlock(const KeyRecord& record) const;
+  Result<KeySet> unlock(const KeyRecord& record) const REQUIRES(mutex_);
 
   const tls::PrivateKey node_key_;
   const std::string public_key_;
   const std::function<store::Snapshot()> state_;
-  mutable std::mutex mutex_;
-  mutable Known known_;
-  mutable Revision seen_;  // of the record that was read last
+  mutable Mutex mutex_;
+  mutable Known known_ GUARDED_BY(mutex_);
+  mutable Revision seen_ GUARDED_BY(mutex_);  // of the record that was read last
 };
 
 }  // namespace shoal::keys

@@ -10,7 +10,7 @@ void SnapshotSender::send(raft::Message message, const Member& to) {
   sending->to = to.name;
   sending->message = std::move(message);
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (!sending_.emplace(to.id, sending).second) return;  // already in flight
   }
   choose(sending);
@@ -32,7 +32,7 @@ void SnapshotSender::chosen(const SendingPtr& sending, const Result<raft::RaftSt
   const auto delegate = source ? cluster_->directory.find(*source) : std::nullopt;
   if (!delegate) return send_own_state(sending);
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     sending->delegate = source;
   }
   sending->tried.insert(*source);
@@ -63,7 +63,7 @@ void SnapshotSender::heard(const SendingPtr& sending, const NodeName& delegate,
 
 void SnapshotSender::send_own_state(const SendingPtr& sending) {
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     sending->delegate.reset();
   }
   transfers_->follow({sending->message.to, {}, only_the_end},
@@ -85,7 +85,7 @@ void SnapshotSender::arrived(const SendingPtr& sending, const raft::SnapshotMeta
 
 void SnapshotSender::end(const SendingPtr& sending, bool delivered) {
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     sending_.erase(sending->message.to);
   }
   // Also reported after a success, because the message or its answer may be lost. Raft sends a
@@ -102,7 +102,7 @@ std::set<MemberId> SnapshotSender::reached() const {
 }
 
 std::set<MemberId> SnapshotSender::delegates() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   std::set<MemberId> out;
   for (const auto& [receiver, sending] : sending_)
     if (sending->delegate) out.insert(*sending->delegate);

@@ -7,10 +7,10 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 #include <set>
 
 #include "actors/cluster/snapshots/snapshot_transfers.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::cluster {
 
@@ -48,8 +48,8 @@ class SnapshotSender : public std::enable_shared_from_this<SnapshotSender> {
 
   ClusterContextPtr cluster_;
   std::shared_ptr<SnapshotTransfers> transfers_;
-  mutable std::mutex mutex_;
-  std::map<MemberId, SendingPtr> sending_;  // by receiver
+  mutable Mutex mutex_;
+  std::map<MemberId, SendingPtr> sending_ GUARDED_BY(mutex_);  // by receiver
 };
 
 }  // namespace shoal::cluster

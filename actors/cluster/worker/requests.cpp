@@ -15,7 +15,7 @@ link::PeerLimits link_limits_of(const Member& worker) {
 }
 
 void WorkerRequests::serve(std::string_view target, WorkerService service) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   services_[std::string(target)] = std::move(service);
 }
 
@@ -33,7 +33,7 @@ void WorkerRequests::take(const Member& from, const std::string& target, RemoteM
 }
 
 Result<WorkerService> WorkerRequests::admit(const Sender& sender, size_t bytes) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const auto service = services_.find(sender.second);
   if (service == services_.end())
     return Status(Code::unavailable, "this node does not serve these requests of workers");
@@ -49,14 +49,14 @@ Result<WorkerService> WorkerRequests::admit(const Sender& sender, size_t bytes) 
 }
 
 void WorkerRequests::release(const Sender& sender, size_t bytes) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   Load& load = waiting_.at(sender);
   load.bytes -= bytes;
   if (--load.requests == 0) waiting_.erase(sender);
 }
 
 void UpstreamRequests::ask(std::string_view target, RemoteMessage request, Duration deadline) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const NodeName to = upstream_;
   const uint64_t number = ++asked_;
   if (!to.empty()) open_[number] = request.reply;
@@ -66,7 +66,7 @@ void UpstreamRequests::ask(std::string_view target, RemoteMessage request, Durat
   request.reply = Reply<Bytes>([weak = weak_from_this(), number](Result<Bytes> answer) {
     const auto self = weak.lock();
     if (!self) return;
-    std::unique_lock held(self->mutex_);
+    Lock held(self->mutex_);
     const auto open = self->open_.extract(number);
     held.unlock();
     if (open) open.mapped().answer(std::move(answer));
@@ -75,7 +75,7 @@ void UpstreamRequests::ask(std::string_view target, RemoteMessage request, Durat
 }
 
 void UpstreamRequests::set_upstream(const NodeName& upstream) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const NodeName before = std::exchange(upstream_, upstream);
   if (before == upstream) return;
   const auto abandoned = std::exchange(open_, {});

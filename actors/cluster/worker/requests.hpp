@@ -3,9 +3,9 @@
 // Cluster::serve_workers). Thread safe. For this folder only.
 
 #include <map>
-#include <mutex>
 
 #include "actors/cluster/context/cluster_context.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::cluster {
 
@@ -32,9 +32,9 @@ class WorkerRequests : public std::enable_shared_from_this<WorkerRequests> {
   Result<WorkerService> admit(const Sender& sender, size_t bytes);
   void release(const Sender& sender, size_t bytes);
 
-  std::mutex mutex_;
-  std::map<std::string, WorkerService> services_;
-  std::map<Sender, Load> waiting_;
+  Mutex mutex_;
+  std::map<std::string, WorkerService> services_ GUARDED_BY(mutex_);
+  std::map<Sender, Load> waiting_ GUARDED_BY(mutex_);
 };
 
 // On a worker.
@@ -49,10 +49,10 @@ class UpstreamRequests : public std::enable_shared_from_this<UpstreamRequests> {
 
  private:
   ClusterContextPtr cluster_;
-  std::mutex mutex_;
-  NodeName upstream_;
-  uint64_t asked_ = 0;
-  std::map<uint64_t, Reply<Bytes>> open_;
+  Mutex mutex_;
+  NodeName upstream_ GUARDED_BY(mutex_);
+  uint64_t asked_ GUARDED_BY(mutex_) = 0;
+  std::map<uint64_t, Reply<Bytes>> open_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::cluster

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <map>
-#include <mutex>
 
+#include "schema/base/mutex.hpp"
 #include "schema/kinds/core/service.hpp"
 
 namespace shoal::controllers {
@@ -34,15 +34,15 @@ struct ServiceIndex {
 
   // Returns null if no Service of the namespace has a selector.
   const ServicesByLabel* find(const objects::View& view, const std::string& namespace_) const {
-    std::lock_guard lock(*mutex);
+    Lock lock(*mutex);
     if (const auto found = namespaces.find(namespace_); found != namespaces.end())
       return &found->second;
     auto index = index_services(view, namespace_);
     return index.empty() ? nullptr : &(namespaces[namespace_] = std::move(index));
   }
 
-  std::unique_ptr<std::mutex> mutex = std::make_unique<std::mutex>();
-  mutable std::map<std::string, ServicesByLabel> namespaces;
+  std::unique_ptr<Mutex> mutex = std::make_unique<Mutex>();
+  mutable std::map<std::string, ServicesByLabel> namespaces GUARDED_BY(mutex);
 };
 
 }  // namespace

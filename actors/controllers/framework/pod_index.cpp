@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <set>
 
 #include "actors/controllers/framework/pod_facts.hpp"
+#include "schema/base/mutex.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/outline.hpp"
 #include "storage/objects/read_check.hpp"
@@ -125,7 +125,7 @@ class NamespaceIndex {
 class PodIndex {
  public:
   void follow(ReadChanges changes) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     changes_ = std::move(changes);
     namespaces_.clear();
   }
@@ -134,7 +134,7 @@ class PodIndex {
   // answer the query.
   std::optional<PodNames> candidates(const objects::View& view, const std::string& namespace_,
                                      const Query& query) {
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     if (!changes_ || !catch_up(view)) return {};
     // An index without an unreadable pod would hide the error from every later search.
     const objects::ReadCheck reads;
@@ -164,7 +164,8 @@ class PodIndex {
  private:
   // Returns how far it got, or nothing if the window no longer has these changes.
   template <class Visit>
-  std::optional<Revision> each_change(Revision after, Revision last, Visit visit) const {
+  std::optional<Revision> each_change(Revision after, Revision last, Visit visit) const
+      REQUIRES(mutex_) {
     constexpr size_t changes_max = 1024;
     while (after < last) {
       const auto read = changes_(store::ResourceFilter::of(pods_prefix), after, changes_max);
@@ -181,18 +182,19 @@ class PodIndex {
   // Another thread may have used a newer view. Visits the pods that have changed in between, and
   // returns false if they are no longer known.
   bool each_newer(const objects::View& view, const std::string& namespace_,
-                  const std::function<void(std::string_view pod)>& visit) const {
+                  const std::function<void(std::string_view pod)>& visit) const REQUIRES(mutex_) {
     return seen_ == each_change(view.revision(), seen_, [&](const objects::KeyParts& pod) {
              if (pod.namespace_ == namespace_) visit(pod.name);
            });
   }
 
   // Returns false if the window is still behind the view.
-  bool catch_up(const objects::View& view) {
+  bool catch_up(const objects::View& view) REQUIRES(mutex_) {
     const auto last_change =
         view.snapshot().last_change(store::ResourceFilter::bit_of(pods_prefix));
     if (namespaces_.empty() || last_change <= seen_) seen_ = std::max(seen_, view.revision());
     const auto reached = each_change(seen_, view.revision(), [&](const objects::KeyParts& pod) {
+      mutex_.assume_held();
       const auto found = namespaces_.find(pod.namespace_);
       if (found == namespaces_.end()) return;
       found->second.note_change(pod.name);
@@ -203,10 +205,10 @@ class PodIndex {
     return seen_ >= view.revision();
   }
 
-  std::mutex mutex_;
-  ReadChanges changes_;
-  Revision seen_;  // the namespaces have noted all changes up to here
-  std::map<std::string, NamespaceIndex, std::less<>> namespaces_;
+  Mutex mutex_;
+  ReadChanges changes_ GUARDED_BY(mutex_);
+  Revision seen_ GUARDED_BY(mutex_);  // the namespaces have noted all changes up to here
+  std::map<std::string, NamespaceIndex, std::less<>> namespaces_ GUARDED_BY(mutex_);
 };
 
 // Returns sorted names, which include those of all matching pods.

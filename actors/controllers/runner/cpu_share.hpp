@@ -5,8 +5,7 @@
 // the one just before it. An owner would learn the costs only after all open reconciles have begun
 // their steps, or would have to let them take turns, each behind the whole queue of the scheduler.
 
-#include <mutex>
-
+#include "schema/base/mutex.hpp"
 #include "schema/base/rate_limiter.hpp"
 
 namespace shoal::controllers {
@@ -19,17 +18,17 @@ class CpuShare {
 
   // Returns how long the next step must wait.
   Duration delay(MonoTime now) const {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     return limiter_.used(now) > burst ? limiter_.delay(now, burst / 2) : Duration::zero();
   }
   void charge(MonoTime began, Duration cost) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     limiter_.charge(began, cost > short_step_max ? long_step_factor * cost : cost);
   }
 
  private:
-  mutable std::mutex mutex_;
-  RateLimiter limiter_;
+  mutable Mutex mutex_;
+  RateLimiter limiter_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::controllers

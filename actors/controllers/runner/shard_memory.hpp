@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <atomic>
 #include <map>
-#include <mutex>
 #include <span>
 
 #include "actors/controllers/framework/settled_pods.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::controllers {
 
@@ -21,25 +21,25 @@ class ShardMemory {
 
   // Each reconcile takes the settled pods of its object, and puts them back afterwards.
   SettledPods take(const ObjectName& name) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     auto entry = settled_.extract(name);
     return entry ? std::move(entry.mapped()) : SettledPods();
   }
   void put(const ObjectName& name, SettledPods pods) {
     if (pods.empty()) return;
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     settled_[name] = std::move(pods);
   }
   // Forgets the settled pods of all other objects. `names` is sorted.
   void keep_only(std::span<const ObjectName> names) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     std::erase_if(settled_,
                   [&](const auto& each) { return !std::ranges::binary_search(names, each.first); });
   }
 
  private:
-  std::mutex mutex_;
-  std::map<ObjectName, SettledPods> settled_;
+  Mutex mutex_;
+  std::map<ObjectName, SettledPods> settled_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::controllers

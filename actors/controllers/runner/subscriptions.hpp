@@ -4,9 +4,9 @@
 
 #include <atomic>
 #include <map>
-#include <mutex>
 
 #include "schema/actor/notifier.hpp"
+#include "schema/base/mutex.hpp"
 #include "storage/store/resource_filter.hpp"
 
 namespace shoal::controllers {
@@ -15,27 +15,27 @@ class Subscriptions {
  public:
   // `owner` is any address that identifies the subscriber.
   void set(const void* owner, const store::ResourceFilter& wanted, Notifier notifier) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     all_.insert_or_assign(owner, std::pair(wanted, std::move(notifier)));
     any_ = true;
   }
   void remove(const void* owner) {
     if (!any_) return;
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     all_.erase(owner);
     any_ = !all_.empty();
   }
   void notify(const store::ResourceFilter& changed) const {
     if (!any_) return;
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     for (const auto& [owner, each] : all_)
       if (each.first.meet(changed)) each.second.notify();
   }
 
  private:
   std::atomic<bool> any_ = false;
-  mutable std::mutex mutex_;
-  std::map<const void*, std::pair<store::ResourceFilter, Notifier>> all_;
+  mutable Mutex mutex_;
+  std::map<const void*, std::pair<store::ResourceFilter, Notifier>> all_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::controllers

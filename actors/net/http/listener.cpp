@@ -53,7 +53,7 @@ ActorSpec Listener::actor(std::string id) {
 
 // Returns null after stop().
 Result<std::shared_ptr<Server>> Listener::start_server() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (options_.listener < 0) return std::shared_ptr<Server>();
   ServerOptions options = options_;
   options.listener = fcntl(options_.listener, F_DUPFD_CLOEXEC, 0);
@@ -67,19 +67,19 @@ Result<std::shared_ptr<Server>> Listener::start_server() {
 
 Status Listener::set_certificate(const tls::KeyPair& certificate,
                                  const std::string& client_ca_pem) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   SHOAL_ASSIGN(options_.tls, TlsContext::server(certificate, client_ca_pem, options_.clock));
   const auto server = server_.lock();
   return server ? server->set_certificate(certificate, client_ca_pem) : Status();
 }
 
 void Listener::disconnect_clients(Duration drain) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (const auto server = server_.lock()) server->disconnect_clients(drain);
 }
 
 void Listener::stop(Duration drain) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   if (options_.listener >= 0) ::close(std::exchange(options_.listener, -1));
   const auto server = server_.lock();
   lock.unlock();

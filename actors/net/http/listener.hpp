@@ -4,11 +4,11 @@
 // clients wait in the kernel's queue. Thread safe. Must be owned by a shared_ptr.
 
 #include <memory>
-#include <mutex>
 #include <string>
 
 #include "actors/net/http/server.hpp"
 #include "schema/actor/actor_spec.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::http {
 
@@ -20,7 +20,8 @@ class Listener : public std::enable_shared_from_this<Listener> {
   ~Listener();
 
   ActorSpec actor(std::string id);
-  uint16_t port() const { return options_.port; }
+  // Needs no lock, because the port does not change once it is open.
+  uint16_t port() const NO_THREAD_SAFETY_ANALYSIS { return options_.port; }
   // See Server for these two functions.
   Status set_certificate(const tls::KeyPair& certificate, const std::string& client_ca_pem);
   void disconnect_clients(Duration drain);
@@ -32,10 +33,10 @@ class Listener : public std::enable_shared_from_this<Listener> {
       : options_(std::move(options)), responder_(std::move(responder)) {}
   Result<std::shared_ptr<Server>> start_server();
 
-  std::mutex mutex_;
-  ServerOptions options_;  // `listener` is the port's socket; -1 after stop()
+  Mutex mutex_;
+  ServerOptions options_ GUARDED_BY(mutex_);  // `listener` is the port's socket; -1 after stop()
   const std::shared_ptr<Responder> responder_;
-  std::weak_ptr<Server> server_;  // of the current incarnation
+  std::weak_ptr<Server> server_ GUARDED_BY(mutex_);  // of the current incarnation
 };
 
 }  // namespace shoal::http

@@ -5,14 +5,13 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <condition_variable>
 #include <cstring>
 #include <map>
-#include <mutex>
 #include <tuple>
 #include <vector>
 
 #include "actors/net/http/connection.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::http {
 namespace asio = boost::asio;
@@ -99,7 +98,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   Status set_certificate(const tls::KeyPair& certificate, const std::string& client_ca_pem);
   void disconnect_clients(Duration drain);
   std::vector<std::shared_ptr<IoLoop>> loops() const;
-  void stop(Duration drain);
+  void stop(Duration drain) EXCLUDES(stop_mutex_);
 
  private:
   bool full() const {
@@ -126,11 +125,11 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   size_t next_shard_ = 0;
   bool accepting_ = false;  // used on the first loop
 
-  std::mutex stop_mutex_;  // a second stop() waits for the first
-  std::mutex mutex_;       // guards tls_, user_buffers_ and the wait for open connections
-  std::condition_variable all_closed_;
-  std::shared_ptr<const TlsContext> tls_;
-  std::map<std::string, std::shared_ptr<SharedBuffer>> user_buffers_;
+  Mutex stop_mutex_;  // only serializes stop(): a second call waits for the first
+  Mutex mutex_;       // also for the wait for open connections
+  ConditionVariable all_closed_;
+  std::shared_ptr<const TlsContext> tls_ GUARDED_BY(mutex_);
+  std::map<std::string, std::shared_ptr<SharedBuffer>> user_buffers_ GUARDED_BY(mutex_);
   const std::shared_ptr<SharedLimit> incoming_bytes_ =
       std::make_shared<SharedLimit>(options_.limits.server_body_bytes_max);
   std::atomic<bool> stopping_{false};
@@ -140,13 +139,16 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
 Status Server::Impl::set_certificate(const tls::KeyPair& certificate,
                                      const std::string& client_ca_pem) {
   SHOAL_ASSIGN(auto context, TlsContext::server(certificate, client_ca_pem, options_.clock));
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   tls_ = std::move(context);
   return Status();
 }
 
 Status Server::Impl::listen() {
-  tls_ = options_.tls;
+  {
+    const Lock lock(mutex_);
+    tls_ = options_.tls;
+  }
   for (size_t i = 0; i < std::max<size_t>(1, options_.io_threads); ++i) {
     shards_.push_back(std::make_unique<Shard>());
   }
@@ -210,7 +212,7 @@ std::shared_ptr<ConnectionContext> Server::Impl::new_context(const Shard& shard,
 }
 
 std::shared_ptr<SharedBuffer> Server::Impl::buffer_of(const std::string& user) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (const auto known = user_buffers_.find(user); known != user_buffers_.end())
     return known->second;
   std::erase_if(user_buffers_, [](const auto& each) { return each.second.use_count() == 1; });
@@ -229,7 +231,7 @@ void Server::Impl::adopt(Shard& shard, tcp::socket socket) {
   }
   std::shared_ptr<const TlsContext> tls;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     tls = tls_;
   }
   auto connection =
@@ -283,7 +285,7 @@ void Server::Impl::on_closed(Shard& shard, Connection* connection) {
     shard.loop->post([last = std::move(node.mapped())] {});
   }
   count_down(open_, options_.limits.connections_max);
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   all_closed_.notify_all();
 }
 
@@ -331,7 +333,7 @@ void Server::Impl::on_each_loop(const std::function<void(Shard&)>& job) {
 }
 
 void Server::Impl::stop(Duration drain) {
-  std::lock_guard stopping(stop_mutex_);
+  Lock stopping(stop_mutex_);
   if (stopping_.exchange(true)) return;
   on_each_loop([this](Shard& shard) {
     if (&shard == shards_[0].get()) {
@@ -344,8 +346,8 @@ void Server::Impl::stop(Duration drain) {
     for (const auto& [key, connection] : connections) connection->shut_down();
   });
   {
-    std::unique_lock lock(mutex_);
-    all_closed_.wait_for(lock, drain, [this] { return open_ == 0; });
+    Lock lock(mutex_);
+    all_closed_.wait_for(lock, drain, [this]() REQUIRES(mutex_) { return open_ == 0; });
   }
   on_each_loop([](Shard& shard) {
     auto connections = shard.connections;

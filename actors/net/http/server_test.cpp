@@ -1,7 +1,6 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include <condition_variable>
 #include <fstream>
 #include <future>
 #include <thread>
@@ -16,6 +15,7 @@
 #include "actors/net/tls/foreign_certificates.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 #include "actors/runtime/supervision/system.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::http {
 namespace {
@@ -308,21 +308,24 @@ TEST(Server, a_stream_arrives_in_pieces_and_its_end_is_reported) {
     started.set_value(exchange);
   });
   Client client(test.client_options());
-  std::mutex mutex;
-  std::condition_variable arrived;
-  std::string got;
+  struct {
+    Mutex mutex;
+    ConditionVariable arrived;
+    std::string text GUARDED_BY(mutex);
+  } got;
   StreamEvents events;
   events.on_body = [&](std::string_view piece) {
-    std::lock_guard lock(mutex);
-    got += piece;
-    arrived.notify_all();
+    Lock lock(got.mutex);
+    got.text += piece;
+    got.arrived.notify_all();
   };
   auto call = client.stream({}, std::move(events));
   auto exchange = started.get_future().get();
   for (std::string line : {"one\n", "two\n"}) {
     EXPECT_TRUE(exchange->write(Bytes::copy(line)));
-    std::unique_lock lock(mutex);
-    EXPECT_TRUE(arrived.wait_for(lock, 60s, [&] { return got.ends_with(line); }));
+    Lock lock(got.mutex);
+    const auto has_line = [&]() REQUIRES(got.mutex) { return got.text.ends_with(line); };
+    EXPECT_TRUE(got.arrived.wait_for(lock, 60s, has_line));
   }
   call->cancel();
   EXPECT_EQ(closed.get_future().wait_for(60s), std::future_status::ready);

@@ -4,8 +4,9 @@
 // on. Thread safe.
 
 #include <map>
-#include <mutex>
 #include <string>
+
+#include "schema/base/mutex.hpp"
 
 namespace shoal::http {
 
@@ -14,7 +15,7 @@ class SharedLimit {
   explicit SharedLimit(size_t total) : free_(total) {}
 
   [[nodiscard]] bool take(const std::string& user, size_t amount) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     const auto held = held_.find(user);
     if (amount > free_ || (held != held_.end() && held->second > free_)) return false;
     held_[user] += amount;
@@ -23,15 +24,15 @@ class SharedLimit {
   }
 
   void give_back(const std::string& user, size_t amount) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     free_ += amount;
     if ((held_[user] -= amount) == 0) held_.erase(user);
   }
 
  private:
-  std::mutex mutex_;
-  size_t free_;
-  std::map<std::string, size_t> held_;
+  Mutex mutex_;
+  size_t free_ GUARDED_BY(mutex_);
+  std::map<std::string, size_t> held_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::http

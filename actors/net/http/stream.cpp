@@ -55,7 +55,7 @@ void Stream::wake() {
     return;
   }
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (woken_ || closed_) return;
     woken_ = true;
   }
@@ -65,7 +65,7 @@ void Stream::wake() {
 
 void Stream::on_woken() {
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     woken_ = false;
   }
   if (host_) host_->on_ready(*this);
@@ -108,7 +108,7 @@ void Stream::respond(Response response) {
   pack(response);
   bool bodiless = head_request_ || response.status == 204 || response.status == 304;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (state_ != State::unanswered || closed_) return;
     state_ = State::finished;
     const size_t size = response.body_size();
@@ -133,7 +133,7 @@ bool Stream::write_compressed(std::string_view plain, bool last) {
   }
   if (packed->empty()) return true;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (state_ != State::started || closed_) return false;
     for (Bytes& buffer : *packed) push(std::move(buffer));
   }
@@ -148,7 +148,7 @@ void Stream::start(int status, Headers headers) {
   }
   const auto size = status == 101 ? std::nullopt : announced_size(headers);
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (state_ != State::unanswered || closed_) return;
     state_ = State::started;
     bool bodiless = head_request_ || status == 204 || status == 304;
@@ -159,7 +159,7 @@ void Stream::start(int status, Headers headers) {
 
 bool Stream::write(Bytes chunk) {
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (state_ != State::started || closed_) return false;
     // A single chunk may exceed the limit if nothing else is buffered. Otherwise it could never be
     // sent.
@@ -184,7 +184,7 @@ void Stream::finish() {
   if (compressor_) write_compressed({}, true);
   compressor_ = nullptr;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (state_ != State::started || closed_) return;
     state_ = State::finished;
   }
@@ -193,7 +193,7 @@ void Stream::finish() {
 
 void Stream::abort() {
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (closed_) return;
     state_ = State::aborted;
     drop_chunks();
@@ -205,7 +205,7 @@ void Stream::abandon() {
   bool unanswered = false;
   bool open = false;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     unanswered = state_ == State::unanswered;
     open = state_ == State::started;
   }
@@ -214,18 +214,18 @@ void Stream::abandon() {
 }
 
 size_t Stream::buffered() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return buffered_;
 }
 
 bool Stream::closed() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return closed_;
 }
 
 void Stream::on_close(std::function<void()> callback) {
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (!closed_) {
       on_close_.push_back(std::move(callback));
       return;
@@ -235,12 +235,12 @@ void Stream::on_close(std::function<void()> callback) {
 }
 
 void Stream::on_drained(std::function<void()> callback) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (!closed_) on_drained_ = std::move(callback);
 }
 
 void Stream::on_input(std::function<void(std::string_view)> callback) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (!closed_) on_input_ = std::move(callback);
 }
 
@@ -249,14 +249,14 @@ void Stream::hold_input(bool held) {
 }
 
 std::optional<Stream::Head> Stream::take_head() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return std::exchange(head_, std::nullopt);
 }
 
 Bytes Stream::take(size_t bytes_max) {
   Bytes taken;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (chunks_.empty()) return taken;
     Bytes& front = chunks_.front();
     size_t size = std::min(bytes_max, front.size());
@@ -273,7 +273,7 @@ Bytes Stream::take(size_t bytes_max) {
 }
 
 void Stream::report_drained() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (!refused_ || buffered_ > buffer_bytes_ / 2) return;
   refused_ = false;
   if (!on_drained_) return;
@@ -284,17 +284,17 @@ void Stream::report_drained() {
 }
 
 bool Stream::at_end() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return state_ == State::finished && chunks_.empty();
 }
 
 bool Stream::aborted() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return state_ == State::aborted;
 }
 
 void Stream::receive(std::string_view bytes) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const auto callback = on_input_;
   lock.unlock();
   if (callback) callback(bytes);
@@ -307,7 +307,7 @@ void Stream::close() {
   std::function<void(std::string_view)> input;
   std::function<void()> drained;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (closed_) return;
     closed_ = true;
     drop_chunks();

@@ -10,7 +10,6 @@
 #include <atomic>
 #include <deque>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <vector>
 
@@ -18,6 +17,7 @@
 #include "actors/net/http/gzip.hpp"
 #include "actors/net/http/protocol.hpp"
 #include "actors/runtime/services/io_loop.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::http {
 
@@ -76,9 +76,9 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   void on_woken();
   void abandon();
   bool shared_buffer_full() const { return of_connection_->full() || of_user_->full(); }
-  void push(Bytes chunk);  // these three need the lock
-  void count_out(size_t bytes);
-  void drop_chunks();
+  void push(Bytes chunk) REQUIRES(mutex_);  // these three need the lock
+  void count_out(size_t bytes) REQUIRES(mutex_);
+  void drop_chunks() REQUIRES(mutex_);
   void pack(Response& response) const;
   bool write_compressed(std::string_view plain, bool last);
 
@@ -92,17 +92,17 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   std::atomic<bool> input_held_ = false;
   std::unique_ptr<GzipCompressor> compressor_;  // used by the caller only
 
-  mutable std::mutex mutex_;  // guards all members below
-  State state_ = State::unanswered;
-  bool closed_ = false;
-  bool woken_ = false;
-  bool refused_ = false;  // a write was refused, so on_drained must be called
-  std::optional<Head> head_;
-  std::deque<Bytes> chunks_;
-  size_t buffered_ = 0;
-  std::vector<std::function<void()>> on_close_;
-  std::function<void()> on_drained_;
-  std::function<void(std::string_view)> on_input_;
+  mutable Mutex mutex_;
+  State state_ GUARDED_BY(mutex_) = State::unanswered;
+  bool closed_ GUARDED_BY(mutex_) = false;
+  bool woken_ GUARDED_BY(mutex_) = false;
+  bool refused_ GUARDED_BY(mutex_) = false;  // a write was refused, so on_drained must be called
+  std::optional<Head> head_ GUARDED_BY(mutex_);
+  std::deque<Bytes> chunks_ GUARDED_BY(mutex_);
+  size_t buffered_ GUARDED_BY(mutex_) = 0;
+  std::vector<std::function<void()>> on_close_ GUARDED_BY(mutex_);
+  std::function<void()> on_drained_ GUARDED_BY(mutex_);
+  std::function<void(std::string_view)> on_input_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::http

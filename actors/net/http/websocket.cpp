@@ -2,12 +2,12 @@
 
 #include <openssl/sha.h>
 
-#include <mutex>
 #include <utility>
 
 #include "actors/net/http/forwarding_exchange.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/base64.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::http {
 namespace {
@@ -50,7 +50,7 @@ class WebSocketExchange final : public ForwardingExchange,
   }
 
   void start(int status, Headers headers) override {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (state_ != State::http) return;
     if (status != 101 && status != 200)
       return ForwardingExchange::start(status, std::move(headers));
@@ -61,7 +61,7 @@ class WebSocketExchange final : public ForwardingExchange,
     carry_out(out);
   }
   bool write(Bytes chunk) override {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (state_ == State::http) return ForwardingExchange::write(std::move(chunk));
     if (state_ != State::open || !unsent_.empty()) return false;
     if (chunk.empty()) return true;
@@ -71,7 +71,7 @@ class WebSocketExchange final : public ForwardingExchange,
     return true;
   }
   void finish() override {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (state_ == State::http) return ForwardingExchange::finish();
     if (state_ != State::open) return;
     Subprotocol::Output out;
@@ -80,22 +80,22 @@ class WebSocketExchange final : public ForwardingExchange,
     carry_out(out);
   }
   size_t buffered() const override {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     return ForwardingExchange::buffered() + unsent_.size();
   }
   void on_drained(std::function<void()> callback) override {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (state_ != State::closed) on_drained_ = std::move(callback);
   }
   void on_input(std::function<void(std::string_view)> callback) override {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (state_ != State::closed) on_input_ = std::move(callback);
   }
 
  private:
   enum class State : uint8_t { http, open, closing, closed };
 
-  void carry_out(const Subprotocol::Output& out) {
+  void carry_out(const Subprotocol::Output& out) REQUIRES(mutex_) {
     for (const auto& message : out.to_client)
       unsent_ += encode_frame(message.opcode, message.payload).view();
     flush();
@@ -103,7 +103,7 @@ class WebSocketExchange final : public ForwardingExchange,
     if (out.close) close(normal_closure);
   }
 
-  void flush() {
+  void flush() REQUIRES(mutex_) {
     if (pong_ && state_ == State::open && unsent_.empty())
       unsent_ = encode_frame(Opcode::pong, *std::exchange(pong_, std::nullopt)).view();
     if (!unsent_.empty() && !ForwardingExchange::write(Bytes::copy(unsent_))) return;
@@ -112,7 +112,7 @@ class WebSocketExchange final : public ForwardingExchange,
     if (pong_ && state_ == State::open) flush();
   }
 
-  void close(uint16_t code) {
+  void close(uint16_t code) REQUIRES(mutex_) {
     if (state_ != State::open) return;
     state_ = State::closing;
     unsent_ += encode_close(code, {}).view();
@@ -121,16 +121,16 @@ class WebSocketExchange final : public ForwardingExchange,
   }
 
   void receive(std::string_view bytes) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (state_ != State::open) return;
-    const uint16_t fault = decoder_.push(bytes, [this](WebSocketMessage message) {
+    const uint16_t fault = decoder_.push(bytes, [this](WebSocketMessage message) REQUIRES(mutex_) {
       take(std::move(message));
       return state_ == State::open;
     });
     if (fault != 0) close(fault);
   }
 
-  void take(WebSocketMessage message) {
+  void take(WebSocketMessage message) REQUIRES(mutex_) {
     if (message.opcode == Opcode::close) {
       const uint16_t code = close_code(message.payload);
       return close(code == no_close_code ? normal_closure : code);
@@ -144,7 +144,7 @@ class WebSocketExchange final : public ForwardingExchange,
   }
 
   void drained() {
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     flush();
     const auto callback = unsent_.empty() ? on_drained_ : nullptr;
     lock.unlock();
@@ -152,7 +152,7 @@ class WebSocketExchange final : public ForwardingExchange,
   }
 
   void forget_producer() {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     state_ = State::closed;
     unsent_.clear();
     on_drained_ = nullptr;
@@ -160,14 +160,15 @@ class WebSocketExchange final : public ForwardingExchange,
   }
 
   const Headers answer_;
-  mutable std::recursive_mutex mutex_;  // guards all members below; on_input_ may call write()
+  mutable RecursiveMutex mutex_;  // recursive, because on_input_ may call write()
   const std::unique_ptr<Subprotocol> subprotocol_;
-  WebSocketDecoder decoder_{WebSocketDecoder::Side::server};
-  State state_ = State::http;
-  std::string unsent_;               // frames that did not fit into the client's buffer
-  std::optional<std::string> pong_;  // while the buffer is full, only the last ping is answered
-  std::function<void()> on_drained_;
-  std::function<void(std::string_view)> on_input_;
+  WebSocketDecoder decoder_ GUARDED_BY(mutex_){WebSocketDecoder::Side::server};
+  State state_ GUARDED_BY(mutex_) = State::http;
+  std::string unsent_ GUARDED_BY(mutex_);  // frames that did not fit into the client's buffer
+  std::optional<std::string> pong_
+      GUARDED_BY(mutex_);  // while the buffer is full, only the last ping is answered
+  std::function<void()> on_drained_ GUARDED_BY(mutex_);
+  std::function<void(std::string_view)> on_input_ GUARDED_BY(mutex_);
 };
 
 }  // namespace

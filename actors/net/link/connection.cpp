@@ -84,15 +84,17 @@ void Connection::tune() {
 }
 
 bool Connection::began_tls() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return channel_.began();
 }
 
 void Connection::finish_handshake() {
-  const auto certificate = channel_.peer_certificate();  // no other thread knows this object yet
+  Lock lock(mutex_);
+  const auto certificate = channel_.peer_certificate();
+  open_ = bool(certificate);
+  lock.unlock();
   if (!certificate) return close(CloseReason::protocol, "no certificate");
   pin_ = pin_of(*certificate);
-  open_ = true;
   auto events = events_;
   events->on_ready();
 }
@@ -115,15 +117,16 @@ void Connection::read() {
 }
 
 void Connection::decrypt(std::string_view input) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const Status received = channel_.receive(input, received_, output_);
   const bool established = channel_.established();
+  const bool was_open = open_;
   ended_ = channel_.ended();
   send_output();
   lock.unlock();
   if (!received.ok())
     return close(established ? CloseReason::closed : CloseReason::protocol, received.message());
-  if (established && !open_) finish_handshake();
+  if (established && !was_open) finish_handshake();
   if (!closed_) consume();
 }
 
@@ -145,7 +148,7 @@ void Connection::parse() {
   while (!closed_ && pause_ == Duration()) {
     // The end of the handshake, which raises the limit, may be among the held messages.
     const size_t limit =
-        held(Direction::incoming).empty() ? message_max_ : std::max(message_max_, peer_message_max);
+        has_held(Direction::incoming) ? std::max(message_max_, peer_message_max) : message_max_;
     const auto next = first_wire_message(std::string_view(received_).substr(parsed_), limit);
     if (!next.ok()) return close(CloseReason::protocol, next.status().message());
     if (!*next) return;
@@ -153,7 +156,7 @@ void Connection::parse() {
     auto body = Bytes::copy(message.body);
     parsed_ += wire_header_bytes + message.body.size();
     if (must_hold(Direction::incoming)) {
-      std::lock_guard lock(mutex_);
+      Lock lock(mutex_);
       hold(Direction::incoming, message.type, std::move(body));
       continue;
     }
@@ -168,7 +171,7 @@ void Connection::write(Wire type, std::string_view head, std::string_view body) 
 }
 
 void Connection::add(Wire type, std::string_view head, std::string_view body) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (!open_) return;
   wrote_ = true;
   if (must_hold(Direction::outgoing))
@@ -177,12 +180,12 @@ void Connection::add(Wire type, std::string_view head, std::string_view body) {
 }
 
 bool Connection::writable() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return open_ && pending_.size() < write_buffer_max;
 }
 
 void Connection::flush() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   send_output();
 }
 
@@ -214,7 +217,7 @@ void Connection::send_output() {
 
 void Connection::resume_output() {
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     awaits_room_ = false;
     send_output();
   }
@@ -237,7 +240,7 @@ void Connection::hold(Direction direction, Wire type, Bytes body) {
 }
 
 void Connection::release_held() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   if (held_bytes_ > held_bytes_max) {
     lock.unlock();
     return close(CloseReason::closed, "a fault holds too much data");
@@ -275,7 +278,7 @@ void Connection::release_held() {
 }
 
 void Connection::close_after_write(CloseReason why, std::string text) {
-  if (std::unique_lock lock(mutex_); !awaits_room_) {
+  if (Lock lock(mutex_); !awaits_room_) {
     lock.unlock();
     return close(why, std::move(text));
   }
@@ -287,7 +290,7 @@ void Connection::close_after_write(CloseReason why, std::string text) {
 void Connection::close(CloseReason why, std::string text) {
   if (closed_) return;
   {
-    std::lock_guard lock(mutex_);  // afterwards, no other thread uses the socket
+    Lock lock(mutex_);  // afterwards, no other thread uses the socket
     closed_ = true;
     open_ = false;
   }

@@ -12,7 +12,6 @@
 #include <functional>
 #include <list>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -22,6 +21,7 @@
 #include "actors/net/link/wire.hpp"
 #include "schema/base/bytes.hpp"
 #include "schema/base/link.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::link {
 
@@ -92,21 +92,26 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void consume();
   void parse();
   void resume_output();
-  // The caller of these three must hold mutex_, except for must_hold(Direction::incoming).
-  void send_output();
+
+  void send_output() REQUIRES(mutex_);
+  // The caller of these two holds mutex_, except for Direction::incoming: only the I/O thread
+  // changes that list, so it may read it without the lock.
+  bool has_held(Direction direction) NO_THREAD_SAFETY_ANALYSIS { return !held(direction).empty(); }
   bool must_hold(Direction direction) {
     return faults_ &&
            ((faults_->any() && faults_->holds(peer_, direction, system_clock().mono())) ||
-            !held(direction).empty());
+            has_held(direction));
   }
-  void hold(Direction direction, Wire type, Bytes body);
+  void hold(Direction direction, Wire type, Bytes body) REQUIRES(mutex_);
   void release_held();
   struct HeldMessage {
     MonoTime arrived;
     Wire type;
     Bytes body;
   };
-  std::list<HeldMessage>& held(Direction direction) { return held_[size_t(direction)]; }
+  std::list<HeldMessage>& held(Direction direction) REQUIRES(mutex_) {
+    return held_[size_t(direction)];
+  }
 
   Tcp::socket socket_;
   asio::steady_timer deadline_;
@@ -130,16 +135,17 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Duration pause_{};
   asio::steady_timer resume_;
 
-  mutable std::mutex mutex_;  // guards the members below; never held during an event
-  http::TlsChannel channel_;
-  std::string pending_;       // to be encrypted next
-  std::string output_;        // encrypted, and not yet accepted by the socket
-  bool awaits_room_ = false;  // the I/O thread continues the output
-  std::list<HeldMessage> held_[2];
-  size_t held_bytes_ = 0;
-  // Only the I/O thread changes these two, so it reads them without the lock.
-  bool open_ = false;
-  bool closed_ = false;
+  mutable Mutex mutex_;  // never held during an event
+  http::TlsChannel channel_ GUARDED_BY(mutex_);
+  std::string pending_ GUARDED_BY(mutex_);       // to be encrypted next
+  std::string output_ GUARDED_BY(mutex_);        // encrypted, and not yet accepted by the socket
+  bool awaits_room_ GUARDED_BY(mutex_) = false;  // the I/O thread continues the output
+  std::list<HeldMessage> held_[2] GUARDED_BY(mutex_);
+  size_t held_bytes_ GUARDED_BY(mutex_) = 0;
+
+  bool open_ GUARDED_BY(mutex_) = false;
+  // Only the I/O thread sets this, under the lock. Other threads need the lock to rely on it.
+  std::atomic<bool> closed_ = false;
 };
 
 }  // namespace shoal::link

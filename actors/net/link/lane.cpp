@@ -15,14 +15,14 @@ std::shared_ptr<const void> CreditAccount::token(size_t bytes) {
 }
 
 void CreditAccount::give_back(size_t bytes) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   bool below = handled_ < report_at_;
   handled_ += bytes;
   if (!io_ || !below || handled_ < report_at_) return;
   asio::post(*io_, [self = shared_from_this()] {
     uint64_t credit = 0;
     {
-      std::lock_guard again(self->mutex_);
+      Lock again(self->mutex_);
       credit = std::exchange(self->handled_, 0);
     }
     auto to = self->to_.lock();
@@ -32,7 +32,7 @@ void CreditAccount::give_back(size_t bytes) {
 }
 
 void CreditAccount::close() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   io_ = nullptr;
 }
 
@@ -45,7 +45,7 @@ Sent Lane::queue(const Frame& frame) {
   if (!up_) return Sent::refused_down;
   Queued item{encode_frame_header(frame), frame.payload};
   if (item.size() > frame_bytes_max_) return Sent::refused_size;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   // A frame that is larger than the queue's limit is accepted if nothing else waits.
   if (queued_bytes_ > 0 && queued_bytes_ + item.size() > queue_bytes_max_) {
     return Sent::refused_full;
@@ -56,7 +56,7 @@ Sent Lane::queue(const Frame& frame) {
 }
 
 void Lane::attach(std::shared_ptr<Connection> connection) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   connection_ = std::move(connection);
   account_ = std::make_shared<CreditAccount>(io_, connection_, window_);
   outstanding_ = 0;
@@ -69,7 +69,7 @@ void Lane::detach() {
   if (account_) account_->close();
   account_ = nullptr;
   std::shared_ptr<Connection> ending;  // released after the lock
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   ending.swap(connection_);
   queue_.clear();
   count_queued(0);
@@ -77,7 +77,7 @@ void Lane::detach() {
 
 void Lane::flush() {
   flush_claimed_ = false;
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const auto connection = connection_;
   while (connection && !queue_.empty() && connection->writable()) {
     Queued& item = queue_.front();
@@ -112,7 +112,7 @@ void Lane::credit(const Bytes& message) {
   if (message.size() != sizeof bytes) return;
   std::memcpy(&bytes, message.data(), sizeof bytes);
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     outstanding_ -= std::min<uint64_t>(bytes, outstanding_);
   }
   flush();

@@ -6,10 +6,10 @@
 #include <atomic>
 #include <deque>
 #include <memory>
-#include <mutex>
 #include <string>
 
 #include "actors/net/link/connection.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::metrics {
 class Gauge;
@@ -28,11 +28,11 @@ class CreditAccount : public std::enable_shared_from_this<CreditAccount> {
 
  private:
   void give_back(size_t bytes);
-  std::mutex mutex_;
-  asio::io_context* io_;
-  std::weak_ptr<Connection> to_;
+  Mutex mutex_;
+  asio::io_context* io_ GUARDED_BY(mutex_);
+  const std::weak_ptr<Connection> to_;
   const size_t report_at_;
-  size_t handled_ = 0;
+  size_t handled_ GUARDED_BY(mutex_) = 0;
 };
 
 class Lane {
@@ -53,7 +53,10 @@ class Lane {
 
   void attach(std::shared_ptr<Connection> connection);
   void detach();
-  const std::shared_ptr<Connection>& connection() const { return connection_; }
+  // Needs no lock, because only the I/O thread changes the connection.
+  const std::shared_ptr<Connection>& connection() const NO_THREAD_SAFETY_ANALYSIS {
+    return connection_;
+  }
   void flush();
   void credit(const Bytes& message);
   // Returns a frame if this message completes it, or nothing if more parts follow. After an error,
@@ -67,8 +70,8 @@ class Lane {
     size_t sent = 0;
     size_t size() const { return head.size() + payload.size(); }
   };
-  void send_part(Queued& item);
-  void count_queued(size_t bytes);
+  void send_part(Queued& item) REQUIRES(mutex_);
+  void count_queued(size_t bytes) REQUIRES(mutex_);
 
   asio::io_context& io_;
   const size_t queue_bytes_max_;
@@ -77,13 +80,15 @@ class Lane {
   std::atomic<bool> up_{false};
   std::atomic<bool> flush_claimed_{false};
 
-  std::mutex mutex_;
-  std::deque<Queued> queue_;
-  size_t queued_bytes_ = 0;
+  Mutex mutex_;
+  std::deque<Queued> queue_ GUARDED_BY(mutex_);
+  size_t queued_bytes_ GUARDED_BY(mutex_) = 0;
   metrics::Gauge* shown_ = nullptr;
-  std::shared_ptr<Connection> connection_;  // the I/O thread may read it without the lock
-  size_t outstanding_ = 0;                  // bytes that were sent and not handled by the peer yet
+  std::shared_ptr<Connection> connection_ GUARDED_BY(mutex_);
+  size_t outstanding_ GUARDED_BY(mutex_) =
+      0;  // bytes that were sent and not handled by the peer yet
 
+  // Only the I/O thread uses these.
   std::shared_ptr<CreditAccount> account_;
   std::string parts_;
 };

@@ -13,25 +13,25 @@ MonoTime LinkFault::release_time(Direction direction, MonoTime arrived, MonoTime
 }
 
 void LinkFaults::set(const NodeName& peer, const LinkFault& fault) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   faults_[peer] = {fault};
   any_ = true;
 }
 
 void LinkFaults::clear(const NodeName& peer) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   faults_.erase(peer);
   any_ = !faults_.empty();
 }
 
 int64_t LinkFaults::take_count(const NodeName& peer) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const auto found = faults_.find(peer);
   return found == faults_.end() ? 0 : std::exchange(found->second.held, 0);
 }
 
 bool LinkFaults::holds(const NodeName& peer, Direction direction, MonoTime now) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const auto found = faults_.find(peer);
   if (found == faults_.end() || found->second.fault.release_time(direction, now, now) <= now)
     return false;
@@ -41,7 +41,7 @@ bool LinkFaults::holds(const NodeName& peer, Direction direction, MonoTime now) 
 
 MonoTime LinkFaults::release_time(const NodeName& peer, Direction direction, MonoTime arrived,
                                   MonoTime now) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const auto found = faults_.find(peer);
   return found == faults_.end() ? now : found->second.fault.release_time(direction, arrived, now);
 }

@@ -5,9 +5,9 @@
 
 #include <atomic>
 #include <map>
-#include <mutex>
 
 #include "schema/base/ids.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal::link {
@@ -44,8 +44,8 @@ class LinkFaults {
     int64_t held = 0;
   };
   std::atomic<bool> any_{false};
-  mutable std::mutex mutex_;
-  std::map<NodeName, Counted> faults_;
+  mutable Mutex mutex_;
+  std::map<NodeName, Counted> faults_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::link

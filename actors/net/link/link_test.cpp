@@ -12,7 +12,6 @@
 #include <atomic>
 #include <chrono>
 #include <iostream>
-#include <mutex>
 #include <thread>
 
 #include "actors/net/link/hello.hpp"
@@ -21,6 +20,7 @@
 #include "actors/runtime/supervision/system.hpp"
 #include "schema/actor/caller_runs.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal::link {
@@ -261,14 +261,16 @@ TEST(Link, a_slow_reader_causes_backpressure_and_loses_nothing) {
   p.a.options.control_window_bytes = 64 * 1024;
   p.b.options.control_window_bytes = 64 * 1024;
   p.a.options.control_queue_bytes_max = 256 * 1024;
-  std::mutex mutex;
-  std::vector<Frame> held;
-  bool hold = true;
-  size_t seen = 0;
+  struct {
+    Mutex mutex;
+    std::vector<Frame> held GUARDED_BY(mutex);
+    bool hold GUARDED_BY(mutex) = true;
+    size_t seen GUARDED_BY(mutex) = 0;
+  } reader;
   p.b.on_frame = [&](const NodeName&, Frame f) {
-    std::lock_guard lock(mutex);
-    ++seen;
-    if (hold) held.push_back(std::move(f));
+    Lock lock(reader.mutex);
+    ++reader.seen;
+    if (reader.hold) reader.held.push_back(std::move(f));
   };
   p.open();
   size_t queued = 0;
@@ -284,18 +286,19 @@ TEST(Link, a_slow_reader_causes_backpressure_and_loses_nothing) {
     }
   }
   {
-    std::lock_guard lock(mutex);
-    EXPECT_LE(seen, 64u);
+    Lock lock(reader.mutex);
+    EXPECT_LE(reader.seen, 64u);
     EXPECT_LE(queued, 64u + 256u + 16u);
-    hold = false;
-    held.clear();
+    reader.hold = false;
+    reader.held.clear();
   }
   until = Steady::now() + timeout;
   for (size_t now = 0; now < queued && Steady::now() < until; ::usleep(500)) {
-    std::lock_guard lock(mutex);
-    now = seen;
+    Lock lock(reader.mutex);
+    now = reader.seen;
   }
-  EXPECT_EQ(seen, queued);
+  Lock lock(reader.mutex);
+  EXPECT_EQ(reader.seen, queued);
 }
 
 TEST(Link, a_wrong_key_and_another_cluster_are_refused_with_a_reason) {
@@ -367,11 +370,11 @@ UpAndDown settle(Pair& p) {
   for (size_t now = 0; now != before;) {
     before = now;
     std::this_thread::sleep_for(quiet);
-    std::lock_guard lock(p.a.mutex);
+    Lock lock(p.a.mutex);
     now = p.a.notes.size();
   }
   UpAndDown counted;
-  std::lock_guard lock(p.a.mutex);
+  Lock lock(p.a.mutex);
   for (const auto& note : p.a.notes) {
     counted.up += note.starts_with("up b control");
     counted.down += note.starts_with("down b control");

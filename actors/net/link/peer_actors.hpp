@@ -5,12 +5,12 @@
 
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <set>
 
 #include "actors/runtime/services/io_loop.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "schema/base/ids.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::link {
 
@@ -19,17 +19,17 @@ class JobGate {
  public:
   explicit JobGate(IoLoop& loop) : loop_(&loop) {}
   void post(std::function<void()> job) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (loop_) loop_->post(std::move(job));
   }
   void close() {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     loop_ = nullptr;
   }
 
  private:
-  std::mutex mutex_;
-  IoLoop* loop_;
+  Mutex mutex_;
+  IoLoop* loop_ GUARDED_BY(mutex_);
 };
 
 class PeerActors : public std::enable_shared_from_this<PeerActors> {

@@ -1,7 +1,6 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <map>
-#include <mutex>
 
 #include "actors/net/link/frame_codec.hpp"
 #include "actors/net/link/handshake_slots.hpp"
@@ -10,6 +9,7 @@
 #include "actors/net/link/peer_actors.hpp"
 #include "actors/net/link/peer_discovery.hpp"
 #include "actors/runtime/services/service.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/rate_limiter.hpp"
 
 namespace shoal::link {
@@ -99,8 +99,8 @@ class Impl final : public RealLinks {
   std::map<NodeName, RateLimiter> returns_;  // one member must not use up the limit of the others
   RateLimiter log_lines_;
   std::shared_ptr<PeerDiscovery> discovery_;  // for the latest address whose node is unknown
-  mutable std::mutex mutex_;
-  std::map<NodeName, std::shared_ptr<Peer>> peers_;
+  mutable Mutex mutex_;
+  std::map<NodeName, std::shared_ptr<Peer>> peers_ GUARDED_BY(mutex_);
   bool ending_ = false;
   bool accepting_ = false;
 };
@@ -176,7 +176,7 @@ Impl::~Impl() {
     }
     std::map<NodeName, std::shared_ptr<Peer>> peers;
     {
-      std::lock_guard lock(mutex_);
+      Lock lock(mutex_);
       peers.swap(peers_);
     }
     for (auto& [name, peer] : peers) peer->forget();
@@ -189,19 +189,19 @@ void Impl::log(const std::string& line) {
 }
 
 std::shared_ptr<Peer> Impl::find(const NodeName& name) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   auto at = peers_.find(name);
   return at == peers_.end() ? nullptr : at->second;
 }
 
 std::map<NodeName, std::shared_ptr<Peer>> Impl::all_peers() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return peers_;
 }
 
 std::shared_ptr<Peer> Impl::obtain(const NodeName& name) {
   if (peer_actors_) peer_actors_->add(name);
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   auto& peer = peers_[name];
   if (!peer) peer = std::make_shared<Peer>(context(), name);
   return peer;
@@ -250,7 +250,7 @@ void Impl::forget(const NodeName& name) {
     auto peer = find(name);
     if (!peer) return;
     {
-      std::lock_guard lock(mutex_);
+      Lock lock(mutex_);
       peers_.erase(name);
     }
     peer->forget();
@@ -404,7 +404,7 @@ void Impl::welcome_client(const ConnectionPtr& accepted) {
   auto client = std::make_shared<Peer>(
       PeerContext{io_, client_tls_, options_, client_callbacks_, system_clock(), {}, {}}, name);
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     peers_[name] = client;
   }
   client->adopt(LinkClass::control, accepted);

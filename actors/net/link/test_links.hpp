@@ -5,11 +5,10 @@
 #include <unistd.h>
 
 #include <chrono>
-#include <condition_variable>
 #include <map>
-#include <mutex>
 
 #include "actors/net/link/links.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::link::testing {
 
@@ -78,16 +77,16 @@ struct Node {
   PeerAddress address() const { return {options.name, "127.0.0.1", links->port()}; }
 
   void note(const std::string& line) {
-    std::lock_guard lock(mutex);
+    Lock lock(mutex);
     notes.push_back(line);
     all_notes += line + "\n";
     changed.notify_all();
   }
   // Waits for a note that begins with `prefix`. Removes it and all earlier ones.
   std::string await(const std::string& prefix) {
-    std::unique_lock lock(mutex);
+    Lock lock(mutex);
     std::string found;
-    changed.wait_for(lock, timeout, [&] {
+    changed.wait_for(lock, timeout, [&]() REQUIRES(mutex) {
       for (size_t i = 0; i < notes.size(); ++i) {
         if (notes[i].rfind(prefix, 0) != 0) continue;
         found = notes[i];
@@ -104,10 +103,10 @@ struct Node {
   NodeKey key;
   std::function<void(const NodeName&, Frame)> on_frame;
   std::function<void(Result<Bytes>)> pending_join;
-  std::mutex mutex;
-  std::condition_variable changed;
-  std::vector<std::string> notes;
-  std::string all_notes;             // also those that await() has removed
+  Mutex mutex;
+  ConditionVariable changed;
+  std::vector<std::string> notes GUARDED_BY(mutex);
+  std::string all_notes GUARDED_BY(mutex);  // also those that await() has removed
   std::unique_ptr<RealLinks> links;  // destroyed first, because its callbacks use the other members
 };
 

@@ -63,7 +63,7 @@ TEST(Untrusted, a_member_is_not_expected_at_the_address_of_such_a_peer) {
     p.a.links->remember({"w", "127.0.0.1", p.b.links->port()});
     p.a.await(is_trusted ? "log link: b listens at" : "down w control wrong_peer");
     if (is_trusted) continue;
-    const std::lock_guard lock(p.a.mutex);
+    const Lock lock(p.a.mutex);
     EXPECT_EQ(p.a.all_notes.find("b listens at"), std::string::npos);
   }
 }

@@ -1,16 +1,15 @@
 #include "actors/runtime/services/blocking_pool.hpp"
 
-#include <condition_variable>
 #include <deque>
 #include <list>
 #include <map>
-#include <mutex>
 #include <optional>
 
 #include "actors/runtime/services/cpu.hpp"
 #include "actors/runtime/services/thread.hpp"
 #include "schema/actor/trace.hpp"
 #include "schema/base/check.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 namespace {
@@ -94,40 +93,41 @@ void JobQueues::finished(const BlockingCall& call) {
 class ThreadPool final : public BlockingPool {
  public:
   explicit ThreadPool(size_t threads_max) : queues_(threads_max) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     SHOAL_CHECK(add_thread(), "the blocking pool gets its first thread");
   }
   ~ThreadPool() override;
   Status post(BlockingCall call, std::function<void()> job) override;
 
  private:
-  void dispatch();
-  bool add_thread();
+  void dispatch() REQUIRES(mutex_);
+  bool add_thread() REQUIRES(mutex_);
   void work(std::list<std::thread>::iterator self);
 
-  std::mutex mutex_;
-  std::condition_variable has_work_, thread_ended_;
-  JobQueues queues_;
-  std::deque<JobQueues::Job> started_;  // until a thread takes them
-  std::list<std::thread> threads_;
-  std::thread ended_last_;  // joined by the next thread that ends, or by the destructor
-  size_t busy_ = 0;
-  bool ending_ = false;
+  Mutex mutex_;
+  ConditionVariable has_work_, thread_ended_;
+  JobQueues queues_ GUARDED_BY(mutex_);
+  std::deque<JobQueues::Job> started_ GUARDED_BY(mutex_);  // until a thread takes them
+  std::list<std::thread> threads_ GUARDED_BY(mutex_);
+  std::thread ended_last_
+      GUARDED_BY(mutex_);  // joined by the next thread that ends, or by the destructor
+  size_t busy_ GUARDED_BY(mutex_) = 0;
+  bool ending_ GUARDED_BY(mutex_) = false;
 };
 
 // A thread still runs its thread-local destructors after its function has returned. Those of
 // libraries must not overlap with the exit handlers of the process, so every thread is joined.
 ThreadPool::~ThreadPool() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   ending_ = true;
   has_work_.notify_all();
-  thread_ended_.wait(lock, [this] { return threads_.empty(); });
+  thread_ended_.wait(lock, [this]() REQUIRES(mutex_) { return threads_.empty(); });
   lock.unlock();
   ended_last_.join();
 }
 
 Status ThreadPool::post(BlockingCall call, std::function<void()> job) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (queues_.is_full(call.kind))
     return {Code::too_many_requests, "too many calls of the kind " + call.kind + " are waiting"};
   queues_.add({std::move(call), {std::move(job)}});
@@ -157,9 +157,10 @@ bool ThreadPool::add_thread() {
 void ThreadPool::work(std::list<std::thread>::iterator self) {
   name_this_thread("blocking");
   use_normal_priority();
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   for (;;) {
-    has_work_.wait_for(lock, thread_idle_max, [this] { return ending_ || !started_.empty(); });
+    has_work_.wait_for(lock, thread_idle_max,
+                       [this]() REQUIRES(mutex_) { return ending_ || !started_.empty(); });
     if (started_.empty() && (ending_ || threads_.size() > 1)) break;
     if (started_.empty()) continue;
     auto job = std::move(started_.front());
@@ -184,11 +185,11 @@ class GroupQueues final : public GroupedExecutor {
  public:
   GroupQueues(BlockingPool& pool, std::string kind) : pool_(pool), kind_(std::move(kind)) {}
   ~GroupQueues() override {
-    std::unique_lock lock(mutex_);
-    idle_.wait(lock, [this] { return queues_.empty(); });
+    Lock lock(mutex_);
+    idle_.wait(lock, [this]() REQUIRES(mutex_) { return queues_.empty(); });
   }
   void post(const std::string& group, const std::string& key, std::function<void()> job) override {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     Key& known = keys_[key];
     if (known.jobs++ == 0) known.queue = queue_of(group);
     known.queue->second.push_back({key, {std::move(job)}});
@@ -201,7 +202,7 @@ class GroupQueues final : public GroupedExecutor {
     Queues::iterator queue;
   };
 
-  Queues::iterator queue_of(const std::string& group) {
+  Queues::iterator queue_of(const std::string& group) REQUIRES(mutex_) {
     const auto [queue, is_new] = queues_.try_emplace(group);
     if (!is_new || schedule(queue)) return queue;
     queues_.erase(queue);
@@ -214,7 +215,7 @@ class GroupQueues final : public GroupedExecutor {
   }
 
   void drain(Queues::iterator queue) {
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     while (!queue->second.empty()) {
       auto [key, job] = std::move(queue->second.front());
       queue->second.pop_front();
@@ -231,10 +232,10 @@ class GroupQueues final : public GroupedExecutor {
 
   BlockingPool& pool_;
   const std::string kind_;
-  std::mutex mutex_;
-  std::condition_variable idle_;
-  Queues queues_;  // by group; each has one job in the pool
-  std::map<std::string, Key> keys_;
+  Mutex mutex_;
+  ConditionVariable idle_;
+  Queues queues_ GUARDED_BY(mutex_);  // by group; each has one job in the pool
+  std::map<std::string, Key> keys_ GUARDED_BY(mutex_);
 };
 
 class SerialExecutor final : public Executor {

@@ -43,7 +43,7 @@ boost::asio::io_context& IoLoop::context() {
 }
 
 void IoLoop::run_in_thread(const std::string& name) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   core_->owner = OwningActor();
   running_ = true;
   thread_ = Thread(name, [this, core = core_] {
@@ -68,7 +68,7 @@ void IoLoop::stop() {
   if (!thread_.joinable()) return;
   thread_.join();
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     running_ = false;
   }
   // Remaining jobs may own objects that own this loop. Run them now; their sockets are already
@@ -83,7 +83,7 @@ void IoLoop::post(std::function<void()> job) {
 }
 
 void IoLoop::call(const std::function<void()>& job) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   if (here() || !running_) {
     lock.unlock();
     return job();

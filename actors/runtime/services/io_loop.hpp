@@ -7,10 +7,10 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 
 #include "actors/runtime/services/thread.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/time.hpp"
 
 namespace boost::asio {
@@ -42,8 +42,8 @@ class IoLoop {
   struct Core;  // shared with the thread
 
   const std::shared_ptr<Core> core_;
-  std::mutex mutex_;  // for running_
-  bool running_ = false;
+  Mutex mutex_;
+  bool running_ GUARDED_BY(mutex_) = false;
   std::atomic<std::thread::id> thread_id_{};
   Thread thread_;
 };

@@ -15,7 +15,7 @@ MonoTime SkewedClock::mono() const {
     const MonoTime now = true_clock_.mono();
     if (steady_offset_.load() == offset) return now + offset;
   }
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const MonoTime now = true_clock_.mono();
   if (!skew_.monotonic) return now + kept_;
   readings_ += now < skew_.ends;
@@ -24,7 +24,7 @@ MonoTime SkewedClock::mono() const {
 
 WallTime SkewedClock::wall() const {
   if (steady_offset_.load() != during_skew) return true_clock_.wall();
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const MonoTime now = true_clock_.mono();
   if (!skew_.wall || now >= skew_.ends) return true_clock_.wall();
   ++readings_;
@@ -38,7 +38,7 @@ void SkewedClock::end_at(MonoTime now) {
 }
 
 void SkewedClock::begin(const Skew& skew) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   steady_offset_ = during_skew;  // first, so that no reader without the lock sees a later time
   const MonoTime now = true_clock_.mono();
   end_at(now);
@@ -48,26 +48,26 @@ void SkewedClock::begin(const Skew& skew) {
 }
 
 void SkewedClock::end() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   end_at(true_clock_.mono());
   steady_offset_ = kept_;
 }
 
 SkewedClock::Effects SkewedClock::effects() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return {readings_, offset_at(true_clock_.mono())};
 }
 
 Duration SkewedClock::true_span(Duration span) const {
   if (steady_offset_.load() != during_skew) return span;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (!skew_.monotonic || skew_.drift_percent <= 0) return span;
   return span / (100 + skew_.drift_percent) * 100;
 }
 
 Duration SkewedClock::gain_during(Duration span) const {
   if (steady_offset_.load() != during_skew) return {};
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return skew_.monotonic ? span * std::max(skew_.drift_percent, 0) / 100 : Duration();
 }
 

@@ -5,8 +5,8 @@
 // must therefore never be compared with those of system_clock(). Thread safe.
 
 #include <atomic>
-#include <mutex>
 
+#include "schema/base/mutex.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal {
@@ -42,17 +42,17 @@ class SkewedClock final : public Clock {
  private:
   static constexpr Duration during_skew = Duration::min();
   // These need the lock.
-  Duration offset_at(MonoTime now) const;
-  void end_at(MonoTime now);
+  Duration offset_at(MonoTime now) const REQUIRES(mutex_);
+  void end_at(MonoTime now) REQUIRES(mutex_);
 
   const Clock& true_clock_;
   // Equal to kept_, or during_skew. Without a skew, readers need no lock.
   std::atomic<Duration> steady_offset_{Duration::zero()};
-  mutable std::mutex mutex_;
-  Duration kept_{};  // what earlier skews have added to the monotonic clock
-  Skew skew_;
-  MonoTime began_;
-  mutable int64_t readings_ = 0;
+  mutable Mutex mutex_;
+  Duration kept_ GUARDED_BY(mutex_){};  // what earlier skews have added to the monotonic clock
+  Skew skew_ GUARDED_BY(mutex_);
+  MonoTime began_ GUARDED_BY(mutex_);
+  mutable int64_t readings_ GUARDED_BY(mutex_) = 0;
 };
 
 // Returns the clock without its skews. Tokens and certificates are issued and checked by this

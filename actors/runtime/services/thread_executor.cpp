@@ -3,15 +3,14 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include <condition_variable>
 #include <deque>
-#include <mutex>
 #include <optional>
 
 #include "actors/runtime/services/service.hpp"
 #include "actors/runtime/services/thread.hpp"
 #include "schema/base/log/line_writer.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 namespace {
@@ -45,7 +44,7 @@ class OwnThreadExecutor final : public ThreadExecutor {
   OwnThreadExecutor(std::string name, ThreadOptions options)
       : name_(std::move(name)), options_(options) {
     if (options.metrics && options.clock) metrics_.emplace(*options.metrics, name_);
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     thread_ = Thread(name_, [this] { run(); });
   }
   ~OwnThreadExecutor() override;
@@ -60,30 +59,32 @@ class OwnThreadExecutor final : public ThreadExecutor {
   };
   // For the actor, which may be restarted after the executor has ended.
   struct Handle {
-    OwnThreadExecutor* executor;
-    std::mutex mutex = {};
+    OwnThreadExecutor* executor GUARDED_BY(mutex);
+    Mutex mutex = {};
   };
   void adopt();
   MonoTime now() const { return metrics_ ? options_.clock->mono() : MonoTime(); }
   void run();
   void run_job(Job& job);
-  bool start_successor();
+  bool start_successor() REQUIRES(mutex_);
 
   const std::string name_;
   const ThreadOptions options_;
   const std::shared_ptr<Handle> handle_{new Handle{this}};
   std::optional<ExecutorMetrics> metrics_;
-  std::mutex mutex_;
-  std::condition_variable wake_;
-  std::deque<Job> jobs_;
-  std::optional<OwningActor> next_owner_;  // set while the thread has to be replaced
-  bool stopping_ = false;
-  Thread thread_, predecessor_;
+  Mutex mutex_;
+  ConditionVariable wake_;
+  std::deque<Job> jobs_ GUARDED_BY(mutex_);
+  std::optional<OwningActor> next_owner_
+      GUARDED_BY(mutex_);  // set while the thread has to be replaced
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  Thread thread_ GUARDED_BY(mutex_), predecessor_ GUARDED_BY(mutex_);
 };
 
 OwnThreadExecutor::~OwnThreadExecutor() {
   {
-    std::scoped_lock lock(handle_->mutex, mutex_);
+    const Lock handle_lock(handle_->mutex);  // in the order in which the actor takes them
+    const Lock lock(mutex_);
     handle_->executor = nullptr;
     stopping_ = true;
     next_owner_.reset();
@@ -94,7 +95,7 @@ OwnThreadExecutor::~OwnThreadExecutor() {
 
 void OwnThreadExecutor::post(std::function<void()> job) {
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     jobs_.push_back({std::move(job), now(), current_actor()});
     if (metrics_) metrics_->waiting.add(1);
   }
@@ -103,7 +104,7 @@ void OwnThreadExecutor::post(std::function<void()> job) {
 
 ActorSpec OwnThreadExecutor::actor(std::string id) {
   const auto open = [handle = handle_](Context&) -> Result<std::unique_ptr<Service>> {
-    std::lock_guard lock(handle->mutex);
+    Lock lock(handle->mutex);
     if (handle->executor) handle->executor->adopt();
     return std::make_unique<Service>();
   };
@@ -111,7 +112,7 @@ ActorSpec OwnThreadExecutor::actor(std::string id) {
 }
 
 void OwnThreadExecutor::adopt() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   next_owner_.emplace();
   wake_.notify_one();
 }
@@ -120,10 +121,11 @@ void OwnThreadExecutor::run() {
   // On Linux, a thread id sets the nice level of this thread only. A failure is harmless.
   if (options_.nice > 0)
     (void)::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), options_.nice);
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   predecessor_.join();  // it has released the lock for the last time
   while (true) {
-    wake_.wait(lock, [this] { return stopping_ || next_owner_ || !jobs_.empty(); });
+    wake_.wait(lock,
+               [this]() REQUIRES(mutex_) { return stopping_ || next_owner_ || !jobs_.empty(); });
     if (next_owner_ && start_successor()) return;
     if (jobs_.empty() && stopping_) return;
     if (jobs_.empty()) continue;

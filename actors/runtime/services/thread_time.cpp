@@ -3,7 +3,8 @@
 #include <pthread.h>
 
 #include <ctime>
-#include <mutex>
+
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 namespace {
@@ -20,9 +21,9 @@ struct Charge {
 };
 
 struct Accounts {
-  std::mutex mutex;
-  std::map<clockid_t, Charge> running;
-  std::map<std::string, Duration> settled;
+  Mutex mutex;
+  std::map<clockid_t, Charge> running GUARDED_BY(mutex);
+  std::map<std::string, Duration> settled GUARDED_BY(mutex);
 };
 
 // It is never destroyed, because detached threads may end after main().
@@ -38,7 +39,7 @@ class ThreadAccount {
 
   void move_to(const std::string& path) const {
     Accounts& all = accounts();
-    const std::lock_guard lock(all.mutex);
+    const Lock lock(all.mutex);
     const Duration now = read_clock(clock_);
     if (const auto before = all.running.extract(clock_))
       all.settled[before.mapped().path] += now - before.mapped().since;
@@ -58,7 +59,7 @@ void charge_thread_to(const std::string& path) {
 
 std::map<std::string, Duration> thread_time_by_actor() {
   Accounts& all = accounts();
-  const std::lock_guard lock(all.mutex);
+  const Lock lock(all.mutex);
   auto times = all.settled;
   for (const auto& [clock, charge] : all.running)
     times[charge.path] += read_clock(clock) - charge.since;
@@ -67,7 +68,7 @@ std::map<std::string, Duration> thread_time_by_actor() {
 
 void forget_thread_time(const std::string& path) {
   Accounts& all = accounts();
-  const std::lock_guard lock(all.mutex);
+  const Lock lock(all.mutex);
   all.settled.erase(path);
 }
 

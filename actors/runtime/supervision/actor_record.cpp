@@ -38,13 +38,13 @@ ActorRecord::ActorRecord(uint32_t number, std::string path, std::string_view kin
       mailbox_(std::move(mailbox)) {}
 
 void ActorRecord::starting(std::shared_ptr<IncarnationHandle> incarnation) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   incarnation_.swap(incarnation);
   ++starts_;
 }
 
 void ActorRecord::running(uint64_t generation, WallTime now) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   up_ = true;
   generation_ = generation;
   started_ = now;
@@ -52,7 +52,7 @@ void ActorRecord::running(uint64_t generation, WallTime now) {
 
 void ActorRecord::ended(const IncarnationHandle* incarnation) {
   std::shared_ptr<IncarnationHandle> gone;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (incarnation_.get() != incarnation) return;
   gone.swap(incarnation_);
   up_ = false;
@@ -60,12 +60,12 @@ void ActorRecord::ended(const IncarnationHandle* incarnation) {
 }
 
 void ActorRecord::degraded(bool degraded) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   degraded_ = degraded;
 }
 
 void ActorRecord::begin(const Letter& letter, MonoTime now) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (letter.posted != MonoTime{}) wait_time_ += std::max(now - letter.posted, 0ns);
   handling_ = letter.name;
   handling_since_ = now;
@@ -73,25 +73,25 @@ void ActorRecord::begin(const Letter& letter, MonoTime now) {
 }
 
 void ActorRecord::finish(MonoTime now) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   handler_time_ += now - handling_since_;
   handling_since_ = {};
 }
 
 void ActorRecord::crashed(CrashReport report) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   quarantined_ += report.quarantined;
   last_crash_ = std::move(report);
 }
 
 void ActorRecord::died(Recovery recovery) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   recovery_ = recovery;
   started_at_ = working_at_ = std::nullopt;
 }
 
 void ActorRecord::reach(Milestone milestone, MonoTime now) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (recovery_) recovery_->reach(milestone, now);
   if (milestone == Milestone::started) {
     started_at_ = now;
@@ -102,7 +102,7 @@ void ActorRecord::reach(Milestone milestone, MonoTime now) {
 
 ActorRecord::Returned ActorRecord::take_returned() {
   if (!has_returned_.load(std::memory_order_acquire) || mailbox_->suspended()) return {};
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (returned_.empty()) return {};
   Returned first = std::move(returned_.front());
   returned_.pop_front();
@@ -112,7 +112,7 @@ ActorRecord::Returned ActorRecord::take_returned() {
 
 void ActorRecord::give_back(Returned letter, End end) {
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     returned_.insert(end == End::front ? returned_.begin() : returned_.end(), std::move(letter));
     has_returned_ = true;
   }
@@ -123,19 +123,19 @@ void ActorRecord::give_back(Returned letter, End end) {
 void ActorRecord::close() {
   mailbox_->close();
   std::list<Returned> gone;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   gone.swap(returned_);
   has_returned_ = false;
 }
 
 size_t ActorRecord::waiting() const {
   const size_t in_mailbox = mailbox_->depth();
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return in_mailbox + returned_.size();
 }
 
 void ActorRecord::update_mailbox(int pauses, std::optional<bool> suspended) {
-  std::lock_guard lock(pause_mutex_);
+  Lock lock(pause_mutex_);
   pauses_ += pauses;
   suspended_ = suspended.value_or(suspended_);
   mailbox_->suspend(suspended_ || pauses_ > 0);
@@ -158,7 +158,7 @@ ActorView ActorRecord::view(MonoTime now) const {
     view.oldest_message = std::max<Duration>(now - *oldest, 0ns);
   }
   bool suspended = mailbox_->suspended();
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   view.generation = generation_;
   view.restarts = starts_ ? starts_ - 1 : 0;
   view.started = started_;
@@ -186,7 +186,7 @@ ActorView ActorRecord::view(MonoTime now) const {
 }
 
 std::shared_ptr<IncarnationHandle> ActorRecord::incarnation() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return incarnation_;
 }
 
@@ -194,7 +194,7 @@ std::shared_ptr<ActorRecord> ActorRegistry::record(const std::string& path, std:
                                                    bool supervisor,
                                                    const std::shared_ptr<Mailbox>& mailbox) {
   std::shared_ptr<ActorRecord> old;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   auto& record = records_[path];
   if (!record || record->mailbox() != mailbox) {
     do ++last_number_;
@@ -208,21 +208,21 @@ std::shared_ptr<ActorRecord> ActorRegistry::record(const std::string& path, std:
 }
 
 std::shared_ptr<ActorRecord> ActorRegistry::find(const std::string& path) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   auto at = records_.find(path);
   return at == records_.end() ? nullptr : at->second;
 }
 
 void ActorRegistry::forget(const std::string& path) {
   decltype(records_)::node_type gone;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   gone = records_.extract(path);
   if (gone) by_number_.erase(gone.mapped()->number());
 }
 
 std::vector<std::shared_ptr<ActorRecord>> ActorRegistry::all(const std::string& under) const {
   std::vector<std::shared_ptr<ActorRecord>> all;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   for (auto at = records_.lower_bound(under); at != records_.end(); ++at) {
     if (!at->first.starts_with(under)) break;
     if (under.empty() || is_at_or_below(at->first, under)) all.push_back(at->second);
@@ -231,7 +231,7 @@ std::vector<std::shared_ptr<ActorRecord>> ActorRegistry::all(const std::string& 
 }
 
 std::string ActorRegistry::sender_of(const Letter& letter) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const auto at = by_number_.find(static_cast<uint32_t>(letter.cause >> letter_id_bits));
   return at == by_number_.end() ? "" : at->second->path();
 }

@@ -6,7 +6,6 @@
 #include <list>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,6 +14,7 @@
 
 #include "actors/runtime/supervision/tree.hpp"
 #include "schema/actor/mailbox.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 
@@ -82,28 +82,28 @@ class ActorRecord {
   const bool supervisor_;
   const std::shared_ptr<Mailbox> mailbox_;
 
-  mutable std::mutex mutex_;
-  std::shared_ptr<IncarnationHandle> incarnation_;
-  bool up_ = false;
-  bool degraded_ = false;
-  uint64_t generation_ = 0;
-  uint64_t starts_ = 0;
-  WallTime started_{};
-  uint64_t handled_ = 0;
-  uint64_t quarantined_ = 0;
-  MonoTime handling_since_{};
-  std::string_view handling_;
-  std::optional<CrashReport> last_crash_;
-  Duration handler_time_{}, wait_time_{};
+  mutable Mutex mutex_;
+  std::shared_ptr<IncarnationHandle> incarnation_ GUARDED_BY(mutex_);
+  bool up_ GUARDED_BY(mutex_) = false;
+  bool degraded_ GUARDED_BY(mutex_) = false;
+  uint64_t generation_ GUARDED_BY(mutex_) = 0;
+  uint64_t starts_ GUARDED_BY(mutex_) = 0;
+  WallTime started_ GUARDED_BY(mutex_){};
+  uint64_t handled_ GUARDED_BY(mutex_) = 0;
+  uint64_t quarantined_ GUARDED_BY(mutex_) = 0;
+  MonoTime handling_since_ GUARDED_BY(mutex_){};
+  std::string_view handling_ GUARDED_BY(mutex_);
+  std::optional<CrashReport> last_crash_ GUARDED_BY(mutex_);
+  Duration handler_time_ GUARDED_BY(mutex_){}, wait_time_ GUARDED_BY(mutex_){};
   std::atomic<int64_t> cpu_ns_{0};
-  std::optional<Recovery> recovery_;
-  std::optional<MonoTime> started_at_, working_at_;
-  std::list<Returned> returned_;
+  std::optional<Recovery> recovery_ GUARDED_BY(mutex_);
+  std::optional<MonoTime> started_at_ GUARDED_BY(mutex_), working_at_ GUARDED_BY(mutex_);
+  std::list<Returned> returned_ GUARDED_BY(mutex_);
   std::atomic<bool> has_returned_{false};
 
-  std::mutex pause_mutex_;  // held while the mailbox is told, so that it gets the changes in order
-  int pauses_ = 0;
-  bool suspended_ = false;
+  Mutex pause_mutex_;  // held while the mailbox is told, so that it gets the changes in order
+  int pauses_ GUARDED_BY(pause_mutex_) = 0;
+  bool suspended_ GUARDED_BY(pause_mutex_) = false;
 };
 
 class ActorRegistry {
@@ -121,10 +121,10 @@ class ActorRegistry {
   std::string sender_of(const Letter& letter) const;
 
  private:
-  mutable std::mutex mutex_;
-  std::map<std::string, std::shared_ptr<ActorRecord>> records_;
-  std::unordered_map<uint32_t, const ActorRecord*> by_number_;
-  uint32_t last_number_ = 0;
+  mutable Mutex mutex_;
+  std::map<std::string, std::shared_ptr<ActorRecord>> records_ GUARDED_BY(mutex_);
+  std::unordered_map<uint32_t, const ActorRecord*> by_number_ GUARDED_BY(mutex_);
+  uint32_t last_number_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace shoal

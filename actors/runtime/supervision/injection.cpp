@@ -28,7 +28,7 @@ Injection::Injection(InjectionSpec spec, Injections& owner, Seed seed)
 void Injection::begin() {
   retry_kill();
   const auto record = owner_.setup.registry->find(spec_.path);
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (ended_) return;
   deadline_ = call_at(spec_.ends, &Injection::end);
   if (has_moment() || spec_.effect == Effect::kill) return;
@@ -44,7 +44,7 @@ void Injection::begin() {
 }
 
 void Injection::retry_kill() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   if (ended_ || spec_.effect != Effect::kill || has_moment() || report_.trigger) return;
   const auto record = owner_.setup.registry->find(spec_.path);
   const auto incarnation = record ? record->incarnation() : nullptr;
@@ -60,7 +60,7 @@ void Injection::retry_kill() {
 void Injection::end() {
   std::deque<Held> lost;
   const auto self = shared_from_this();
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (ended_.exchange(true)) return;
   while (!held_.empty()) let_go_oldest(lost);
   measure(report_);
@@ -71,7 +71,7 @@ void Injection::end() {
 }
 
 InjectionReport Injection::report() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   InjectionReport report = report_;
   if (!ended_) measure(report);
   return report;
@@ -100,12 +100,12 @@ bool Injection::is_due(const ActorRecord& record, std::string_view message) {
 
 bool Injection::strikes_at(const ActorRecord& record, std::string_view message) {
   if (spec_.effect == Effect::kill && !has_moment()) return false;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return !ended_ && !report_.trigger && is_due(record, message);
 }
 
 bool Injection::strikes_before_write(const ActorRecord& record, std::string_view message) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (ended_ || spec_.before_write == 0 || report_.trigger) return false;
   if (++report_.writes < spec_.before_write) return false;
   report_.trigger = Trigger{clock_.mono(), record.path(), std::string(message)};
@@ -127,7 +127,7 @@ bool Injection::would_overtake(const std::shared_ptr<ActorRecord>& record,
 
 void Injection::intercept(const std::shared_ptr<ActorRecord>& record, LetterPtr& letter) {
   std::deque<Held> lost;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const uint8_t next = stage_after(spec_.effect);
   const bool holds = spec_.effect == Effect::drop || spec_.effect == Effect::delay;
   if (ended_) {
@@ -180,21 +180,21 @@ void Injection::let_go_oldest(std::deque<Held>& lost) {
 
 void Injection::release_due() {
   std::deque<Held> lost;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   while (!held_.empty() && held_.front().due <= clock_.mono()) let_go_oldest(lost);
   if (!held_.empty()) call_at(held_.front().due, &Injection::release_due);
 }
 
 // The same letter is handled again, so both handlers share its Reply and the first answer counts.
 void Injection::duplicate(ActorRecord& record, LetterPtr& letter) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (ended_ || !report_.trigger || is_own_message(*letter) || !chooses(*letter)) return;
   ++report_.affected;
   record.give_back({std::move(letter), stage_after(spec_.effect)}, ActorRecord::End::front);
 }
 
 void Injection::spin(const std::shared_ptr<ActorRecord>& record) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   if (ended_) return;
   // Simulated time cannot pass inside a handler, so the actor only stops taking messages.
   if (owner_.setup.deterministic) return pause(record);
@@ -208,7 +208,7 @@ void Injection::pause(const std::shared_ptr<ActorRecord>& record) {
 }
 
 void Injection::resume(const std::shared_ptr<ActorRecord>& record) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (paused_.erase(record) != 0) record->unpause();
 }
 
@@ -219,14 +219,14 @@ TimerId Injection::call_at(MonoTime at, std::function<void(Injection&)> action) 
     const auto self = weak.lock();
     if (!self) return;
     if (self->clock_.mono() >= at) return action(*self);
-    const std::lock_guard lock(self->mutex_);
+    const Lock lock(self->mutex_);
     if (!self->ended_) self->call_at(at, action);
   });
 }
 
 void Injection::reach(const std::string& path, Milestone milestone, uint64_t generation,
                       MonoTime now) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (spec_.effect != Effect::kill || !report_.trigger) return;
   const std::string& victim = report_.trigger->actor;
   auto& recovery = report_.recovery;

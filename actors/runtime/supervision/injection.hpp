@@ -7,13 +7,13 @@
 #include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
 
 #include "actors/runtime/supervision/actor_record.hpp"
 #include "schema/actor/timers.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal {
@@ -115,26 +115,28 @@ class Injection : public std::enable_shared_from_this<Injection> {
   void reach(const std::string& path, Milestone milestone, uint64_t generation, MonoTime now);
 
   // These need the lock.
-  bool is_due(const ActorRecord& record, std::string_view message);
-  bool chooses(const Letter& letter);
-  bool would_overtake(const std::shared_ptr<ActorRecord>& record, const Letter& letter) const;
-  void hold(const std::shared_ptr<ActorRecord>& record, LetterPtr& letter, std::deque<Held>& lost);
-  void let_go_oldest(std::deque<Held>& lost);
-  void pause(const std::shared_ptr<ActorRecord>& record);
+  bool is_due(const ActorRecord& record, std::string_view message) REQUIRES(mutex_);
+  bool chooses(const Letter& letter) REQUIRES(mutex_);
+  bool would_overtake(const std::shared_ptr<ActorRecord>& record, const Letter& letter) const
+      REQUIRES(mutex_);
+  void hold(const std::shared_ptr<ActorRecord>& record, LetterPtr& letter, std::deque<Held>& lost)
+      REQUIRES(mutex_);
+  void let_go_oldest(std::deque<Held>& lost) REQUIRES(mutex_);
+  void pause(const std::shared_ptr<ActorRecord>& record) REQUIRES(mutex_);
   TimerId call_at(MonoTime at, std::function<void(Injection&)> action);
-  void measure(InjectionReport& report) const;
+  void measure(InjectionReport& report) const REQUIRES(mutex_);
 
   const InjectionSpec spec_;
   Injections& owner_;  // may be used only until the fault has ended
   const Clock& clock_;
   std::atomic<bool> ended_{false};
 
-  mutable std::mutex mutex_;
-  Random random_;
-  InjectionReport report_;
-  std::deque<Held> held_;
-  std::set<std::shared_ptr<ActorRecord>> paused_;
-  TimerId deadline_{};
+  mutable Mutex mutex_;
+  Random random_ GUARDED_BY(mutex_);
+  InjectionReport report_ GUARDED_BY(mutex_);
+  std::deque<Held> held_ GUARDED_BY(mutex_);
+  std::set<std::shared_ptr<ActorRecord>> paused_ GUARDED_BY(mutex_);
+  TimerId deadline_ GUARDED_BY(mutex_){};
 };
 
 }  // namespace shoal

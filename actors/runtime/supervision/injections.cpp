@@ -7,7 +7,7 @@
 namespace shoal {
 
 std::shared_ptr<const Injections::List> Injections::list() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return list_;
 }
 
@@ -19,7 +19,7 @@ void Injections::replace(List list) {
 std::shared_ptr<Injection> Injections::add(InjectionSpec spec, Seed seed) {
   const auto added = std::make_shared<Injection>(std::move(spec), *this, seed);
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     List next = *list_;
     const auto is_later = [&](const auto& other) {
       return other->spec_.effect > added->spec_.effect;
@@ -32,7 +32,7 @@ std::shared_ptr<Injection> Injections::add(InjectionSpec spec, Seed seed) {
 }
 
 void Injections::remove(const Injection& injection) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   List next = *list_;
   std::erase_if(next, [&](const auto& each) { return each.get() == &injection; });
   replace(std::move(next));

@@ -5,6 +5,7 @@
 
 #include "actors/runtime/supervision/injection.hpp"
 #include "schema/actor/write_gate.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal {
@@ -33,11 +34,11 @@ class Injections {
   const Setup setup;
 
  private:
-  void replace(List list);
+  void replace(List list) REQUIRES(mutex_);
 
   std::atomic<bool> any_{false};
-  mutable std::mutex mutex_;
-  std::shared_ptr<const List> list_ = std::make_shared<const List>();
+  mutable Mutex mutex_;
+  std::shared_ptr<const List> list_ GUARDED_BY(mutex_) = std::make_shared<const List>();
 };
 
 // Applies the faults to one message. It is the thread's write gate while it exists.

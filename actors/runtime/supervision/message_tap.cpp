@@ -21,13 +21,13 @@ void MessageTap::observe(std::string_view path, uint64_t generation, const Lette
     if (!dynamic_cast<const JobLetter*>(&letter)) message.content = letter.render();
     return message;
   };
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   sessions_.offer(path, letter.name, now, std::cref(describe));
   active_.store(!sessions_.empty(), std::memory_order_relaxed);
 }
 
 Result<tap::Page> MessageTap::poll(const tap::Poll& poll, MonoTime now) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   auto page = sessions_.poll(poll, now);
   active_.store(!sessions_.empty(), std::memory_order_relaxed);
   lock.unlock();

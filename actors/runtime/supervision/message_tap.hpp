@@ -3,10 +3,10 @@
 // (actors/runtime/tap/sessions.hpp). Thread safe.
 
 #include <atomic>
-#include <mutex>
 
 #include "actors/runtime/tap/sessions.hpp"
 #include "schema/actor/letter.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 
@@ -25,8 +25,8 @@ class MessageTap {
 
  private:
   std::atomic<bool> active_{false};
-  std::mutex mutex_;
-  tap::Sessions sessions_;
+  Mutex mutex_;
+  tap::Sessions sessions_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal

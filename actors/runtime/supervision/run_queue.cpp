@@ -4,11 +4,10 @@
 #include <caf/all.hpp>
 #include <caf/policy/unprofiled.hpp>
 #include <caf/scheduler/coordinator.hpp>
-#include <condition_variable>
 #include <deque>
-#include <mutex>
 
 #include "schema/actor/caller_runs.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 namespace {
@@ -20,14 +19,14 @@ class RunQueue final : public CallerRuns::Queue {
 
   // Returns true if no other job waits.
   bool add(caf::resumable* job) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     jobs_.push_back(job);
     return jobs_.size() == 1;
   }
 
   caf::resumable* take() {
-    std::unique_lock lock(mutex_);
-    added_.wait(lock, [this] { return !jobs_.empty(); });
+    Lock lock(mutex_);
+    added_.wait(lock, [this]() REQUIRES(mutex_) { return !jobs_.empty(); });
     caf::resumable* job = jobs_.front();
     jobs_.pop_front();
     const bool more = !jobs_.empty();
@@ -39,7 +38,7 @@ class RunQueue final : public CallerRuns::Queue {
   void wake_a_thread() override { added_.notify_one(); }
 
   void run_here(const void* wanted) override {
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     const auto at = std::ranges::find(jobs_, wanted);
     if (at == jobs_.end() || closed_) return;
     caf::resumable* job = *at;
@@ -53,9 +52,9 @@ class RunQueue final : public CallerRuns::Queue {
 
   // Waits until no other thread uses the system, and returns the remaining jobs.
   std::deque<caf::resumable*> close() {
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     closed_ = true;
-    left_.wait(lock, [this] { return guests_ == 0; });
+    left_.wait(lock, [this]() REQUIRES(mutex_) { return guests_ == 0; });
     return std::exchange(jobs_, {});
   }
 
@@ -68,11 +67,11 @@ class RunQueue final : public CallerRuns::Queue {
   }
 
   caf::actor_system& system_;
-  std::mutex mutex_;
-  std::condition_variable added_, left_;
-  std::deque<caf::resumable*> jobs_;
-  size_t guests_ = 0;  // threads in run_here()
-  bool closed_ = false;
+  Mutex mutex_;
+  ConditionVariable added_, left_;
+  std::deque<caf::resumable*> jobs_ GUARDED_BY(mutex_);
+  size_t guests_ GUARDED_BY(mutex_) = 0;  // threads in run_here()
+  bool closed_ GUARDED_BY(mutex_) = false;
 };
 
 thread_local const RunQueue* queue_of_this_thread = nullptr;

@@ -1,10 +1,10 @@
 #include "actors/runtime/supervision/supervisor_actor.hpp"
 
 #include <algorithm>
-#include <mutex>
 #include <optional>
 
 #include "schema/base/log/logging.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 namespace {
@@ -23,28 +23,28 @@ std::vector<ChildRules> rules_of(const SupervisorActor::Table& table) {
 class RegisteredSpecs {
  public:
   uint64_t add(ActorSpec spec) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     specs_.emplace(++last_number_, std::move(spec));
     return last_number_;
   }
   std::optional<ActorSpec> find(uint64_t number) const {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     const auto found = specs_.find(number);
     if (found == specs_.end()) return std::nullopt;
     return found->second;
   }
   void remove(uint64_t number) {
     Specs::node_type gone;  // its destructor may run any code, so it outlives the lock
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     gone = specs_.extract(number);
   }
 
  private:
   using Specs = std::map<uint64_t, ActorSpec>;
 
-  mutable std::mutex mutex_;
-  Specs specs_;
-  uint64_t last_number_ = 0;
+  mutable Mutex mutex_;
+  Specs specs_ GUARDED_BY(mutex_);
+  uint64_t last_number_ GUARDED_BY(mutex_) = 0;
 };
 
 SupervisorRef::SupervisorRef(std::shared_ptr<Mailbox> mailbox)

@@ -9,7 +9,7 @@
 namespace shoal {
 
 TimerId TimerQueue::schedule(MonoTime at, std::function<void()> fire) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   TimerId id{at, ++sequence_};
   auto place = pending_.emplace(id, std::move(fire)).first;
   if (place == pending_.begin()) earlier_.notify_one();
@@ -20,12 +20,12 @@ TimerId TimerQueue::schedule(MonoTime at, std::function<void()> fire) {
 // released.
 void TimerQueue::cancel(TimerId id) {
   decltype(pending_)::node_type gone;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   gone = pending_.extract(id);
 }
 
 std::optional<MonoTime> TimerQueue::next() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (pending_.empty()) return std::nullopt;
   return pending_.begin()->first.first;
 }
@@ -33,7 +33,7 @@ std::optional<MonoTime> TimerQueue::next() const {
 size_t TimerQueue::fire_due(MonoTime now) {
   std::vector<std::function<void()>> due;
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     while (!pending_.empty() && pending_.begin()->first.first <= now) {
       due.push_back(std::move(pending_.begin()->second));
       pending_.erase(pending_.begin());
@@ -45,7 +45,7 @@ size_t TimerQueue::fire_due(MonoTime now) {
 
 void TimerQueue::clear() {
   decltype(pending_) gone;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   gone.swap(pending_);
 }
 
@@ -55,7 +55,7 @@ TimerThread::TimerThread(const Clock& clock) : clock_(clock), thread_([this] { r
 
 TimerThread::~TimerThread() {
   {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     ending_ = true;
     earlier_.notify_one();
   }
@@ -66,7 +66,7 @@ void TimerThread::run() {
   const auto* skewed = dynamic_cast<const SkewedClock*>(&clock_);
   for (;;) {
     fire_due(clock_.mono());
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     if (ending_) return;
     if (pending_.empty()) {
       earlier_.wait(lock);

@@ -3,14 +3,13 @@
 // them in the same order. Thread safe. The owner decides when to fire them: TimerThread, or a test
 // that advances its clock. Decision 4 explains why we do not use the clock of CAF.
 
-#include <condition_variable>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <thread>
 
 #include "schema/actor/timers.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 
@@ -24,12 +23,12 @@ class TimerQueue : public Timers {
   void clear();
 
  protected:
-  mutable std::mutex mutex_;
-  std::condition_variable earlier_;  // signalled when the first deadline becomes earlier
-  std::map<TimerId, std::function<void()>> pending_;
+  mutable Mutex mutex_;
+  ConditionVariable earlier_;  // signalled when the first deadline becomes earlier
+  std::map<TimerId, std::function<void()>> pending_ GUARDED_BY(mutex_);
 
  private:
-  uint64_t sequence_ = 0;
+  uint64_t sequence_ GUARDED_BY(mutex_) = 0;
 };
 
 // Fires timers at the deadlines of `clock`, on its own thread.

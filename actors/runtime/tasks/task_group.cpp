@@ -1,7 +1,8 @@
 #include "actors/runtime/tasks/task_group.hpp"
 
 #include <map>
-#include <mutex>
+
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 
@@ -10,29 +11,29 @@ struct TaskGroup::Members {
   using Map = std::map<uint64_t, Task<>>;
 
   Task<>::Handle find(uint64_t id) {
-    std::lock_guard lock(mutex);
+    Lock lock(mutex);
     const auto at = tasks.find(id);
     return at == tasks.end() ? nullptr : at->second.handle_;
   }
   Map::node_type extract(uint64_t id) {
-    std::lock_guard lock(mutex);
+    Lock lock(mutex);
     return tasks.extract(id);
   }
   Map extract_all() {
-    std::lock_guard lock(mutex);
+    Lock lock(mutex);
     return std::exchange(tasks, {});
   }
 
-  std::mutex mutex;
-  Map tasks;
-  uint64_t next_id = 0;
+  Mutex mutex;
+  Map tasks GUARDED_BY(mutex);
+  uint64_t next_id GUARDED_BY(mutex) = 0;
 };
 
 TaskGroup::TaskGroup(std::shared_ptr<IoLoop> loop)
     : loop_(std::move(loop)), members_(std::make_shared<Members>()) {}
 
 void TaskGroup::start(Task<> task) {
-  std::lock_guard lock(members_->mutex);
+  Lock lock(members_->mutex);
   const uint64_t id = members_->next_id++;
   task.handle_.promise().on_end = [this, id] {
     loop_->post([members = members_, id] {
@@ -50,7 +51,7 @@ void TaskGroup::cancel() {
 }
 
 bool TaskGroup::empty() const {
-  std::lock_guard lock(members_->mutex);
+  Lock lock(members_->mutex);
   return members_->tasks.empty();
 }
 

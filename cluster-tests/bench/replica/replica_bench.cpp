@@ -10,12 +10,12 @@
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
-#include <mutex>
 #include <thread>
 
 #include "actors/runtime/services/thread_executor.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
+#include "schema/base/mutex.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
 #include "storage/raft/codec.hpp"
 #include "storage/replica/disk.hpp"
@@ -124,8 +124,8 @@ struct Load {
   std::atomic<bool> stop{false};
   std::atomic<uint64_t> done{0};
   std::atomic<size_t> under_way{0};
-  std::mutex mutex;
-  std::vector<double> latencies_ms;
+  Mutex mutex;
+  std::vector<double> latencies_ms GUARDED_BY(mutex);
 
   void write(size_t client, uint64_t number) {
     if (stop) {
@@ -145,7 +145,7 @@ struct Load {
           std::chrono::steady_clock::now() - begun;
       ++done;
       {
-        std::lock_guard lock(mutex);
+        Lock lock(mutex);
         latencies_ms.push_back(took.count());
       }
       this->write(client, number + 1);
@@ -177,7 +177,9 @@ void measure(Node& leader, size_t clients, double for_seconds) {
   const auto entries = leader.disk->store().snapshot().applied().value - first;
   load.stop = true;
   while (load.under_way.load() > 0) std::this_thread::sleep_for(1ms);
-  auto& sorted = load.latencies_ms;
+  Lock lock(load.mutex);
+  auto sorted = load.latencies_ms;
+  lock.unlock();
   std::sort(sorted.begin(), sorted.end());
   fmt::print(
       "{} clients: {:.0f} writes/s, p50 {:.2f} ms, p99 {:.2f} ms, {:.1f} us of CPU a write over {} "

@@ -5,9 +5,7 @@
 
 #include <algorithm>
 #include <caf/all.hpp>
-#include <condition_variable>
 #include <cstdio>
-#include <mutex>
 #include <thread>
 #include <vector>
 
@@ -15,6 +13,7 @@
 #include "actors/runtime/supervision/timer_queue.hpp"
 #include "schema/actor/caller_runs.hpp"
 #include "schema/actor/poll_delay.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::bench {
 namespace {
@@ -78,21 +77,21 @@ int64_t steps_for(Duration time) {
 class Answers {
  public:
   void add() {
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     ++count_;
     lock.unlock();
     added_.notify_one();
   }
   int take() {
-    std::unique_lock lock(mutex_);
-    added_.wait(lock, [this] { return count_ > 0; });
+    Lock lock(mutex_);
+    added_.wait(lock, [this]() REQUIRES(mutex_) { return count_ > 0; });
     return std::exchange(count_, 0);
   }
 
  private:
-  std::mutex mutex_;
-  std::condition_variable added_;
-  int count_ = 0;
+  Mutex mutex_;
+  ConditionVariable added_;
+  int count_ GUARDED_BY(mutex_) = 0;
 };
 
 struct SchedulerConfig : caf::actor_system_config {

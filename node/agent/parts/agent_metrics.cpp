@@ -76,18 +76,18 @@ void AgentMetrics::volumes_written(Duration took, bool ok) {
 }
 
 void AgentMetrics::probe(const Uid& pod, const Probe& probe) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   ++probes_[pod][probe];
 }
 
 std::map<AgentMetrics::Probe, uint64_t> AgentMetrics::probes_of(const Uid& pod) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const auto found = probes_.find(pod);
   return found == probes_.end() ? std::map<Probe, uint64_t>() : found->second;
 }
 
 void AgentMetrics::forget(const Uid& pod) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   probes_.erase(pod);
 }
 

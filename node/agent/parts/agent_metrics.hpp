@@ -6,6 +6,7 @@
 
 #include "schema/base/ids.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal::agent {
@@ -44,8 +45,8 @@ struct AgentMetrics {
   metrics::Family<metrics::Counter>& runtime_errors_;
   metrics::Family<metrics::Histogram>& runtime_durations_;
   metrics::Family<metrics::Histogram>& volume_durations_;
-  mutable std::mutex mutex_;
-  std::map<Uid, std::map<Probe, uint64_t>> probes_;
+  mutable Mutex mutex_;
+  std::map<Uid, std::map<Probe, uint64_t>> probes_ GUARDED_BY(mutex_);
 };
 
 // The values that one agent adds to the gauges. They are subtracted when it is destroyed.

@@ -31,7 +31,7 @@ HostPorts::~HostPorts() {
 Status HostPorts::open(const Uid& uid, const std::vector<HostPort>& ports,
                        const std::string& pod_ip) {
   if (ports.empty()) return {};
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   auto& open = open_[uid];
   for (const auto& port : ports) {
     if (open.contains(port.port)) continue;
@@ -49,7 +49,7 @@ Status HostPorts::open(const Uid& uid, const std::vector<HostPort>& ports,
 
 void HostPorts::close(const Uid& uid) {
   Proxies closed;  // destroyed without the lock, because that waits for the loop
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (auto at = open_.find(uid); at != open_.end()) {
     closed.swap(at->second);
     open_.erase(at);
@@ -57,7 +57,7 @@ void HostPorts::close(const Uid& uid) {
 }
 
 void HostPorts::close_connections() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   for (const auto& [uid, proxies] : open_)
     for (const auto& [port, proxy] : proxies) proxy->close_connections();
 }

@@ -6,11 +6,11 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "schema/base/ids.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/result.hpp"
 
 namespace shoal {
@@ -51,8 +51,8 @@ class HostPorts {
   using Proxies = std::map<uint16_t, std::unique_ptr<http::Forwarder>>;
   const std::string address_;
   const std::shared_ptr<IoLoop> loop_;
-  std::mutex mutex_;
-  std::map<Uid, Proxies> open_;
+  Mutex mutex_;
+  std::map<Uid, Proxies> open_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::agent

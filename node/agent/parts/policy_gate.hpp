@@ -5,13 +5,13 @@
 // because a Sync calls update() from a thread of the blocking pool.
 
 #include <map>
-#include <mutex>
 #include <string>
 #include <utility>
 
 #include "node/agent/parts/pod.capnp.hpp"
 #include "schema/actor/ref.hpp"
 #include "schema/base/ids.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::agent {
 
@@ -19,7 +19,7 @@ class PolicyGate {
  public:
   // Call this when the kernel has new rules. `connected` has the addresses of the pods they cover.
   void update(bool has_policies, std::map<Uid, std::string> connected) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     has_policies_ = has_policies;
     connected_ = std::move(connected);
     for (const auto& [pod, actor] : std::exchange(waiting_, {})) (void)actor.send(ReconcilePod{});
@@ -28,7 +28,7 @@ class PolicyGate {
   // `policies_exist` is what the caller's view says, which may be newer than the rules. If the
   // result is false, the pod's actor is notified after the next update.
   bool is_open(const Uid& pod, const std::string& ip, bool policies_exist, Ref<PodMail> actor) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (!policies_exist && !has_policies_) return true;
     if (const auto at = connected_.find(pod); at != connected_.end() && at->second == ip)
       return true;
@@ -37,10 +37,10 @@ class PolicyGate {
   }
 
  private:
-  std::mutex mutex_;
-  bool has_policies_ = false;
-  std::map<Uid, std::string> connected_;
-  std::map<Uid, Ref<PodMail>> waiting_;
+  Mutex mutex_;
+  bool has_policies_ GUARDED_BY(mutex_) = false;
+  std::map<Uid, std::string> connected_ GUARDED_BY(mutex_);
+  std::map<Uid, Ref<PodMail>> waiting_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::agent

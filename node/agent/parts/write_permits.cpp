@@ -5,7 +5,7 @@
 namespace shoal::agent {
 
 WritePermits::Permit WritePermits::take(AgentRef agent) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (free_ > 0 && waiting_.empty()) return issue();
   waiting_.push_back(std::move(agent));
   return nullptr;
@@ -17,7 +17,7 @@ WritePermits::Permit WritePermits::issue() {
 }
 
 void WritePermits::give_back() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   ++free_;
   if (std::exchange(granting_, true)) return;
   while (free_ > 0 && !waiting_.empty()) {

@@ -6,10 +6,10 @@
 
 #include <deque>
 #include <memory>
-#include <mutex>
 
 #include "node/agent/parts/agent.capnp.hpp"
 #include "schema/actor/ref.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::agent {
 
@@ -26,13 +26,14 @@ class WritePermits : public std::enable_shared_from_this<WritePermits> {
 
  private:
   friend class WritePermit;
-  Permit issue();
+  Permit issue() REQUIRES(mutex_);
   void give_back();
 
-  std::mutex mutex_;
-  size_t free_;
-  std::deque<AgentRef> waiting_;
-  bool granting_ = false;  // avoids recursion when a receiver returns its permit at once
+  Mutex mutex_;
+  size_t free_ GUARDED_BY(mutex_);
+  std::deque<AgentRef> waiting_ GUARDED_BY(mutex_);
+  bool granting_ GUARDED_BY(mutex_) =
+      false;  // avoids recursion when a receiver returns its permit at once
 };
 
 class WritePermit {

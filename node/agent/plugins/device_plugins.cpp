@@ -73,6 +73,7 @@ void DevicePlugins::start(MonoTime now) {
     log_error("driver_record_damaged", {{"file", record}});
   for (const auto& [name, resource] : checkpoint_.resources) {
     links_[name].healthy_until = now + plugin_return_wait;
+    const Lock lock(mutex_);
     resources_.insert(name);
   }
   // Some plugins wait for a new kubelet.sock, and others for the removal of their own socket.
@@ -103,7 +104,7 @@ Status DevicePlugins::accept(const std::string& request) {
 }
 
 Status DevicePlugins::add(const std::string& resource, const std::string& socket) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (!resources_.contains(resource) && resources_.size() >= device_resources_max)
     return {Code::invalid, "this node has too many resources of device plugins"};
   resources_.insert(resource);
@@ -113,7 +114,7 @@ Status DevicePlugins::add(const std::string& resource, const std::string& socket
 }
 
 Status DevicePlugins::update(MonoTime now) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const auto registered = std::exchange(registered_, {});
   lock.unlock();
   for (const auto& [resource, socket] : registered) {

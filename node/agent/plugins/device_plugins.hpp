@@ -6,6 +6,7 @@
 #include "node/agent/plugins/device_watch.hpp"
 #include "node/agent/plugins/operations.hpp"
 #include "node/agent/plugins/pod_requests.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::http {
 class GrpcServer;
@@ -62,9 +63,10 @@ class DevicePlugins {
   std::map<std::string, Link> links_;  // by resource
   std::map<Uid, Failure> failures_;    // has an entry for each pod whose allocation is unfinished
   // The following two have a lock, because the gRPC server calls add() on the loop.
-  std::mutex mutex_;
-  std::map<std::string, std::string> registered_;  // sockets by resource, until update()
-  std::set<std::string> resources_;
+  Mutex mutex_;
+  std::map<std::string, std::string> registered_
+      GUARDED_BY(mutex_);  // sockets by resource, until update()
+  std::set<std::string> resources_ GUARDED_BY(mutex_);
   std::unique_ptr<http::GrpcServer> server_;  // the last member, because it uses others on the loop
 };
 

@@ -28,12 +28,12 @@ DeviceWatch::DeviceWatch(std::shared_ptr<IoLoop> loop, std::string socket,
 }
 
 DeviceWatch::State DeviceWatch::state() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return state_;
 }
 
 void DeviceWatch::change(const std::function<void(State&)>& edit) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   edit(state_);
   wake_();
 }

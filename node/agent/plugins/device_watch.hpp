@@ -3,10 +3,9 @@
 // stream or the object is destroyed. Its state has a lock, because the loop writes it and the
 // thread of a Sync reads it.
 
-#include <mutex>
-
 #include "actors/runtime/tasks/task_group.hpp"
 #include "node/agent/plugins/rules/devices.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::plugins {
 
@@ -32,8 +31,8 @@ class DeviceWatch {
   const std::shared_ptr<IoLoop> loop_;
   const std::string socket_;
   const std::function<void()> wake_;
-  mutable std::mutex mutex_;
-  State state_;
+  mutable Mutex mutex_;
+  State state_ GUARDED_BY(mutex_);
   TaskGroup task_{loop_};
 };
 

@@ -54,13 +54,13 @@ Jobs::Jobs(std::shared_ptr<IoLoop> loop, BlockingPool& pool, std::function<void(
     : loop_(std::move(loop)),
       pool_(pool),
       hand_in_([finished = finished_, wake = std::move(wake)](Finish finish) {
-        std::lock_guard lock(finished->mutex);
+        Lock lock(finished->mutex);
         finished->all.push_back(std::move(finish));
         wake();
       }) {}
 
 void Jobs::collect() {
-  std::unique_lock lock(finished_->mutex);
+  Lock lock(finished_->mutex);
   const auto all = std::exchange(finished_->all, {});
   lock.unlock();
   for (const Finish& finish : all) finish();

@@ -4,11 +4,11 @@
 // so the queue of results has a lock.
 
 #include <memory>
-#include <mutex>
 #include <vector>
 
 #include "actors/runtime/tasks/task_group.hpp"
 #include "actors/runtime/tasks/waits.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/codec/protobuf/protobuf.hpp"
 
 namespace shoal::plugins {
@@ -53,8 +53,8 @@ class Jobs {
 
  private:
   struct Finished {
-    std::mutex mutex;
-    std::vector<Finish> all;
+    Mutex mutex;
+    std::vector<Finish> all GUARDED_BY(mutex);
   };
   const std::shared_ptr<IoLoop> loop_;
   BlockingPool& pool_;

@@ -3,7 +3,6 @@
 // restarts of both. It has a lock, because the Sync runs on a thread of the blocking pool.
 
 #include <functional>
-#include <mutex>
 #include <set>
 
 #include "node/agent/parts/pod.capnp.hpp"
@@ -11,6 +10,7 @@
 #include "node/base/sync/sync.hpp"
 #include "schema/actor/ref.hpp"
 #include "schema/actor/reply.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::plugins {
 
@@ -65,12 +65,12 @@ class PodRequests {
   void set_restored(std::set<Uid> pods);
 
  private:
-  mutable std::mutex mutex_;
-  std::map<Uid, PodRequest> requests_;
-  std::optional<std::set<Uid>> restored_;
-  std::map<std::pair<Uid, std::string>, StartRequest> starts_;
-  std::optional<std::set<std::string>> plugin_resources_;
-  std::optional<node::SyncWaker> wake_;
+  mutable Mutex mutex_;
+  std::map<Uid, PodRequest> requests_ GUARDED_BY(mutex_);
+  std::optional<std::set<Uid>> restored_ GUARDED_BY(mutex_);
+  std::map<std::pair<Uid, std::string>, StartRequest> starts_ GUARDED_BY(mutex_);
+  std::optional<std::set<std::string>> plugin_resources_ GUARDED_BY(mutex_);
+  std::optional<node::SyncWaker> wake_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::plugins

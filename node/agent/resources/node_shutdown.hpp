@@ -3,10 +3,9 @@
 // which stops the pods. It survives restarts of that actor. It has a lock, because that thread is
 // not an actor and blocks until the end.
 
-#include <condition_variable>
-#include <mutex>
 #include <optional>
 
+#include "schema/base/mutex.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal::agent {
@@ -15,25 +14,25 @@ class NodeShutdown {
  public:
   // Begins the shutdown and blocks until it has finished. Returns false after the timeout.
   bool run(MonoTime now, Duration timeout) {
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     began_ = now;
-    return changed_.wait_for(lock, timeout, [this] { return finished_; });
+    return changed_.wait_for(lock, timeout, [this]() REQUIRES(mutex_) { return finished_; });
   }
   std::optional<MonoTime> began() const {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     return began_;
   }
   void finish() {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     finished_ = true;
     changed_.notify_all();
   }
 
  private:
-  mutable std::mutex mutex_;
-  std::condition_variable changed_;
-  std::optional<MonoTime> began_;
-  bool finished_ = false;
+  mutable Mutex mutex_;
+  ConditionVariable changed_;
+  std::optional<MonoTime> began_ GUARDED_BY(mutex_);
+  bool finished_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace shoal::agent

@@ -1,10 +1,9 @@
 #include "node/api/sessions/session_actor.hpp"
 
-#include <mutex>
-
 #include "actors/controllers/external/framing.hpp"
 #include "actors/controllers/runner/program_link.hpp"
 #include "node/api/sessions/rules/shard_holder.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/codec/mail/mail.hpp"
 
 namespace shoal::sessions {
@@ -25,7 +24,7 @@ class SessionActor::Input {
 
   // Returns true if no other bytes were waiting.
   bool add(std::string_view bytes) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (discards_) return false;
     const bool is_first = bytes_.empty();
     bytes_ += bytes;
@@ -33,13 +32,13 @@ class SessionActor::Input {
     return is_first;
   }
   std::string take() {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     exchange_->hold_input(false);
     return std::exchange(bytes_, {});
   }
   // The program may read its goodbye only when it has written the rest of a message.
   void discard_all() {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     discards_ = true;
     bytes_ = std::string();
     exchange_->hold_input(false);
@@ -47,9 +46,9 @@ class SessionActor::Input {
 
  private:
   const std::shared_ptr<http::Exchange> exchange_;
-  std::mutex mutex_;
-  std::string bytes_;
-  bool discards_ = false;
+  Mutex mutex_;
+  std::string bytes_ GUARDED_BY(mutex_);
+  bool discards_ GUARDED_BY(mutex_) = false;
 };
 
 SessionActor::SessionActor(Context& context, std::shared_ptr<const SessionsSetup> setup,

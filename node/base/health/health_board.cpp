@@ -13,7 +13,7 @@ void HealthBoard::expect(cluster::Area area, const std::string& part, MonoTime n
 void HealthBoard::report(cluster::Check check, MonoTime now) {
   if (check.message.size() > cluster::check_message_bytes_max)
     check.message.resize(cluster::check_message_bytes_max);
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   Entry& entry = parts_.try_emplace(check.part, Entry{.succeeded = now}).first->second;
   if (check.state == cluster::CheckState::ok) entry.succeeded = now;
   entry.reported = now;
@@ -24,7 +24,7 @@ void HealthBoard::report(cluster::Area area, const std::string& part, const Stat
                          MonoTime now) {
   using enum cluster::CheckState;
   if (result.ok()) return report({area, ok, part}, now);
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const bool lasts = parts_.contains(part) && now - parts_.at(part).succeeded >= failure_patience;
   lock.unlock();
   report({area, lasts ? failed : pending, part,
@@ -35,7 +35,7 @@ void HealthBoard::report(cluster::Area area, const std::string& part, const Stat
 
 std::vector<cluster::Check> HealthBoard::checks(MonoTime now) const {
   std::vector<cluster::Check> checks;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   for (const auto& [part, entry] : parts_) {
     cluster::Check& check = checks.emplace_back(entry.check);
     if (now - entry.reported <= check_age_max) continue;

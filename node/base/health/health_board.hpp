@@ -4,9 +4,9 @@
 // actors hang. Thread safe; nothing blocks.
 
 #include <map>
-#include <mutex>
 
 #include "actors/cluster/rules/check.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/status.hpp"
 #include "schema/base/time.hpp"
 
@@ -35,9 +35,9 @@ class HealthBoard {
     MonoTime succeeded{};  // the last success of its operation, or else its first report
   };
 
-  mutable std::mutex mutex_;  // guards parts_
+  mutable Mutex mutex_;
   // Only the code names parts, so no user can add one.
-  std::map<std::string, Entry> parts_;
+  std::map<std::string, Entry> parts_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::node

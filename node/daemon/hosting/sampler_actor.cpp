@@ -1,9 +1,8 @@
 #include "node/daemon/hosting/sampler_actor.hpp"
 
-#include <mutex>
-
 #include "actors/cluster/usage/usage.hpp"
 #include "schema/base/files.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -13,8 +12,8 @@ struct Sampling {
   usage::Namespaces namespaces;
   Reply<usage::Samples> reply;
   std::function<Uid(const Uid&)> api_uid;
-  std::mutex mutex;
-  usage::Samples samples;
+  Mutex mutex;
+  usage::Samples samples GUARDED_BY(mutex);
 
   ~Sampling() { reply.answer(std::move(samples)); }
 
@@ -23,7 +22,7 @@ struct Sampling {
   }
   // A container that was restarted can be listed once for each attempt.
   void add(const Uid& uid, MonoTime now, const std::vector<runtime::ContainerStats>& containers) {
-    std::lock_guard lock(mutex);
+    Lock lock(mutex);
     auto& pod = samples[api_uid(uid)];
     pod.read = now;
     for (const auto& stats : containers) {
@@ -62,8 +61,10 @@ void answer_usage(const std::vector<runtime::RuntimeRef>& runtimes,
   sampling->reply = std::move(reply);
   if (!machine.empty() && sampling->namespaces.empty())
     if (const auto counters =
-            usage::machine_counters(read_file("/proc/stat"), read_file("/proc/meminfo")))
+            usage::machine_counters(read_file("/proc/stat"), read_file("/proc/meminfo"))) {
+      const Lock lock(sampling->mutex);
       sampling->samples[usage::machine_key(machine)] = {clock.mono(), {{"machine", *counters}}};
+    }
   for (const auto& runtime : runtimes) sample_runtime(runtime, clock, sampling);
 }
 

@@ -64,7 +64,7 @@ void CrashHistory::read(std::string_view line) {
 
 void CrashHistory::add(const std::string& name, const std::string& reason) {
   const MonoTime now = system_clock().mono();
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   for (const auto& [at, earlier] : newest_)
     if (reason == "killed" && name.starts_with(earlier.name + "/") &&
         now - at < children_follow_within)
@@ -74,7 +74,7 @@ void CrashHistory::add(const std::string& name, const std::string& reason) {
 }
 
 void CrashHistory::describe(cluster::NodeStatus& status) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   status.started_at = started_;
   for (const auto& [at, crash] : newest_) status.crashes.push_back(crash);
 }

@@ -3,10 +3,9 @@
 // Peer, and reports them as Events. It learns of them from the log of the process, so all three
 // agree. Thread safe.
 
-#include <mutex>
-
 #include "actors/cluster/rules/peers.capnp.hpp"
 #include "schema/base/log/logging.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::daemon {
 
@@ -24,9 +23,9 @@ class CrashHistory {
 
   const RecordEvent record_event_;
   const WallTime started_ = system_clock().wall();
-  mutable std::mutex mutex_;
-  uint32_t count_ = 0;
-  std::vector<std::pair<MonoTime, cluster::CrashRow>> newest_;
+  mutable Mutex mutex_;
+  uint32_t count_ GUARDED_BY(mutex_) = 0;
+  std::vector<std::pair<MonoTime, cluster::CrashRow>> newest_ GUARDED_BY(mutex_);
   const LogListener listener_;  // last, because it uses the others
 };
 

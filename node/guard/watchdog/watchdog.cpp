@@ -10,7 +10,6 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
-#include <mutex>
 
 #include "actors/runtime/services/service.hpp"
 #include "actors/runtime/tasks/waits.hpp"
@@ -22,6 +21,7 @@
 #include "schema/actor/poll_delay.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/log/logging.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/result.hpp"
 
 namespace shoal::guard {
@@ -79,8 +79,9 @@ struct GuardWatch {
 
 GuardWatch* running_watch = nullptr;  // a process has one guard, and watches it until its end
 
-// exec() deletes the timers of a process but keeps a pending stop, which would then never end.
-std::mutex exec_or_stop;
+// Serializes the two actions, and guards no data. exec() deletes the timers of a process but keeps
+// a pending stop, which would then never end.
+Mutex exec_or_stop;
 
 void log_restart(const Death& death) {
   std::string actors;
@@ -161,8 +162,8 @@ void replace_lost_guard(const std::string& data_dir, int argc, char** argv) {
   // systemd replaces its main process itself, and could not stop a guard that it has not started.
   const char* main_process = getenv("SYSTEMD_EXEC_PID");
   const bool supervised = main_process && std::atoi(main_process) == getppid();
-  const auto replace = [supervised, data_dir, argc, argv] {
-    std::lock_guard lock(exec_or_stop);
+  const auto replace = [supervised, data_dir, argc, argv]() EXCLUDES(exec_or_stop) {
+    Lock lock(exec_or_stop);
     record_lost_guard(data_dir);
     unsetenv(page_variable);
     unsetenv(alive_variable);
@@ -180,8 +181,8 @@ std::optional<ActorSpec> guard_watch(std::string id) {
                       [] { running_watch->watch(); });
 }
 
-Status stop_process_until(MonoTime deadline) {
-  std::lock_guard lock(exec_or_stop);
+Status stop_process_until(MonoTime deadline) EXCLUDES(exec_or_stop) {
+  Lock lock(exec_or_stop);
   SignalTimer timer;
   if (!timer.set(SIGCONT, deadline.time_since_epoch().count()))
     return {Code::internal, std::string("cannot set a timer: ") + std::strerror(errno)};

@@ -9,12 +9,12 @@
 #include <cstring>
 #include <fstream>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <stdexcept>
 #include <utility>
 
 #include "node/guard/page.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/work_mark.hpp"
 
 namespace shoal::guard {
@@ -102,7 +102,7 @@ class TableRecorder final : public WorkRecorder {
   }
 
   void report_strikes_to(Notifier reviewer) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     reviewer_ = std::move(reviewer);
   }
 
@@ -126,14 +126,14 @@ class TableRecorder final : public WorkRecorder {
 
   void charge(const Work& work) {
     table.add_strike(work, Failure::exception, boot_now_ns());
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (reviewer_) reviewer_->notify();
   }
 
   const WorkFaults faults_;
   std::atomic<uint32_t> threads_{0};
-  std::mutex mutex_;
-  std::optional<Notifier> reviewer_;
+  Mutex mutex_;
+  std::optional<Notifier> reviewer_ GUARDED_BY(mutex_);
 };
 
 TableRecorder* table_recorder = nullptr;  // never destroyed, because threads use it until the end

@@ -35,7 +35,7 @@ void CallerChecks::check(const api::Credentials& credentials, const std::string&
                        credentials.authorization, method, path};
   const std::string key = hash_of_question(question);
   const MonoTime now = clock_.mono();
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const auto known = valid_until_.find(key);
   const bool allowed = known != valid_until_.end() && now < known->second;
   const bool asks = !allowed && open_ < caller_checks_max;
@@ -54,7 +54,7 @@ void CallerChecks::check(const api::Credentials& credentials, const std::string&
 }
 
 void CallerChecks::finish(const std::string& key, MonoTime asked, bool allowed) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   --open_;
   if (!allowed) return;
   std::erase_if(valid_until_, [&](const auto& entry) { return entry.second <= asked; });

@@ -4,10 +4,10 @@
 // only the cached requests. Thread safe; keep it in a shared_ptr.
 
 #include <map>
-#include <mutex>
 
 #include "actors/api/access/auth/caller.hpp"
 #include "node/identity/kubelet_port/ask_issuer.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::identity {
 
@@ -29,9 +29,9 @@ class CallerChecks : public std::enable_shared_from_this<CallerChecks> {
 
   const AskIssuer ask_;
   const Clock& clock_;
-  std::mutex mutex_;                             // protects the members below
-  std::map<std::string, MonoTime> valid_until_;  // by the hash of the question
-  size_t open_ = 0;
+  Mutex mutex_;
+  std::map<std::string, MonoTime> valid_until_ GUARDED_BY(mutex_);  // by the hash of the question
+  size_t open_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace shoal::identity

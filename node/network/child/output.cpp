@@ -51,7 +51,7 @@ void ChildOutput::watch(const Fd& pidfd) {
 
 std::string ChildOutput::take_recent() {
   read_lines();
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return std::string(trim(std::exchange(recent_, {})));
 }
 
@@ -70,7 +70,7 @@ void ChildOutput::run() {
 }
 
 void ChildOutput::read_lines() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   char buffer[16384];
   for (ssize_t size;
        unfinished_.size() < pipe_bytes && (size = read(pipe_.get(), buffer, sizeof buffer)) > 0;)

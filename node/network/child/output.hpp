@@ -3,10 +3,9 @@
 // exit. The output goes through a named pipe, which keeps it while shoald restarts. Thread safe.
 // Not for other modules.
 
-#include <mutex>
-
 #include "actors/runtime/services/thread.hpp"
 #include "node/network/child/processes.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/rate_limiter.hpp"
 
 namespace shoal::network {
@@ -27,14 +26,14 @@ class ChildOutput {
  private:
   void run();
   void read_lines();
-  void log_line(std::string_view line);
+  void log_line(std::string_view line) REQUIRES(mutex_);
 
   const ChildSpec& spec_;
   const std::string path_;
   Fd pipe_, events_, stop_;
-  std::mutex mutex_;  // protects the next three
-  std::string unfinished_, recent_;
-  RateLimiter logged_lines_;
+  Mutex mutex_;
+  std::string unfinished_ GUARDED_BY(mutex_), recent_ GUARDED_BY(mutex_);
+  RateLimiter logged_lines_ GUARDED_BY(mutex_);
   Thread thread_;
 };
 

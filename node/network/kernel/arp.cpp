@@ -6,11 +6,11 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <mutex>
 
 #include "actors/runtime/services/io_loop.hpp"
 #include "node/network/kernel/netlink.hpp"
 #include "node/network/rules/arp_retries.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::network {
 namespace {
@@ -57,20 +57,20 @@ class PacketResponder final : public ArpResponder {
   }
 
   void answer_for(std::set<uint32_t> addresses, bool only_retries) override {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     only_retries_ = only_retries;
     addresses_ = std::move(addresses);
-    std::erase_if(yielded_, [&](uint32_t ip) { return !addresses_.contains(ip); });
+    std::erase_if(yielded_, [&](uint32_t ip) REQUIRES(mutex_) { return !addresses_.contains(ip); });
   }
 
   Status announce(uint32_t ip) override {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     yielded_.erase(ip);
     return outcome(send(ARPOP_REQUEST, ip, broadcast_mac, ip), "announce " + print_ipv4(ip));
   }
 
   std::set<uint32_t> watch(const std::set<uint32_t>& machines) override {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     std::erase_if(watched_, [&](const auto& each) { return !machines.contains(each.first); });
     std::set<uint32_t> gone;
     for (const auto ip : machines)
@@ -100,7 +100,7 @@ class PacketResponder final : public ArpResponder {
 
   // Counts requests instead of time, so a delay of this thread makes no machine look gone.
   void probe() {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     for (auto& [ip, machine] : watched_) {
       const bool was_gone = machine.is_gone();
       // The machine's MAC address may have changed.
@@ -117,7 +117,7 @@ class PacketResponder final : public ArpResponder {
     ether_arp packet{};
     const auto size = recv(socket_.get(), &packet, sizeof packet, 0);
     if (size != sizeof packet || packet.arp_pro != htons(ETH_P_IP)) return size >= 0;
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (const auto machine = watched_.find(read_ip(packet.arp_spa)); machine != watched_.end()) {
       if (machine->second.is_gone()) on_change_();
       machine->second = {std::string(packet.arp_sha, packet.arp_sha + ETH_ALEN)};
@@ -126,7 +126,7 @@ class PacketResponder final : public ArpResponder {
     return true;
   }
 
-  void answer(const ether_arp& request) {
+  void answer(const ether_arp& request) REQUIRES(mutex_) {
     const uint32_t wanted = read_ip(request.arp_tpa), sender = read_ip(request.arp_spa);
     if (!addresses_.contains(wanted) || yielded_.contains(wanted)) return;
     if (wanted == sender) {
@@ -157,11 +157,11 @@ class PacketResponder final : public ArpResponder {
   const std::string mac_;
   const sockaddr_ll link_;
   const Fd socket_{socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
-  std::mutex mutex_;
-  std::set<uint32_t> addresses_, yielded_;
-  bool only_retries_ = false;
-  ArpRetries retries_;
-  std::map<uint32_t, WatchedMachine> watched_;
+  Mutex mutex_;
+  std::set<uint32_t> addresses_ GUARDED_BY(mutex_), yielded_ GUARDED_BY(mutex_);
+  bool only_retries_ GUARDED_BY(mutex_) = false;
+  ArpRetries retries_ GUARDED_BY(mutex_);
+  std::map<uint32_t, WatchedMachine> watched_ GUARDED_BY(mutex_);
   bool ending_ = false;  // used on the loop
   IoLoop loop_;
   boost::asio::posix::stream_descriptor packets_{loop_.context()};  // socket_, without owning it

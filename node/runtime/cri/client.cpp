@@ -90,13 +90,13 @@ Task<Status> Client::ignore_absence(Bytes call) {
 
 Task<Status> Client::refresh_version() {
   SHOAL_CO_ASSIGN(const v1::Version version, co_await call(method::version));
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   version_ = std::pair(version.runtimeName, version.runtimeVersion);
   co_return Status();
 }
 
 std::pair<std::string, std::string> Client::version() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return version_;
 }
 

@@ -5,13 +5,12 @@
 // method_not_allowed (the runtime lacks the method), too_large (a message exceeds the limit of
 // gRPC), internal (the runtime's own message).
 
-#include <mutex>
-
 #include "actors/runtime/services/io_loop.hpp"
 #include "actors/runtime/tasks/task.hpp"
 #include "node/runtime/cri/messages/methods.hpp"
 #include "node/runtime/cri/messages/requests.hpp"
 #include "node/runtime/cri/messages/responses.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/codec/protobuf/protobuf.hpp"
 
 namespace shoal::runtime::cri {
@@ -75,8 +74,8 @@ class Client {
   const std::string socket_;
   const OnCall on_call_;
   std::vector<pid_t> old_keepers_;  // their calls are over, but they have not been reaped yet
-  mutable std::mutex mutex_;
-  std::pair<std::string, std::string> version_ = {"cri", "unknown"};
+  mutable Mutex mutex_;
+  std::pair<std::string, std::string> version_ GUARDED_BY(mutex_) = {"cri", "unknown"};
 };
 
 }  // namespace shoal::runtime::cri

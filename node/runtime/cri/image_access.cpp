@@ -4,6 +4,7 @@
 #include "node/runtime/image_source.hpp"
 #include "node/runtime/shim/host/files.hpp"
 #include "schema/base/files.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::runtime::cri {
 
@@ -13,14 +14,14 @@ struct ImageAccess::File {
 
   // Returns true if the file may lack this text.
   bool offer(std::string text) {
-    const std::lock_guard lock(texts);
+    const Lock lock(texts);
     wanted = std::move(text);
     return wanted != written;
   }
   // Blocks.
-  Status write(const std::string& folder) {
-    const std::lock_guard only_writer(writing);
-    std::unique_lock lock(texts);
+  Status write(const std::string& folder) EXCLUDES(writing) {
+    const Lock only_writer(writing);
+    Lock lock(texts);
     const std::string text = wanted;
     written.clear();
     lock.unlock();
@@ -31,8 +32,9 @@ struct ImageAccess::File {
     return {};
   }
 
-  std::mutex writing, texts;
-  std::string wanted, written;
+  Mutex writing;  // serializes the writes of the file, and guards no memory
+  Mutex texts;
+  std::string wanted GUARDED_BY(texts), written GUARDED_BY(texts);
 };
 
 ImageAccess::ImageAccess(Client& client, ImageListing& listing, const CriOptions& options)

@@ -54,12 +54,12 @@ void Monitor::watch(const ContainerKey& key, const std::string& id) {
 }
 
 std::string Monitor::problem() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return system_clock().mono() - healthy_at_ > runtime_outage_max ? problem_ : "";
 }
 
 std::optional<Features> Monitor::features() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return features_;
 }
 
@@ -110,7 +110,7 @@ Task<> Monitor::check_regularly() {
 }
 
 void Monitor::note_health(const Result<v1::StatusResponse>& status) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (features_ && problem_.empty() && status.status().code() == Code::unavailable)
     log_warning("runtime_ended", {{"reason", status.status().message()}});
   problem_ = status.ok() ? read_problem(*status)

@@ -9,6 +9,7 @@
 #include "node/runtime/cri/pods.hpp"
 #include "node/runtime/mailbox/serving.hpp"
 #include "node/runtime/shim/host/files.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::runtime::cri {
 
@@ -53,10 +54,10 @@ class Monitor {
   ExitQueue& exits_;
   std::map<std::string, Watched> watched_;  // by id
 
-  mutable std::mutex mutex_;  // for the following three
-  std::string problem_;
-  std::optional<Features> features_;
-  MonoTime healthy_at_;
+  mutable Mutex mutex_;
+  std::string problem_ GUARDED_BY(mutex_);
+  std::optional<Features> features_ GUARDED_BY(mutex_);
+  MonoTime healthy_at_ GUARDED_BY(mutex_);
 
   TaskLimiter questions_;
   TaskGroup tasks_;

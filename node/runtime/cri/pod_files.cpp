@@ -97,7 +97,7 @@ Result<uint32_t> PodFiles::free_ids() const {
 }
 
 Result<v1::SandboxConfig> PodFiles::store_config(const SandboxSpec& spec) const {
-  std::unique_lock lock(ids_mutex_, std::defer_lock);
+  Lock lock(ids_mutex_, std::defer_lock);
   uint32_t first_id = 0;
   if (spec.user_namespace) {
     lock.lock();

@@ -4,11 +4,10 @@
 // file "hosts". "hosts" is written last; if it is missing, the creation of the sandbox was
 // interrupted. All functions block. Thread safe for different pods.
 
-#include <mutex>
-
 #include "node/runtime/cri/cri_runtime.hpp"
 #include "node/runtime/cri/messages/requests.hpp"
 #include "node/runtime/shim/host/cgroup.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::runtime::cri {
 
@@ -46,12 +45,13 @@ class PodFiles {
   std::string folder(const Uid& uid) const { return options_.pods_dir + "/" + uid + "/cri"; }
   Result<v1::SandboxConfig> stored_config(const Uid& uid) const;
   Result<uint32_t> free_ids() const;
-  Result<v1::SandboxConfig> store_config(const SandboxSpec& spec) const;
+  Result<v1::SandboxConfig> store_config(const SandboxSpec& spec) const EXCLUDES(ids_mutex_);
   Status add_own_mounts(const Uid& uid, ContainerSpec& spec) const;
 
   const CriOptions options_;
   const shim::CgroupLayout cgroups_ = shim::host_cgroups();
-  mutable std::mutex ids_mutex_;  // held from the choice of a pod's IDs until its config is stored
+  // Serializes the choice of a pod's IDs and the storing of its config. It guards no memory.
+  mutable Mutex ids_mutex_;
 };
 
 // Writes a file of the driver atomically and creates its folder.

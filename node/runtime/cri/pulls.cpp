@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <filesystem>
-#include <mutex>
 #include <thread>
 
 #include "actors/runtime/tasks/task_group.hpp"

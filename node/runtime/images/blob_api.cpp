@@ -57,7 +57,7 @@ class BlobApi final : public api::Extensions {
         target.version != "v1alpha1")
       return others_->serve(call, exchange);
     const auto job = [images = images_, call, exchange] {
-      const auto lock = images->in_use();
+      const SharedLock lock(images->in_use());
       if (images->closed() || exchange->closed()) return;
       auto body = answer_blob(*images, call);
       if (!body.ok()) return api::respond(*exchange, api::status_answer(body.status(), {}));

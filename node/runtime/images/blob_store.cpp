@@ -92,7 +92,7 @@ Status BlobStore::check_disk(uint64_t more_bytes) const {
 
 Status BlobStore::create_part(const StoredBlob& stored, uint64_t owner_bytes_max) {
   const std::string part = part_path(stored), owner = folder_ + "/" + stored.owner;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (access(part.c_str(), F_OK) == 0 || has(stored)) return {};
   uint64_t charged = std::max(stored.blob.size, charge_bytes_min);
   for (const fs::path& file : entries_of(owner)) charged += charge_of(file);
@@ -162,10 +162,10 @@ bool BlobStore::drop_if_damaged(const StoredBlob& stored, bool has_other_copy) {
 }
 
 std::shared_ptr<void> BlobStore::pin(std::vector<StoredBlob> blobs) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   for (const StoredBlob& each : blobs) pinned_.insert(path(each));
   return std::shared_ptr<void>(nullptr, [this, blobs](void*) {
-    const std::lock_guard again(mutex_);
+    const Lock again(mutex_);
     for (const StoredBlob& each : blobs) pinned_.erase(pinned_.find(path(each)));
   });
 }
@@ -174,7 +174,7 @@ void BlobStore::collect(const std::set<StoredBlob>& needed, const std::set<Store
                         Duration upload_time, Duration release_time) {
   std::set<std::string> kept, present;
   for (const StoredBlob& each : needed) kept.insert(path(each));
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   for (const StoredBlob& each : known) listed_.insert(path(each));
   for (const fs::path& owner : entries_of(folder_)) {
     for (const fs::path& file : entries_of(owner)) {

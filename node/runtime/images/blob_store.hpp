@@ -12,9 +12,9 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <set>
 
+#include "schema/base/mutex.hpp"
 #include "schema/base/time.hpp"
 #include "schema/codec/oci/manifest.hpp"
 
@@ -63,9 +63,9 @@ class BlobStore {
 
   const std::string folder_;
   const std::function<uint64_t(uint64_t)> reserve_;
-  std::mutex mutex_;  // guards the members below, and the creation and collection of files
-  std::multiset<std::string> pinned_;  // paths
-  std::set<std::string> listed_;       // paths that some image has listed
+  Mutex mutex_;  // also serializes the creation and collection of files
+  std::multiset<std::string> pinned_ GUARDED_BY(mutex_);  // paths
+  std::set<std::string> listed_ GUARDED_BY(mutex_);       // paths that some image has listed
 };
 
 }  // namespace shoal::images

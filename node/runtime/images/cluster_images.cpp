@@ -42,7 +42,7 @@ ClusterImages::ClusterImages(ImagesSetup setup)
 
 void ClusterImages::close() {
   closed_ = true;
-  const std::unique_lock all_have_ended(users_);
+  const Lock all_have_ended(users_);
 }
 
 ImageNodes ClusterImages::nodes(const objects::View& view) const {
@@ -171,7 +171,7 @@ bool ClusterImages::drop_damaged(const images::PushedImage& image,
 }
 
 Status ClusterImages::load(const images::PushedImage& image, const runtime::LoadRequest& request) {
-  const auto lock = in_use();
+  const SharedLock lock(in_use());
   const std::function<bool()> cancelled = [&] { return closed_ || request.cancelled(); };
   if (cancelled()) return {Code::unavailable, "the call was cancelled"};
   const auto blobs = blobs_of(setup_.view(), image);

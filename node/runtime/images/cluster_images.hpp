@@ -4,13 +4,13 @@
 // Thread safe. Keep it in a shared_ptr.
 
 #include <atomic>
-#include <shared_mutex>
 
 #include "actors/cluster/rules/member.hpp"
 #include "node/runtime/image_source.hpp"
 #include "node/runtime/images/blob_store.hpp"
 #include "node/runtime/images/rules/copies.hpp"
 #include "node/runtime/images/worker_images.capnp.hpp"
+#include "schema/base/mutex.hpp"
 #include "storage/objects/view.hpp"
 
 namespace shoal::images {
@@ -51,11 +51,11 @@ class ClusterImages final : public runtime::ImageSource,
   // Reads from this node's disk. Blocks.
   Result<std::string> read_own(const BlobRange& range, size_t bytes_max);
 
-  // Blocking jobs can outlive the node. They use the setup only while they hold this lock, and only
-  // if closed() is false once they have it.
-  std::shared_lock<std::shared_mutex> in_use() { return std::shared_lock(users_); }
+  // Blocking jobs can outlive the node. They use the setup only while they share this mutex, and
+  // only if closed() is false once they have it.
+  SharedMutex& in_use() { return users_; }
   bool closed() const { return closed_; }
-  void close();  // interrupts those jobs, and waits for them
+  void close() EXCLUDES(users_);  // interrupts those jobs, and waits for them
 
   ImageNodes nodes(const objects::View& view) const;
   const ImagesSetup& setup() const { return setup_; }
@@ -75,7 +75,7 @@ class ClusterImages final : public runtime::ImageSource,
   const ImagesSetup setup_;
   BlobStore store_;
   const std::string secret_;  // for oci::private_image(); exists only in this process
-  std::shared_mutex users_;
+  SharedMutex users_;         // makes close() wait for the blocking jobs, and guards no data
   std::atomic<bool> closed_{false};
 };
 

@@ -51,7 +51,7 @@ cluster::WorkerService blob_service(std::shared_ptr<ClusterImages> images, Block
     const auto mail = from_remote<ImagesMail>(request);
     if (!mail.ok()) return request.reply.answer(mail.status());
     const auto job = [images, from, m = std::get<ReadBlob>(*mail)] {
-      const auto lock = images->in_use();
+      const SharedLock lock(images->in_use());
       if (!images->closed()) answer_worker(*images, from, m);
     };
     // The reads of one worker use one thread, so they cannot delay those of others.

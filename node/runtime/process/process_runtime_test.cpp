@@ -256,8 +256,9 @@ TEST_F(RealShims, many_containers_at_once) {
                       .ok());
   for (int i = 0; i < each; ++i) EXPECT_EQ(exit_of("c" + std::to_string(i)).code, 10 + i);
   {
-    std::unique_lock lock(mutex_);
-    changed_.wait_for(lock, 20s, [&] { return exits_.size() >= size_t(pods * each); });
+    Lock lock(mutex_);
+    changed_.wait_for(lock, 20s,
+                      [&]() REQUIRES(mutex_) { return exits_.size() >= size_t(pods * each); });
     EXPECT_EQ(exits_.size(), size_t(pods * each));
   }
   EXPECT_EQ(list().size(), size_t(pods));

@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <condition_variable>
 #include <filesystem>
 #include <fstream>
 #include <future>
@@ -15,6 +14,7 @@
 #include "node/runtime/process/process_runtime.hpp"
 #include "node/runtime/shim/host/cgroup.hpp"
 #include "node/runtime/shim/host/files.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::runtime {
 
@@ -51,7 +51,7 @@ class RealShims : public testing::Test {
     driver.serve(AwaitExits{Reply<Exits>([this, &driver](const Result<Exits>& more) {
       if (!more.ok()) return;
       await_exits(driver);
-      std::lock_guard lock(mutex_);
+      Lock lock(mutex_);
       exits_.insert(exits_.end(), more->begin(), more->end());
       changed_.notify_all();
     })});
@@ -116,10 +116,10 @@ class RealShims : public testing::Test {
     return text;
   }
   Exit exit_of(const std::string& name = "app", uint32_t attempt = 0, Duration within = 20s) {
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     Exit exit;
     exit.code = -1;
-    changed_.wait_for(lock, within, [&] {
+    changed_.wait_for(lock, within, [&]() REQUIRES(mutex_) {
       for (const ContainerExited& each : exits_)
         if (each.key.name == name && each.key.attempt == attempt) {
           exit = each.exit;
@@ -131,9 +131,9 @@ class RealShims : public testing::Test {
   }
 
   std::string name_, dir_;
-  std::mutex mutex_;
-  std::condition_variable changed_;
-  std::vector<ContainerExited> exits_;
+  Mutex mutex_;
+  ConditionVariable changed_;
+  std::vector<ContainerExited> exits_ GUARDED_BY(mutex_);
   std::unique_ptr<BlockingPool> pool_;
   std::shared_ptr<Driver> runtime_;
 };

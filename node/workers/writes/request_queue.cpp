@@ -14,7 +14,7 @@ Status RequestQueue::enqueue(const cluster::Member& from, RemoteMessage& request
   const size_t bytes = request.bytes.size();
   if (bytes > bounds_.request_max_bytes)
     return {Code::too_large, "the request of the worker " + from.name + " is too large"};
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   Share& share = shares_[from.name];
   if (share.waiting.size() >= bounds_.waiting_max ||
       share.waiting_bytes + bytes > bounds_.waiting_max_bytes)
@@ -28,7 +28,7 @@ Status RequestQueue::enqueue(const cluster::Member& from, RemoteMessage& request
 }
 
 std::optional<RequestQueue::Turn> RequestQueue::take() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const size_t bound = active_ < bounds_.all_active_max ? bounds_.active_max : bounds_.active_min;
   const auto next = std::ranges::find_if(turns_, [&](Share* each) { return each->active < bound; });
   if (next == turns_.end()) return std::nullopt;
@@ -45,7 +45,7 @@ std::optional<RequestQueue::Turn> RequestQueue::take() {
 }
 
 void RequestQueue::release(Share& share) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   --share.active;
   --active_;
   if (turns_.empty()) return;
@@ -68,7 +68,7 @@ Status RequestQueue::spend(const cluster::Member& worker, bool about_node, Budge
   const auto time_for = [&](double units) {
     return Duration(int64_t(units * 1e9 / rate.per_second));
   };
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   RateLimiter& limiter = shares_[worker.name].budgets[{about_node, budget}];
   if (limiter.take(clock_.mono(), time_for(double(amount)), time_for(rate.burst))) return {};
   return {Code::too_many_requests,
@@ -78,14 +78,14 @@ Status RequestQueue::spend(const cluster::Member& worker, bool about_node, Budge
 }
 
 void RequestQueue::note_deletion(const NodeName& worker, std::string pod) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   auto& pods = shares_[worker].deleted_pods;
   pods.push_back(std::move(pod));
   if (pods.size() > bounds_.deleted_pods_max) pods.pop_front();
 }
 
 bool RequestQueue::has_deleted(const NodeName& worker, const std::string& pod) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return std::ranges::count(shares_[worker].deleted_pods, pod) > 0;
 }
 

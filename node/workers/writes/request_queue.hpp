@@ -6,7 +6,6 @@
 #include <deque>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <vector>
 
@@ -14,6 +13,7 @@
 #include "node/workers/writes/worker_writes.capnp.hpp"
 #include "schema/actor/ref.hpp"
 #include "schema/actor/remote.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/rate_limiter.hpp"
 
 namespace shoal::workers {
@@ -76,10 +76,11 @@ class RequestQueue : public std::enable_shared_from_this<RequestQueue> {
   const Clock& clock_;
   const WorkerBounds bounds_;
   std::atomic<size_t> next_actor_ = 0;
-  std::mutex mutex_;
-  std::map<NodeName, Share> shares_;  // one for each name that has ever sent a request
-  std::deque<Share*> turns_;          // those with waiting requests
-  size_t active_ = 0;
+  Mutex mutex_;
+  std::map<NodeName, Share> shares_
+      GUARDED_BY(mutex_);                        // one for each name that has ever sent a request
+  std::deque<Share*> turns_ GUARDED_BY(mutex_);  // those with waiting requests
+  size_t active_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace shoal::workers

@@ -21,17 +21,17 @@ void write_lines(int fd, std::string_view text) {
 }  // namespace
 
 LineWriter::~LineWriter() {
-  std::unique_lock lock(mutex_);
-  written_.wait(lock, [this] { return !busy_; });
+  Lock lock(mutex_);
+  written_.wait(lock, [this]() REQUIRES(mutex_) { return !busy_; });
 }
 
 void LineWriter::write_on(Executor& executor) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   executor_ = &executor;
 }
 
 void LineWriter::add(std::string_view line) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   ++lines_added_;
   if (waiting_.size() + line.size() > unwritten_bytes_max)
     ++lines_dropped_;
@@ -46,14 +46,15 @@ void LineWriter::add(std::string_view line) {
 }
 
 void LineWriter::flush(std::chrono::milliseconds patience) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const auto began = writing_ ? writing_since_ : std::chrono::steady_clock::now();
-  written_.wait_until(lock, began + patience,
-                      [this, wanted = lines_added_] { return lines_done_ >= wanted; });
+  written_.wait_until(lock, began + patience, [this, wanted = lines_added_]() REQUIRES(mutex_) {
+    return lines_done_ >= wanted;
+  });
 }
 
 void LineWriter::write_all() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   while (lines_done_ < lines_added_) {
     const uint64_t reached = lines_added_;
     std::string text = std::exchange(waiting_, {});

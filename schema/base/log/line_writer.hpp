@@ -4,13 +4,12 @@
 // safe.
 
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
-#include <mutex>
 #include <string>
 #include <string_view>
 
 #include "schema/base/executor.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 
@@ -36,14 +35,15 @@ class LineWriter {
   void write_all();
 
   const int fd_;
-  std::mutex mutex_;
-  std::condition_variable written_;
-  Executor* executor_ = nullptr;
-  std::string waiting_;
-  uint64_t lines_added_ = 0, lines_done_ = 0, lines_dropped_ = 0;
-  bool busy_ = false;  // write_all() is posted or running
-  bool writing_ = false;
-  std::chrono::steady_clock::time_point writing_since_;
+  Mutex mutex_;
+  ConditionVariable written_;
+  Executor* executor_ GUARDED_BY(mutex_) = nullptr;
+  std::string waiting_ GUARDED_BY(mutex_);
+  uint64_t lines_added_ GUARDED_BY(mutex_) = 0, lines_done_ GUARDED_BY(mutex_) = 0,
+                        lines_dropped_ GUARDED_BY(mutex_) = 0;
+  bool busy_ GUARDED_BY(mutex_) = false;  // write_all() is posted or running
+  bool writing_ GUARDED_BY(mutex_) = false;
+  std::chrono::steady_clock::time_point writing_since_ GUARDED_BY(mutex_);
 };
 
 // The writer of the lines that log_to_stderr() enables. It is never destroyed.

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <ctime>
-#include <mutex>
 #include <vector>
 
 #include "schema/base/log/line_writer.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 namespace {
@@ -16,11 +16,11 @@ constexpr std::chrono::milliseconds line_patience(20), exit_patience(1000);
 constexpr std::string_view level_names[] = {"debug", "info", "warning", "error"};
 
 struct LogOutputs {
-  std::mutex mutex;
-  LogLevel stderr_level = LogLevel::off;
-  std::vector<const LogListener*> listeners;
+  Mutex mutex;
+  LogLevel stderr_level GUARDED_BY(mutex) = LogLevel::off;
+  std::vector<const LogListener*> listeners GUARDED_BY(mutex);
 
-  void update_lowest_level() const {
+  void update_lowest_level() const REQUIRES(mutex) {
     LogLevel lowest = stderr_level;
     for (const auto* listener : listeners) lowest = std::min(lowest, listener->lowest);
     log_detail::lowest_level = lowest;
@@ -75,7 +75,7 @@ void log_line(LogLevel level, std::string_view event, LogFields fields) {
   if (level < log_detail::lowest_level.load(std::memory_order_relaxed)) return;
   const std::string line = format_line(level, event, fields);
   LogOutputs& outputs = log_outputs();
-  std::unique_lock lock(outputs.mutex);
+  Lock lock(outputs.mutex);
   for (const auto* listener : outputs.listeners)
     if (level >= listener->lowest) listener->receive(line);
   if (level < outputs.stderr_level) return;
@@ -111,7 +111,7 @@ LogContext& log_context() {
 
 void log_to_stderr(LogLevel lowest) {
   LogOutputs& outputs = log_outputs();
-  std::lock_guard lock(outputs.mutex);
+  Lock lock(outputs.mutex);
   outputs.stderr_level = lowest;
   outputs.update_lowest_level();
 }
@@ -123,14 +123,14 @@ void flush_log() {
 LogListener::LogListener(Receive function, LogLevel lowest_level)
     : receive(std::move(function)), lowest(lowest_level) {
   LogOutputs& outputs = log_outputs();
-  std::lock_guard lock(outputs.mutex);
+  Lock lock(outputs.mutex);
   outputs.listeners.push_back(this);
   outputs.update_lowest_level();
 }
 
 LogListener::~LogListener() {
   LogOutputs& outputs = log_outputs();
-  std::lock_guard lock(outputs.mutex);
+  Lock lock(outputs.mutex);
   std::erase(outputs.listeners, this);
   outputs.update_lowest_level();
 }

@@ -62,7 +62,7 @@ Metric& Family<Metric>::with(std::initializer_list<std::string_view> values) {
 
 template <class Metric>
 Metric& Family<Metric>::found(const std::string& key) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   auto place = series_.find(key);
   if (place != series_.end()) return *place->second;
   std::string values = key;
@@ -78,7 +78,7 @@ Metric& Family<Metric>::found(const std::string& key) {
 template <class Metric>
 void Family<Metric>::each(
     const std::function<void(const std::string& values, const Metric&)>& visit) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   for (const auto& [values, metric] : series_) visit(values, *metric);
 }
 

@@ -17,11 +17,12 @@
 #include <initializer_list>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "schema/base/mutex.hpp"
 
 namespace shoal::metrics {
 
@@ -106,8 +107,8 @@ class Family {
   std::vector<std::string> labels_;
   const uint64_t id_;  // unique in this process, never reused
   std::function<std::unique_ptr<Metric>()> make_;
-  mutable std::mutex mutex_;
-  std::map<std::string, std::unique_ptr<Metric>, std::less<>> series_;
+  mutable Mutex mutex_;
+  std::map<std::string, std::unique_ptr<Metric>, std::less<>> series_ GUARDED_BY(mutex_);
 };
 
 extern template class Family<Counter>;
@@ -151,8 +152,8 @@ class Registry {
   void read_by(std::string_view name, std::string_view help, bool counts, Labels labels,
                std::function<void(const Emit&)> read);
 
-  mutable std::mutex mutex_;
-  std::map<std::string, std::unique_ptr<Entry>, std::less<>> entries_;
+  mutable Mutex mutex_;
+  std::map<std::string, std::unique_ptr<Entry>, std::less<>> entries_ GUARDED_BY(mutex_);
 };
 
 inline constexpr std::string_view content_type = "text/plain; version=0.0.4; charset=utf-8";

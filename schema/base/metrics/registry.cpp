@@ -98,7 +98,7 @@ Registry::~Registry() = default;
 template <class Metric, class Make>
 Family<Metric>& Registry::family(std::string_view name, std::string_view help, Labels labels,
                                  Make make) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   auto found = entries_.find(name);
   if (found == entries_.end()) {
     std::vector<std::string> names(labels.begin(), labels.end());
@@ -140,7 +140,7 @@ Histogram& Registry::histogram(std::string_view name, std::string_view help, Bou
 
 void Registry::read_by(std::string_view name, std::string_view help, bool counts, Labels labels,
                        std::function<void(const Emit&)> read) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   CallbackMetric made{counts, {labels.begin(), labels.end()}, std::move(read)};
   entries_[std::string(name)] = std::make_unique<Entry>(help, std::move(made));
 }
@@ -174,7 +174,7 @@ std::string Registry::render() const {
       series(name, labels_of(family.labels(), values), metric, out);
     });
   };
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   for (const auto& [name, entry] : entries_) {
     if (const auto* read = std::get_if<CallbackMetric>(&entry->metric)) {
       head(name, *entry, read->counts ? "counter" : "gauge");

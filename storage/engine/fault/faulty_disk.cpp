@@ -42,7 +42,7 @@ std::unique_ptr<Engine> FaultyDisk::wrap(std::unique_ptr<Engine> inner) {
 }
 
 void FaultyDisk::inject(DiskFault fault) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   fault_ = std::move(fault);
   effects_ = {};
   waiting_since_ = system_clock().mono();
@@ -52,14 +52,14 @@ void FaultyDisk::inject(DiskFault fault) {
 }
 
 void FaultyDisk::heal() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   injected_ = false;
   ++serial_;
   changed_.notify_all();
 }
 
 DiskEffects FaultyDisk::effects() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   DiskEffects effects = effects_;
   if (waiting_ > 0) effects.delayed += system_clock().mono() - waiting_since_;
   return effects;
@@ -71,14 +71,14 @@ bool FaultyDisk::is_active() const {
 
 bool FaultyDisk::is_full() {
   if (!injected_) return false;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (!is_active() || !fault_.full) return false;
   ++effects_.full_reports;
   return true;
 }
 
 Status FaultyDisk::run_fault() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   if (!is_active()) return {};
   const uint64_t serial = serial_;
   if (fault_.delay > Duration::zero()) {

@@ -4,11 +4,10 @@
 // damaged. Like every error of an engine, it is final. Thread safe.
 
 #include <atomic>
-#include <condition_variable>
 #include <functional>
 #include <memory>
-#include <mutex>
 
+#include "schema/base/mutex.hpp"
 #include "schema/base/time.hpp"
 #include "storage/engine/engine.hpp"
 
@@ -45,16 +44,16 @@ class FaultyDisk {
 
  private:
   Status run_fault();
-  bool is_active() const;  // needs the lock
+  bool is_active() const REQUIRES(mutex_);  // needs the lock
 
   std::atomic<bool> injected_{false};
-  mutable std::mutex mutex_;
-  std::condition_variable changed_;
-  DiskFault fault_;
-  uint64_t serial_ = 0;  // changes when the fault is healed or replaced
-  DiskEffects effects_;
-  int waiting_ = 0;
-  MonoTime waiting_since_;
+  mutable Mutex mutex_;
+  ConditionVariable changed_;
+  DiskFault fault_ GUARDED_BY(mutex_);
+  uint64_t serial_ GUARDED_BY(mutex_) = 0;  // changes when the fault is healed or replaced
+  DiskEffects effects_ GUARDED_BY(mutex_);
+  int waiting_ GUARDED_BY(mutex_) = 0;
+  MonoTime waiting_since_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::engine

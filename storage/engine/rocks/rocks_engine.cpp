@@ -15,9 +15,9 @@
 
 #include <atomic>
 #include <filesystem>
-#include <mutex>
 
 #include "schema/base/files.hpp"
+#include "schema/base/mutex.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
 #include "storage/planted/planted.hpp"
 
@@ -325,7 +325,7 @@ class RocksEngine : public Engine {
   }
 
   Status failed() const {
-    std::lock_guard lock(failed_mutex_);
+    Lock lock(failed_mutex_);
     return failed_;
   }
   // Includes errors of background jobs, which the next write or sync would return.
@@ -337,7 +337,7 @@ class RocksEngine : public Engine {
   // A sync may run concurrently with writes. The first error of either is kept.
   Status outcome(const rocksdb::Status& status) {
     if (status.ok()) return {};
-    std::lock_guard lock(failed_mutex_);
+    Lock lock(failed_mutex_);
     return failed_ = failed_.ok() ? to_status(status) : failed_;
   }
 
@@ -370,8 +370,8 @@ class RocksEngine : public Engine {
   Durability durability_;
   RocksReader reader_;
   std::atomic<uint64_t> bulk_loads_{0};
-  mutable std::mutex failed_mutex_;
-  Status failed_;  // the error that made the engine unusable
+  mutable Mutex failed_mutex_;
+  Status failed_ GUARDED_BY(failed_mutex_);  // the error that made the engine unusable
 };
 
 rocksdb::DBOptions db_options(Durability durability, const disk_pressure::DatabaseSizes& sizes) {

@@ -9,10 +9,10 @@
 #include <cerrno>
 #include <charconv>
 #include <filesystem>
-#include <mutex>
 #include <system_error>
 
 #include "schema/base/files.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::log {
 namespace {
@@ -105,9 +105,11 @@ Status check_directory(const std::string& data_directory, const Levels& known) {
   return {status.code(), data_directory + ": " + status.message()};
 }
 
-Status note_level(const std::string& data_directory, uint32_t level) {
-  static std::mutex mutex;
-  const std::lock_guard lock(mutex);
+// Serializes reading and rewriting the file, so that the level never falls. It guards no memory.
+static Mutex noting_level;
+
+Status note_level(const std::string& data_directory, uint32_t level) EXCLUDES(noting_level) {
+  const Lock lock(noting_level);
   SHOAL_ASSIGN(auto found, read_version(data_directory));
   if (!found || found->level >= level) return {};
   found->level = level;

@@ -4,9 +4,9 @@
 #include <signal.h>
 
 #include <algorithm>
-#include <condition_variable>
 #include <set>
 
+#include "schema/base/mutex.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/text.hpp"
 #include "tools/chaos/verdict/wording.hpp"
@@ -60,7 +60,7 @@ DatabaseClients::DatabaseClients(DatabaseSetup setup)
 }
 
 DatabaseHistory DatabaseClients::history() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return history_;
 }
 
@@ -80,7 +80,7 @@ DatabaseCall DatabaseClients::perform(CommandShell& shell, DatabaseCall call) co
 }
 
 DatabaseCall DatabaseClients::record(DatabaseCall call) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (call.verb == DatabaseVerb::write && call.end == CommandEnd::ok) {
     acknowledged_[call.key] = call.value;
     newest_key_ = call.key;
@@ -89,13 +89,13 @@ DatabaseCall DatabaseClients::record(DatabaseCall call) {
 }
 
 DatabaseCall DatabaseClients::first_write(uint64_t client) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   ++keys_;
   return {DatabaseVerb::write, client, keys_, keys_ * values_per_key + 1};
 }
 
 void DatabaseClients::report(const std::string& problem) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (history_.problem.empty()) history_.problem = problem;
 }
 
@@ -104,8 +104,8 @@ bool DatabaseClients::goes_on(const std::stop_token& stop) {
   const int64_t threads = 2 * setup_.commands.clients;
   const Duration pause =
       std::max(setup_.commands.every, setup_.length * threads / database_calls_planned);
-  std::unique_lock lock(mutex_);
-  std::condition_variable_any().wait_for(lock, stop, pause, [] { return false; });
+  sleep_unless_stopped(pause, stop);
+  const Lock lock(mutex_);
   if (history_.calls.size() >= database_calls_max)
     history_.problem = "the history is full; raise database.every";
   return history_.problem.empty() && !stop.stop_requested() && !setup_.abandoned.stop_requested();
@@ -161,7 +161,7 @@ void DatabaseClients::keep_writing(uint64_t client, const std::stop_token& stop)
 void DatabaseClients::keep_reading(uint64_t client, const std::stop_token& stop) {
   CommandShell& shell = readers_[client];
   for (Random random(client); goes_on(stop);) {
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     const uint64_t key = random.below(4) ? newest_key_ : 1 + random.below(keys_);
     lock.unlock();
     record(perform(shell, {DatabaseVerb::read, client, key}));
@@ -201,7 +201,7 @@ bool DatabaseClients::await_recovery() {
   std::set<std::pair<uint64_t, DatabaseVerb>> working;
   DatabaseCall failure;
   do {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     for (auto call = history_.calls.rbegin();
          call != history_.calls.rend() && call->answered >= began; ++call) {
       if (call->end == CommandEnd::ok)
@@ -224,8 +224,11 @@ void DatabaseClients::finish(bool verify) {
       [&](CommandShell& shell, uint64_t client) { await_write(shell, client, setup_.recovery); });
   // A write is not lost if a replica only lags.
   const Duration stale_until = now() + setup_.commands.timeout;
+  Lock lock(mutex_);
+  const auto acknowledged = acknowledged_;
+  lock.unlock();
   in_each_client([&](CommandShell& shell, uint64_t client) {
-    for (const auto& [key, value] : acknowledged_) {
+    for (const auto& [key, value] : acknowledged) {
       if (key % setup_.commands.clients != client) continue;
       auto read = await_value(shell, {DatabaseVerb::read, client, key, value}, stale_until,
                               setup_.recovery);

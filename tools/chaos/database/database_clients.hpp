@@ -5,9 +5,9 @@
 #include <deque>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <thread>
 
+#include "schema/base/mutex.hpp"
 #include "tools/chaos/database/command_shell.hpp"
 #include "tools/chaos/plan/game_day.hpp"
 #include "tools/chaos/run/run.hpp"
@@ -54,10 +54,10 @@ class DatabaseClients {
 
   const DatabaseSetup setup_;
   std::deque<CommandShell> writers_, readers_;  // by client
-  mutable std::mutex mutex_;
-  DatabaseHistory history_;
-  std::map<uint64_t, uint64_t> acknowledged_;  // the last value of each key
-  uint64_t keys_ = 0, newest_key_ = 0;
+  mutable Mutex mutex_;
+  DatabaseHistory history_ GUARDED_BY(mutex_);
+  std::map<uint64_t, uint64_t> acknowledged_ GUARDED_BY(mutex_);  // the last value of each key
+  uint64_t keys_ GUARDED_BY(mutex_) = 0, newest_key_ GUARDED_BY(mutex_) = 0;
   std::vector<std::jthread> threads_;
 };
 

@@ -33,7 +33,7 @@ Injector::Injector(Connections& connections, RunControl& control, std::string lo
 
 Status Injector::inject(const std::vector<FaultTarget>& targets) {
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     newest_targets_ = targets;
   }
   for (const auto& target : targets)
@@ -52,22 +52,23 @@ Status Injector::inject(const std::vector<FaultTarget>& targets) {
 }
 
 std::vector<FaultRecord> Injector::records() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   std::vector<FaultRecord> all;
   for (const auto& [number, record] : records_) all.push_back(record);
   return all;
 }
 
 bool Injector::has_hit(const std::string& node) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return std::ranges::any_of(newest_targets_,
                              [&](const FaultTarget& target) { return target.spec.node == node; });
 }
 
 void Injector::publish(const Injection& injection) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   records_[injection.number] = injection.record;
-  control_.change([&](RunState& state) { state.faults = records_.size(); });
+  const size_t faults = records_.size();
+  control_.change([&](RunState& state) { state.faults = faults; });
 }
 
 Status Injector::inject_one(const FaultTarget& target) {
@@ -87,7 +88,7 @@ Status Injector::inject_one(const FaultTarget& target) {
       : is_graceful(type) ? inject_graceful_fault(target, connections_, control_, record, announce)
                           : power_cycle(injection);
   if (!status.ok()) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     records_.erase(injection.number);
     return status;
   }

@@ -4,8 +4,8 @@
 
 #include <atomic>
 #include <map>
-#include <mutex>
 
+#include "schema/base/mutex.hpp"
 #include "tools/chaos/plan/targets.hpp"
 #include "tools/chaos/runner/run_control.hpp"
 #include "tools/chaos/workload/connections.hpp"
@@ -49,9 +49,9 @@ class Injector {
   std::atomic<uint64_t> numbers_ = 0;
   std::atomic<Duration> silent_until_{};
 
-  mutable std::mutex mutex_;
-  std::map<uint64_t, FaultRecord> records_;
-  std::vector<FaultTarget> newest_targets_;
+  mutable Mutex mutex_;
+  std::map<uint64_t, FaultRecord> records_ GUARDED_BY(mutex_);
+  std::vector<FaultTarget> newest_targets_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::chaos

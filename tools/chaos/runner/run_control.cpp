@@ -23,7 +23,7 @@ Duration RunControl::now() const {
 
 void RunControl::halt(RunEnd end, const std::string& reason) {
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (end_ != RunEnd::completed) return;
     end_ = end;
     end_reason_ = reason;
@@ -33,31 +33,31 @@ void RunControl::halt(RunEnd end, const std::string& reason) {
 }
 
 std::pair<RunEnd, std::string> RunControl::ending() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return {end_, end_reason_};
 }
 
 void RunControl::say(const std::string& line) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (state_.lines.size() == progress_lines_max) state_.lines.erase(state_.lines.begin());
   state_.lines.push_back(fmt::format("{:>7}  {}", tenths_text(now()), line));
   ++state_.lines_total;
 }
 
 void RunControl::enter(RunPhase phase) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (phase == RunPhase::injecting && !first_step_) first_step_ = now();
   if (first_step_ && state_.phase < RunPhase::cleaning_up) state_.elapsed = now() - *first_step_;
   state_.phase = phase;
 }
 
 void RunControl::change(const std::function<void(RunState&)>& edit) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   edit(state_);
 }
 
 RunState RunControl::state() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   RunState state = state_;
   if (first_step_ && state.phase < RunPhase::cleaning_up) state.elapsed = now() - *first_step_;
   return state;

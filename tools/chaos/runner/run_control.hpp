@@ -2,12 +2,11 @@
 // RunControl is shared by the threads of a run. It has the run's clock and its progress, and lets
 // any thread end the run early. Thread safe.
 
-#include <condition_variable>
 #include <functional>
-#include <mutex>
 #include <stop_token>
 #include <string>
 
+#include "schema/base/mutex.hpp"
 #include "schema/base/time.hpp"
 #include "tools/chaos/run/run.hpp"
 #include "tools/chaos/runner/background_run.hpp"
@@ -42,24 +41,16 @@ class RunControl {
   const WallTime started_;
   std::stop_source halted_, hurried_;
 
-  mutable std::mutex mutex_;
-  RunState state_;
-  std::optional<Duration> first_step_;
-  RunEnd end_ = RunEnd::completed;
-  std::string end_reason_;
+  mutable Mutex mutex_;
+  RunState state_ GUARDED_BY(mutex_);
+  std::optional<Duration> first_step_ GUARDED_BY(mutex_);
+  RunEnd end_ GUARDED_BY(mutex_) = RunEnd::completed;
+  std::string end_reason_ GUARDED_BY(mutex_);
 };
 
 // Returns the time of the real monotonic clock.
 inline MonoTime runner_now() {
   return system_clock().mono();
-}
-
-// Sleeps. Returns false as soon as a stop is requested.
-inline bool sleep_unless_stopped(Duration duration, const std::stop_token& stop) {
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  std::condition_variable_any().wait_for(lock, stop, duration, [] { return false; });
-  return !stop.stop_requested();
 }
 
 }  // namespace shoal::chaos

@@ -79,7 +79,7 @@ void ApiClients::begin_span(const json::Value& list) {
   HistorySpan span{read_revision(list), {}, read_revision(list)};
   for (const auto& item : json::list_at(list, "items")) span.state.push_back(read_object(item));
   recorder_.with([&](Run& run) { run.history.spans.push_back(span); });
-  const std::lock_guard lock(mix_mutex_);
+  const Lock lock(mix_mutex_);
   mix_.listed(span.state);
 }
 
@@ -91,13 +91,13 @@ void ApiClients::record_change(const json::Value& tree) {
     run.history.spans.back().through = event.object.revision;
     if (!bookmark) run.history.changes.push_back(change);
   });
-  const std::lock_guard lock(mix_mutex_);
+  const Lock lock(mix_mutex_);
   if (!bookmark) mix_.changed(change);
 }
 
 Call ApiClients::call(const Sender& sender, const Choose& choose) {
   Call made{.id = next_id_++, .client = sender.client, .node = sender.node};
-  std::unique_lock lock(mix_mutex_);
+  Lock lock(mix_mutex_);
   made.request = choose(made.id);
   lock.unlock();
   Request request = request_for(made.request, made.id);
@@ -128,7 +128,7 @@ void ApiClients::run_client(uint64_t client, size_t lane, size_t place,
     began = recorder_.now();
     const size_t turn = routes.size() > lanes_ ? began / lane_stays : 0;
     call({client, routes[(lane + turn * lanes_) % routes.size()], abandon_.get_token()},
-         [&](uint64_t id) {
+         [&](uint64_t id) REQUIRES(mix_mutex_) {
            if (place == reader_place) return mix_.next_read();
            return creator ? mix_.next_short_lived(lane, id) : mix_.next(lane, id, began);
          });
@@ -149,7 +149,7 @@ void ApiClients::run_watcher(size_t index, uint64_t seed, const std::stop_token&
       resumes = watch_once(index, sender, 1 + static_cast<int>(random.below(3)), resumes);
       continue;
     }
-    const Call listed = call(sender, [&](uint64_t) { return mix_.list(); });
+    const Call listed = call(sender, [&](uint64_t) REQUIRES(mix_mutex_) { return mix_.list(); });
     resumes = listed.answer.status == 200;
     if (!resumes) continue;
     WatchStep step{WatchStepKind::listed, listed.answered, sender.node};
@@ -175,7 +175,7 @@ bool ApiClients::watch_once(size_t index, const Sender& sender, int seconds, boo
   } else {
     request.target += "&sendInitialEvents=true&resourceVersionMatch=NotOlderThan";
     ApiEvent at_least;
-    std::unique_lock lock(mix_mutex_);
+    Lock lock(mix_mutex_);
     at_least.object.revision = acknowledged_;
     lock.unlock();
     record(WatchStepKind::with_state, at_least);
@@ -204,7 +204,7 @@ std::optional<Call> ApiClients::read_on_every_node() {
   for (size_t i = 0; i < lists.size(); ++i)
     readers.emplace_back([&, i] {
       lists[i] = call({first_final_client + i, routes[i], {}, final_timeout},
-                      [&](uint64_t) { return mix_.list(); });
+                      [&](uint64_t) REQUIRES(mix_mutex_) { return mix_.list(); });
     });
   readers.clear();
   std::erase_if(lists, [](const Call& list) { return list.answer.status != 200; });
@@ -222,7 +222,7 @@ void ApiClients::finish() {
   if (const auto list = read_on_every_node()) {
     // The history reaches the revision of the lists only with a later event.
     const Call marker = call({first_final_client, list->node, {}, final_timeout},
-                             [&](uint64_t id) { return mix_.marker(id); });
+                             [&](uint64_t id) REQUIRES(mix_mutex_) { return mix_.marker(id); });
     const Revision end = std::max(list->answer.revision, proved_by(marker.answer));
     const auto reached = [&](Run& run) { return run.history.spans.back().through >= end; };
     recorder_.wait_for(catch_up_max, 10ms, {}, [&] {

@@ -4,6 +4,7 @@
 
 #include <atomic>
 
+#include "schema/base/mutex.hpp"
 #include "tools/chaos/workload/merged_watch.hpp"
 #include "tools/chaos/workload/request_mix.hpp"
 
@@ -48,9 +49,9 @@ class ApiClients {
   std::atomic<uint64_t> next_id_ = 1, requests_ = 0, failed_requests_ = 0;
   std::atomic<uint64_t> watched_[2] = {};  // the revision at which each watcher resumes
 
-  std::mutex mix_mutex_;
-  RequestMix mix_;
-  Revision acknowledged_;  // the newest revision in any answer; under mix_mutex_
+  Mutex mix_mutex_;
+  RequestMix mix_ GUARDED_BY(mix_mutex_);
+  Revision acknowledged_ GUARDED_BY(mix_mutex_);  // the newest revision in any answer
 
   std::stop_source abandon_;  // cancels the requests of the clients
   MergedWatch history_;

@@ -33,7 +33,7 @@ Status MergedWatch::list(const std::stop_token& stop) {
   const Reply reply = connections_.send_any({.target = target_, .timeout = 5s, .stop = stop});
   if (!reply.ok()) return reply.error();
   const auto objects = json::parse_or_null(reply.body);
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   // Another stream may have continued meanwhile.
   if (position_ && (!expired_since_ || read_revision(objects) <= position_)) return {};
   position_ = read_revision(objects);
@@ -46,7 +46,7 @@ Status MergedWatch::list(const std::stop_token& stop) {
 // that any of them delivers is the next one.
 void MergedWatch::receive(const json::Value& event) {
   const Revision revision = read_revision(json::at(event, "object"));
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (revision <= position_) return;
   position_ = revision;
   expired_since_.reset();
@@ -54,7 +54,7 @@ void MergedWatch::receive(const json::Value& event) {
 }
 
 bool MergedWatch::is_lost() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (!expired_since_) expired_since_ = recorder_.now();
   return recorder_.now() - *expired_since_ >= expired_max;
 }
@@ -64,7 +64,7 @@ void MergedWatch::follow(size_t route, size_t stride, const std::stop_token& sto
   while (!stop.stop_requested()) {
     const Duration began = recorder_.now();
     const Revision from = [&] {
-      const std::lock_guard lock(mutex_);
+      const Lock lock(mutex_);
       return position_;
     }();
     const Request request{

@@ -5,6 +5,7 @@
 
 #include <thread>
 
+#include "schema/base/mutex.hpp"
 #include "tools/chaos/workload/connections.hpp"
 #include "tools/chaos/workload/recorder.hpp"
 
@@ -41,9 +42,9 @@ class MergedWatch {
   const Recorder& recorder_;
   const std::string target_;
   const Events events_;
-  std::mutex mutex_;
-  Revision position_;     // all events up to here have been reported
-  Moment expired_since_;  // when a node first answered 410 at this position
+  Mutex mutex_;
+  Revision position_ GUARDED_BY(mutex_);     // all events up to here have been reported
+  Moment expired_since_ GUARDED_BY(mutex_);  // when a node first answered 410 at this position
   std::vector<std::jthread> threads_;
 };
 

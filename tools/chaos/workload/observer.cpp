@@ -97,12 +97,12 @@ void Observer::stop() {
 }
 
 Sample Observer::latest() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return latest_;
 }
 
 Duration Observer::scaled_timeout(Duration timeout) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   Duration fastest = pings_.empty() ? Duration(0) : scaled_timeout_max;
   for (const auto& [node, pings] : pings_) fastest = std::min(fastest, pings.took);
   return std::max(timeout, std::min(pings_per_request * fastest, scaled_timeout_max));
@@ -123,7 +123,7 @@ void Observer::run_pinger(const std::string& node, const std::stop_token& stop) 
     began = recorder_.now();
     const Request ping{.target = "/version", .timeout = scaled_timeout(ping_timeout), .stop = stop};
     const bool answered = connections_.send(node, ping).status != 0;
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     pings_[node].answered = answered;
     pings_[node].took = recorder_.now() - began;
     if (!answered) pings_[node].failed = recorder_.now();
@@ -134,7 +134,7 @@ void Observer::run_pinger(const std::string& node, const std::stop_token& stop) 
 // replica, which the linearizable reads have brought up to date.
 Sample Observer::take_sample(const std::stop_token& stop) {
   Sample sample{.asked = recorder_.now(), .work_done = work_done_};
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const std::string preferred = reader_;
   lock.unlock();
   const Reply first = connections_.send_any(
@@ -171,14 +171,14 @@ Sample Observer::take_sample(const std::stop_token& stop) {
 
 void Observer::run_sampler(const std::stop_token& stop) {
   const auto take_turn = [&] {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     return next_sample_ = std::max(next_sample_ + interval_, recorder_.now());
   };
   while (recorder_.sleep_until(take_turn(), stop)) {
     const Sample sample = take_sample(stop);
     if (stop.stop_requested()) return;
     recorder_.with([&](Run& run) { insert_by_asked(run.samples, sample); });
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (sample.asked > latest_.asked) latest_ = sample;
   }
 }

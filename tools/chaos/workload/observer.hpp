@@ -6,6 +6,7 @@
 
 #include <atomic>
 
+#include "schema/base/mutex.hpp"
 #include "tools/chaos/workload/merged_watch.hpp"
 #include "tools/chaos/workload/trackers.hpp"
 
@@ -56,11 +57,11 @@ class Observer {
   std::atomic<bool> ticks_ = true;
   std::atomic<uint64_t> work_done_ = 0;
 
-  mutable std::mutex mutex_;
-  Duration next_sample_{0};
-  std::string reader_;  // the node that answered the last sample
-  std::map<std::string, Pings> pings_;
-  Sample latest_;
+  mutable Mutex mutex_;
+  Duration next_sample_ GUARDED_BY(mutex_){0};
+  std::string reader_ GUARDED_BY(mutex_);  // the node that answered the last sample
+  std::map<std::string, Pings> pings_ GUARDED_BY(mutex_);
+  Sample latest_ GUARDED_BY(mutex_);
 
   CrashTracker crashes_;              // under the lock of the recorder
   std::map<std::string, bool> dead_;  // used only by the events of nodes_

@@ -176,6 +176,7 @@ std::vector<CallerTarget> Probes::caller_targets(const std::string& web_ip) {
 }
 
 void Probes::follow_callers(const std::vector<std::string>& nodes) {
+  const Lock lock(mutex_);
   for (const auto& node : nodes) callers_[node];
   for (const auto& node : nodes)
     followers_.emplace_back([this, node](std::stop_token stop) { follow_caller(node, stop); });
@@ -183,6 +184,7 @@ void Probes::follow_callers(const std::vector<std::string>& nodes) {
 
 void Probes::give_up_callers() {
   followers_.clear();
+  const Lock lock(mutex_);
   callers_.clear();
   for (auto& target : targets_) {
     if (!target.inside) continue;
@@ -221,20 +223,22 @@ void Probes::follow_caller(const std::string& node, const std::stop_token& stop)
         });
     failures = received ? 0 : failures + 1;
     if (reply.status == 404) pod.clear();
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (failures > 1 && !reply.ok())
       callers_[node].error = "its log cannot be read: " + reply.failure();
   }
 }
 
 void Probes::note(const std::string& node, CallerEvent event) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   ProbeResult& result = event.result;
   if (!event.ran.empty()) {
     singleton_ran_ = std::max<Moment>(singleton_ran_, result.asked);
     if (result.asked < 0s) return;
-    return recorder_.with(
-        [&](Run& run) { lifetimes_.ran(event.ran, node, result.asked, run.lifetimes); });
+    return recorder_.with([&](Run& run) {
+      mutex_.assume_held();
+      lifetimes_.ran(event.ran, node, result.asked, run.lifetimes);
+    });
   }
   if (event.target >= inside_.size()) return endpoints_.note(event.target, result);
   Target& target = targets_[inside_[event.target]];
@@ -245,7 +249,6 @@ void Probes::note(const std::string& node, CallerEvent event) {
   note_result(target, std::move(result), event.status);
 }
 
-// Call this with mutex_ held.
 void Probes::note_result(Target& target, ProbeResult result, int status) {
   if (target.left_out) return;
   target.has_succeeded = target.has_succeeded || result.ok;
@@ -279,7 +282,7 @@ void Probes::run_local(Target& target, const std::stop_token& stop) {
     result.error = error;
     result.answered = recorder_.now();
     result.ok = result.error.empty();
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (!stop.stop_requested()) note_result(target, result, status);
   } while (recorder_.sleep_until(result.asked + target.probe.every, stop));
 }
@@ -288,17 +291,21 @@ Status Probes::try_all(const std::stop_token& interrupt) {
   for (auto& target : targets_)
     if (target.attempt && !target.inside && !std::exchange(target.runs_here, true))
       locals_.emplace_back([this, &target](std::stop_token stop) { run_local(target, stop); });
+  const bool has_callers = [this] {
+    const Lock lock(mutex_);
+    return !callers_.empty();
+  }();
   const Duration began = recorder_.now();
   for (size_t i = 1; i < targets_.size(); ++i) {
     Target& target = targets_[i];
-    if (target.left_out || (target.inside && callers_.empty())) continue;
+    if (target.left_out || (target.inside && !has_callers)) continue;
     const Duration left = began + first_success_max + target.probe.timeout - recorder_.now();
     if (recorder_.wait_for(left, 20ms, interrupt, [&] {
-          const std::lock_guard lock(mutex_);
+          const Lock lock(mutex_);
           return target.has_succeeded;
         }))
       continue;
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     target.left_out =
         target.probe.derived && (target.status < 500 || is_wrong_guess(target.status));
     if (target.left_out && !std::ranges::all_of(std::span(targets_).subspan(1), &Target::left_out))
@@ -311,9 +318,10 @@ Status Probes::try_all(const std::stop_token& interrupt) {
 }
 
 void Probes::record() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   recording_since_ = recorder_.now();
   recorder_.with([&](Run& run) {
+    mutex_.assume_held();
     for (size_t i = callers_.empty() ? 1 : 0; i < targets_.size(); ++i) {
       targets_[i].record = run.probes.size();
       run.probes.push_back(probe_record(targets_[i].probe));
@@ -350,7 +358,7 @@ bool Probes::Target::is_steady() const {
 }
 
 Status Probes::end_baseline(bool tolerant) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   for (Target& target : std::span(targets_).subspan(1)) {
     const auto [attempts, failures] = recorder_.with([&](Run& run) {
       const auto& results = run.probes[target.record].results;
@@ -377,7 +385,7 @@ bool Probes::measure_endpoints(const std::stop_token& stop) {
            (state.failing.empty() || recorder_.now() - began >= endpoints_settle_in);
   });
   end_wait(stop);
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (const auto failing = endpoints_.state().failing; !asks_endpoints_)
     recorder_.with([&](Run& run) {
       run.doubts[property::application_recovers] = fmt::format(
@@ -396,7 +404,7 @@ bool Probes::measure_endpoints(const std::stop_token& stop) {
 }
 
 void Probes::begin_wait(Duration limit) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   wait_began_ = recorder_.now();
   wait_limit_ = limit;
   endpoints_.reset();
@@ -408,7 +416,7 @@ void Probes::begin_wait(Duration limit) {
 }
 
 std::vector<std::string> Probes::unrecovered(bool lenient) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   std::vector<std::string> sentences;
   for (const Target& target : std::span(targets_).subspan(1))
     if (!target.left_out &&
@@ -438,7 +446,7 @@ EndpointState Probes::ask_endpoints(const std::stop_token& stop) {
   if (!asks_endpoints_) return {};
   const auto endpoints = read_endpoints(stop);
   if (!endpoints) return {.unasked = 1};
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const std::string list = endpoints_.plan(*endpoints);
   const EndpointState state = endpoints_.state();
   lock.unlock();
@@ -456,7 +464,7 @@ void Probes::tell_callers(const std::string& list, const std::stop_token& stop) 
 }
 
 void Probes::require_service_answers(Duration since, Conditions& conditions) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   for (const auto& [node, caller] : callers_)
     conditions.require(
         caller.reached_web >= since, "caller " + node,
@@ -464,12 +472,12 @@ void Probes::require_service_answers(Duration since, Conditions& conditions) con
 }
 
 bool Probes::singleton_ran_since(Duration since) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return singleton_ran_ >= since;
 }
 
 std::pair<uint64_t, uint64_t> Probes::calls_and_failures() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return {calls_, failures_};
 }
 

@@ -6,6 +6,7 @@
 
 #include <thread>
 
+#include "schema/base/mutex.hpp"
 #include "tools/chaos/workload/caller_log.hpp"
 #include "tools/chaos/workload/endpoint_check.hpp"
 #include "tools/chaos/workload/local_probes.hpp"
@@ -93,25 +94,27 @@ class Probes {
   void tell_callers(const std::string& list, const std::stop_token& stop);
   void follow_caller(const std::string& node, const std::stop_token& stop);
   void note(const std::string& node, CallerEvent event);
-  void note_result(Target& target, ProbeResult result, int status);
+  void note_result(Target& target, ProbeResult result, int status) REQUIRES(mutex_);
   void run_local(Target& target, const std::stop_token& stop);
 
   Connections& connections_;
   Recorder& recorder_;
   const std::string namespace_;
-  std::vector<Target> targets_;  // the Service web, and then the user's probes
-  std::vector<size_t> inside_;   // the index in targets_ for each target of the callers
+  // The Service web, and then the user's probes. The list is fixed before the threads start. The
+  // results in each Target need mutex_, which an annotation in Target cannot name.
+  std::vector<Target> targets_;
+  std::vector<size_t> inside_;  // the index in targets_ for each target of the callers
   bool asks_endpoints_ = true;
   std::optional<std::string> told_ = "";  // the list of endpoints that the callers have, if known
 
-  mutable std::mutex mutex_;
-  Moment recording_since_;
-  Duration wait_began_{0}, wait_limit_{0};
-  EndpointCheck endpoints_;
-  std::map<std::string, Caller> callers_;  // by node
-  Lifetimes lifetimes_;
-  Moment singleton_ran_;
-  uint64_t calls_ = 0, failures_ = 0;
+  mutable Mutex mutex_;
+  Moment recording_since_ GUARDED_BY(mutex_);
+  Duration wait_began_ GUARDED_BY(mutex_){0}, wait_limit_ GUARDED_BY(mutex_){0};
+  EndpointCheck endpoints_ GUARDED_BY(mutex_);
+  std::map<std::string, Caller> callers_ GUARDED_BY(mutex_);  // by node
+  Lifetimes lifetimes_ GUARDED_BY(mutex_);
+  Moment singleton_ran_ GUARDED_BY(mutex_);
+  uint64_t calls_ GUARDED_BY(mutex_) = 0, failures_ GUARDED_BY(mutex_) = 0;
 
   std::vector<std::jthread> followers_, locals_;
 };

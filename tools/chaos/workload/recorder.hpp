@@ -2,10 +2,9 @@
 // Recorder holds the Run that the threads of the workload append to, and gives them the time of the
 // run. Thread safe.
 
-#include <condition_variable>
-#include <mutex>
 #include <stop_token>
 
+#include "schema/base/mutex.hpp"
 #include "tools/chaos/run/run.hpp"
 
 namespace shoal::chaos {
@@ -19,16 +18,13 @@ class Recorder {
   // Calls `use` with the Run, under a lock. It must not block.
   template <class Use>
   auto with(Use use) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     return use(run_);
   }
 
   // Returns false if a stop is requested.
   bool sleep_until(Duration time, const std::stop_token& stop) const {
-    std::mutex mutex;
-    std::unique_lock lock(mutex);
-    std::condition_variable_any().wait_for(lock, stop, time - now(), [] { return false; });
-    return !stop.stop_requested();
+    return sleep_unless_stopped(time - now(), stop);
   }
   bool sleep(Duration length, const std::stop_token& stop) const {
     return sleep_until(now() + length, stop);
@@ -45,8 +41,8 @@ class Recorder {
 
  private:
   const MonoTime origin_;
-  std::mutex mutex_;
-  Run run_;
+  Mutex mutex_;
+  Run run_ GUARDED_BY(mutex_);
 };
 
 // Inserts a Sample or a ProbeResult, which may complete later than one that was asked after it.

@@ -63,7 +63,7 @@ bool UiChaos::is_running() const {
 Status UiChaos::start(const http::Query& query) {
   auto request = defaults_;
   SHOAL_TRY(read_run_parameters(query, request));
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (finished_) return {Code::unavailable, "`shoal ui` is ending"};
   if (is_running()) return {Code::conflict, "a run is in progress; stop it or wait for its end"};
   const std::string folder = new_run_folder(out_);
@@ -82,7 +82,7 @@ json::Value UiChaos::state() {
   json::Array presets;
   for (const auto& preset : chaos::presets())
     presets.emplace_back(json::Members{{"name", preset.name}, {"summary", preset.summary}});
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return json::Members{{"presets", std::move(presets)},
                        {"run", run_ ? run_state() : json::Value()}};
 }
@@ -102,12 +102,12 @@ json::Value UiChaos::run_state() const {
 }
 
 void UiChaos::interrupt() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (run_) run_->interrupt();
 }
 
 void UiChaos::finish() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   finished_ = true;
   if (!is_running()) return;
   say("ending the chaos run and its faults");

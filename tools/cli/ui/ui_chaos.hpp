@@ -2,8 +2,8 @@
 // UiChaos holds the latest chaos run of `shoal ui`. At most one runs at a time. Thread safe.
 
 #include <future>
-#include <mutex>
 
+#include "schema/base/mutex.hpp"
 #include "tools/chaos/runner/background_run.hpp"
 #include "tools/operations/ui/site.hpp"
 
@@ -24,17 +24,17 @@ class UiChaos {
   void finish();
 
  private:
-  // Call these with the mutex held.
-  bool is_running() const;
-  json::Value run_state() const;
+  bool is_running() const REQUIRES(mutex_);
+  json::Value run_state() const REQUIRES(mutex_);
 
   const chaos::RunRequest defaults_;
   const std::string out_;
-  std::mutex mutex_;
-  std::shared_ptr<chaos::BackgroundRun> run_;
-  std::string folder_;                // of run_
-  std::shared_future<Status> saved_;  // ready when run_ has finished and its files are written
-  bool finished_ = false;
+  Mutex mutex_;
+  std::shared_ptr<chaos::BackgroundRun> run_ GUARDED_BY(mutex_);
+  std::string folder_ GUARDED_BY(mutex_);  // of run_
+  std::shared_future<Status> saved_
+      GUARDED_BY(mutex_);  // ready when run_ has finished and its files are written
+  bool finished_ GUARDED_BY(mutex_) = false;
 };
 
 std::vector<ui::Route> chaos_routes(const std::shared_ptr<UiChaos>& runs);

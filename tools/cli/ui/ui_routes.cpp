@@ -55,6 +55,7 @@ std::string last_heartbeat(const ui::Get& get) {
 Result<std::shared_ptr<UiCluster>> UiCluster::open(const client::Kubeconfig& call) {
   auto cluster = std::make_shared<UiCluster>();
   SHOAL_ASSIGN(const auto access, client::access_of(call.text, call.context));
+  const Lock lock(cluster->mutex_);
   SHOAL_ASSIGN(cluster->connections_, chaos::Connections::open(call.text, call.context));
   cluster->reconnected_ = std::chrono::steady_clock::now();
   cluster->call_ = call;
@@ -64,7 +65,7 @@ Result<std::shared_ptr<UiCluster>> UiCluster::open(const client::Kubeconfig& cal
 }
 
 std::shared_ptr<chaos::Connections> UiCluster::connections() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return connections_;
 }
 
@@ -72,7 +73,7 @@ std::shared_ptr<chaos::Connections> UiCluster::connections() {
 // or returned since then.
 void UiCluster::look_for_new_nodes() {
   const auto now = std::chrono::steady_clock::now();
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (now - reconnected_ < ui_reconnect_interval) return;
   if (reconnecting_.valid() && reconnecting_.wait_for(Duration()) != std::future_status::ready)
     return;
@@ -83,7 +84,7 @@ void UiCluster::look_for_new_nodes() {
     const auto& routes = (*opened)->routes();
     if (routes[0] == chaos::Connections::server || std::ranges::includes(old->routes(), routes))
       return;
-    const std::lock_guard adopting(mutex_);
+    const Lock adopting(mutex_);
     connections_ = std::move(*opened);
   });
 }
@@ -175,11 +176,10 @@ Result<json::Value> UiCluster::kill(const http::Query& query) {
 
 Result<std::vector<ui::Resource>> UiCluster::known_resources(const ui::Get& get) {
   const auto now = std::chrono::steady_clock::now();
-  if (const std::lock_guard lock(mutex_);
-      !resources_.empty() && now - discovered_ < ui_discovery_age_max)
+  if (const Lock lock(mutex_); !resources_.empty() && now - discovered_ < ui_discovery_age_max)
     return resources_;
   SHOAL_ASSIGN(const auto found, ui::discover_resources(get));
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   discovered_ = now;
   return resources_ = found;
 }

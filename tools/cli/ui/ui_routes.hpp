@@ -3,8 +3,8 @@
 // routes. No answer needs a quorum. All functions block. Thread safe.
 
 #include <future>
-#include <mutex>
 
+#include "schema/base/mutex.hpp"
 #include "tools/chaos/workload/connections.hpp"
 #include "tools/client/api_client.hpp"
 #include "tools/operations/ui/objects.hpp"
@@ -42,12 +42,13 @@ class UiCluster {
   std::string context_, namespace_;
   std::stop_source stop_;
 
-  std::mutex mutex_;  // for the members below
-  std::shared_ptr<chaos::Connections> connections_;
-  std::vector<ui::Resource> resources_;
-  std::chrono::steady_clock::time_point discovered_;  // when resources_ was read
-  std::chrono::steady_clock::time_point reconnected_;
-  std::future<void> reconnecting_;  // last, because its destructor waits for a thread
+  Mutex mutex_;
+  std::shared_ptr<chaos::Connections> connections_ GUARDED_BY(mutex_);
+  std::vector<ui::Resource> resources_ GUARDED_BY(mutex_);
+  std::chrono::steady_clock::time_point discovered_ GUARDED_BY(mutex_);  // when resources_ was read
+  std::chrono::steady_clock::time_point reconnected_ GUARDED_BY(mutex_);
+  std::future<void> reconnecting_
+      GUARDED_BY(mutex_);  // last, because its destructor waits for a thread
 };
 
 std::vector<ui::Route> cluster_routes(const std::shared_ptr<UiCluster>& cluster);

@@ -22,7 +22,7 @@ EFFECTS = [
         "Take a random number or a generator as an argument",
     ),
     (
-        r"\bstd::(jthread|thread|async|condition_variable)\b",
+        r"\bstd::(jthread|thread|async)\b|\b(ConditionVariable|sleep_unless_stopped)\b",
         "uses threads",
         "Leave threads to the shell that calls this",
     ),
@@ -52,6 +52,7 @@ SEAMS = {
     "schema/base/system_clock.cpp": "the Clock the daemon is given",
     "schema/base/random.cpp": "the seed of the Random the daemon is given",
     "schema/base/files.hpp": "reading and writing files, for code that is not pure",
+    "schema/base/mutex.hpp": "waiting for another thread, for code that is not pure",
 }
 
 

@@ -10,6 +10,7 @@ import error_texts
 import includes
 import layout
 import log_events
+import mutexes
 import purity
 import secrets_in_messages
 import sizes
@@ -35,6 +36,35 @@ class Rules(unittest.TestCase):
 
     def keeps(self, rule, path, text):
         self.assertEqual([], faults(rule, (path, text)))
+
+    def test_standard_mutexes_are_refused_outside_their_header(self):
+        rule = mutexes.only_annotated_types
+        for text in (
+            "std::mutex a;",
+            "std::recursive_mutex a;",
+            "std::lock_guard lock(a);",
+            "std::shared_lock lock(a);",
+            "std::condition_variable a;",
+        ):
+            self.breaks(rule, "a.cpp", text)
+            self.keeps(rule, "schema/base/mutex.hpp", text)
+        self.keeps(rule, "a.cpp", "Lock lock(a, std::defer_lock);  // not a std::mutex")
+
+    def test_each_mutex_is_named_by_an_annotation(self):
+        rule = mutexes.mutexes_are_named
+        for text in (
+            "struct A { Mutex a; int b; };",
+            "struct A { std::unique_ptr<Mutex> a = {}; };",
+            "struct A { SharedMutex a, b; int c GUARDED_BY(a); };",
+            "struct A { Mutex a; }; struct B { Mutex a; int b GUARDED_BY(a); };",
+        ):
+            self.breaks(rule, "a.cpp", text)
+        for text in (
+            "struct A { int b GUARDED_BY(a){}; mutable Mutex a; };",
+            "namespace { Mutex a; } void f() EXCLUDES(a) {}",
+            "Mutex& f(Mutex& a);",
+        ):
+            self.keeps(rule, "a.cpp", text)
 
     def test_comma_operators_are_refused(self):
         for body in (

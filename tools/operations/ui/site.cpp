@@ -91,7 +91,7 @@ Result<const Route*> Site::admit(const http::Request& request) const {
 
 Status Site::start(const Route& route, http::Query query,
                    std::shared_ptr<http::Exchange> exchange) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   running_.remove_if([](const std::future<void>& each) {
     return each.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
   });

@@ -5,12 +5,12 @@
 #include <functional>
 #include <future>
 #include <list>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "actors/net/http/exchange.hpp"
 #include "schema/base/json/value.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/result.hpp"
 
 namespace shoal::ui {
@@ -40,8 +40,9 @@ class Site final : public http::Responder {
 
   const std::string token_;
   const std::vector<Route> routes_;
-  std::mutex mutex_;
-  std::list<std::future<void>> running_;  // last, because its destructor waits for the routes
+  Mutex mutex_;
+  std::list<std::future<void>> running_
+      GUARDED_BY(mutex_);  // last, because its destructor waits for the routes
 };
 
 }  // namespace shoal::ui

@@ -62,7 +62,7 @@ CallProxy::CallProxy()
       }) {}
 
 std::vector<OutsideCall> CallProxy::take_calls(CallFault fault, pid_t program) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   fault_ = fault;
   program_ = program;
   return std::exchange(calls_, {});
@@ -107,7 +107,7 @@ bool CallProxy::forward(Connection& connection, bool is_answer) {
 }
 
 bool CallProxy::note(Connection& connection, bool is_answer, std::string_view bytes) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const bool continues = is_answer == (connection.call == 0);
   if (continues || calls_.size() >= noted_calls_max) return true;
   if (!is_answer) {

@@ -4,11 +4,11 @@
 // server answers, so any protocol of requests and responses works. Thread safe.
 
 #include <atomic>
-#include <mutex>
 #include <thread>
 #include <vector>
 
 #include "schema/base/fd.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/result.hpp"
 
 namespace shoal::tester {
@@ -57,10 +57,10 @@ class CallProxy {
   std::atomic<size_t> connection_count_ = 0;
   std::vector<Connection> connections_;  // used only by the thread
 
-  std::mutex mutex_;
-  std::vector<OutsideCall> calls_;
-  CallFault fault_;
-  pid_t program_ = 0;
+  Mutex mutex_;
+  std::vector<OutsideCall> calls_ GUARDED_BY(mutex_);
+  CallFault fault_ GUARDED_BY(mutex_);
+  pid_t program_ GUARDED_BY(mutex_) = 0;
 
   std::jthread thread_;
 };

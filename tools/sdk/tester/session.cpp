@@ -63,7 +63,7 @@ void Session::keep_output(int fd) {
   const ssize_t count = ::read(fd, buffer, sizeof buffer);
   if (count <= 0) return;
   if (launch_.verbose) std::fwrite(buffer, 1, size_t(count), stderr);
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   output_.append(buffer, size_t(count));
   if (output_.size() > output_bytes_max) output_.erase(0, output_.size() - output_bytes_max);
 }
@@ -74,6 +74,7 @@ Status Session::explained(const Status& error) {
   reader_ = {};
   if (error.code() == Code::timeout && system_clock().mono() >= launch_.deadline)
     return {Code::too_many_requests, "The time is up while the test waits for the program"};
+  const Lock lock(mutex_);
   return {error.code(), with_output(error.message(), output_)};
 }
 

@@ -3,11 +3,11 @@
 // wait is bounded. Not thread safe.
 
 #include <memory>
-#include <mutex>
 #include <thread>
 #include <variant>
 
 #include "actors/controllers/external/external.capnp.hpp"
+#include "schema/base/mutex.hpp"
 #include "tools/sdk/project/process.hpp"
 #include "tools/sdk/tester/finding.hpp"
 
@@ -70,8 +70,8 @@ class Session {
   std::optional<external::Description> description_;
   uint64_t id_ = 0;  // of the open reconcile
   MonoTime deadline_{};
-  std::mutex mutex_;
-  std::string output_;  // the end of it; guarded by mutex_
+  Mutex mutex_;
+  std::string output_ GUARDED_BY(mutex_);  // the end of it
   std::jthread reader_;
 };
 

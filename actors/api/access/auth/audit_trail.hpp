@@ -3,11 +3,11 @@
 // filled and read by several threads.
 
 #include <map>
-#include <mutex>
 #include <optional>
 #include <string>
 
 #include "actors/api/access/auth/caller.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::api {
 
@@ -21,12 +21,12 @@ class AuditTrail {
   static constexpr const char* decision = "authorization.k8s.io/decision";  // allow or forbid
 
   void impersonates(const Caller& caller) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     notes_.impersonated = caller;
   }
   // Keeps only the last decision, because a request may be authorized again on a newer state.
   void decided(bool allowed, const std::string& reason) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     notes_.annotations[decision] = allowed ? "allow" : "forbid";
     notes_.annotations["authorization.k8s.io/reason"] = reason;
   }
@@ -34,17 +34,17 @@ class AuditTrail {
   // choose their own names, but must not replace the decision.
   void annotate(const std::string& key, std::string value) {
     if (key.starts_with("authorization.k8s.io/")) return;
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     notes_.annotations[key] = std::move(value);
   }
   AuditNotes notes() const {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     return notes_;
   }
 
  private:
-  mutable std::mutex mutex_;
-  AuditNotes notes_;
+  mutable Mutex mutex_;
+  AuditNotes notes_ GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::api

@@ -38,14 +38,14 @@ AuditLog::~AuditLog() {
 class AuditLog::WriterService final : public Service {
  public:
   WriterService(std::shared_ptr<AuditLog> log, Context& context) : log_(std::move(log)) {
-    std::lock_guard lock(log_->mutex_);
+    Lock lock(log_->mutex_);
     log_->actor_ = OwningActor();
     log_->pool_ = &context.blocking_pool();
     log_->reopen_ = context.generation() > 1;
     log_->write_soon();
   }
   ~WriterService() override {
-    std::lock_guard lock(log_->mutex_);
+    Lock lock(log_->mutex_);
     log_->pool_ = nullptr;
   }
 
@@ -62,7 +62,7 @@ ActorSpec AuditLog::actor(std::string id) {
 
 void AuditLog::add(AuditEvent event) {
   const size_t bytes = bytes_of(event);
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (queue_.size() >= audit_events_max || queued_bytes_ + bytes > audit_bytes_max)
     return dropped_.add();
   queued_bytes_ += bytes;
@@ -79,7 +79,7 @@ void AuditLog::write_soon() {
 }
 
 void AuditLog::write_queue() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const auto events = std::exchange(queue_, {});
   queued_bytes_ = 0;
   write_posted_ = false;

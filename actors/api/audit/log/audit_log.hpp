@@ -6,13 +6,13 @@
 #include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 
 #include "actors/api/audit/event.hpp"
 #include "actors/api/audit/log/rotating_file.hpp"
 #include "actors/runtime/services/thread.hpp"
 #include "schema/actor/actor_spec.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/rate_limiter.hpp"
 
 namespace shoal::http {
@@ -64,7 +64,7 @@ class AuditLog : public std::enable_shared_from_this<AuditLog> {
  private:
   AuditLog(Setup setup, RotatingFile file);
   class WriterService;
-  void write_soon();
+  void write_soon() REQUIRES(mutex_);
   void write_queue();
   void write(const std::deque<AuditEvent>& events);
   void report(const Status& failure);
@@ -75,13 +75,13 @@ class AuditLog : public std::enable_shared_from_this<AuditLog> {
   RateLimiter reports_;
   metrics::Counter& written_;
   metrics::Counter& dropped_;
-  std::mutex mutex_;
-  std::deque<AuditEvent> queue_;
-  size_t queued_bytes_ = 0;
-  OwningActor actor_;
-  BlockingPool* pool_ = nullptr;  // null between two incarnations
-  bool write_posted_ = false;
-  bool reopen_ = false;
+  Mutex mutex_;
+  std::deque<AuditEvent> queue_ GUARDED_BY(mutex_);
+  size_t queued_bytes_ GUARDED_BY(mutex_) = 0;
+  OwningActor actor_ GUARDED_BY(mutex_);
+  BlockingPool* pool_ GUARDED_BY(mutex_) = nullptr;  // null between two incarnations
+  bool write_posted_ GUARDED_BY(mutex_) = false;
+  bool reopen_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace shoal::api

@@ -120,7 +120,7 @@ FlowGate::ExchangePtr FlowGate::try_start(const objects::View& view, const api::
                                           int64_t wanted, const ExchangePtr& exchange) {
   if (is_stream(call.target)) return exchange;
   auto rules = view.derived<FlowRules>();
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const Flow flow = classify(std::move(rules), call);
   const auto seats =
       dispatcher_.try_start(rules_->schemas()[flow.schema].level, wanted, clock_.mono());
@@ -132,7 +132,7 @@ FlowGate::ExchangePtr FlowGate::try_start(const objects::View& view, const api::
 void FlowGate::wait(const objects::View& view, const api::Call& call, int64_t wanted,
                     ExchangePtr exchange, size_t bytes, Resume resume) {
   auto rules = view.derived<FlowRules>();
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const Flow flow = classify(std::move(rules), call);
   const size_t level = rules_->schemas()[flow.schema].level;
   const SeriesPtr series = series_[flow.schema];
@@ -148,7 +148,7 @@ void FlowGate::wait(const objects::View& view, const api::Call& call, int64_t wa
 }
 
 void FlowGate::release(const Seats& seats, MonoTime now) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   dispatcher_.finish(seats, now);
   notify();
 }
@@ -165,7 +165,7 @@ FlowGate::Queued FlowGate::take(uint64_t id) {
 
 bool FlowGate::dispatch() {
   std::vector<Queued> expired, cancelled, started;
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const MonoTime now = clock_.mono();
   notified_ = false;
   for (const uint64_t id : dispatcher_.expire(now)) expired.push_back(take(id));

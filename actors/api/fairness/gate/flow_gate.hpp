@@ -6,13 +6,13 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 
 #include "actors/api/fairness/dispatcher.hpp"
 #include "actors/api/fairness/flow_rules.hpp"
 #include "actors/api/fairness/gate/queues_actor.hpp"
 #include "actors/api/rest/call.hpp"
 #include "actors/net/http/exchange.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/published.hpp"
 
 namespace shoal::metrics {
@@ -62,24 +62,24 @@ class FlowGate : public std::enable_shared_from_this<FlowGate> {
       : clock_(clock), registry_(registry), dispatcher_(seats) {}
   void measure_limit(std::string_view name, std::string_view help, int64_t (*of)(const Level&));
   void release(const Seats& seats, MonoTime now);
-  // The caller of these functions must hold the lock.
-  void configure(std::shared_ptr<const FlowRules> rules);
-  Flow classify(std::shared_ptr<const FlowRules> rules, const api::Call& call);
-  Queued take(uint64_t id);
-  void notify();
+  void configure(std::shared_ptr<const FlowRules> rules) REQUIRES(mutex_);
+  Flow classify(std::shared_ptr<const FlowRules> rules, const api::Call& call) REQUIRES(mutex_);
+  Queued take(uint64_t id) REQUIRES(mutex_);
+  void notify() REQUIRES(mutex_);
 
   const Clock& clock_;
   metrics::Registry& registry_;
   const Ref<QueuesActor::Mail> actor_ = make_ref<QueuesActor>();
   Published<std::vector<Level>> measured_;  // only their limits
 
-  std::mutex mutex_;
-  Dispatcher dispatcher_;
-  std::shared_ptr<const FlowRules> rules_;
-  std::vector<SeriesPtr> series_;  // for each schema; null until its first request
-  std::map<uint64_t, Queued> queued_;
-  uint64_t last_id_ = 0;
-  bool notified_ = false;  // the actor will call dispatch()
+  Mutex mutex_;
+  Dispatcher dispatcher_ GUARDED_BY(mutex_);
+  std::shared_ptr<const FlowRules> rules_ GUARDED_BY(mutex_);
+  std::vector<SeriesPtr> series_
+      GUARDED_BY(mutex_);  // for each schema; null until its first request
+  std::map<uint64_t, Queued> queued_ GUARDED_BY(mutex_);
+  uint64_t last_id_ GUARDED_BY(mutex_) = 0;
+  bool notified_ GUARDED_BY(mutex_) = false;  // the actor will call dispatch()
 };
 
 }  // namespace shoal::fairness

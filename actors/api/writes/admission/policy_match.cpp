@@ -47,7 +47,7 @@ Result<schema::LabelSelector> selector_of(const schema::Boxed<meta::LabelSelecto
 }  // namespace
 
 const Result<cel::Expression>& Expressions::parsed(const std::string& text) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const auto at = parsed_.find(text);
   if (at != parsed_.end()) return at->second;
   const WorkMark mark(policies_component, policy_key);

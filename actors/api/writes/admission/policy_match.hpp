@@ -4,13 +4,13 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <type_traits>
 #include <vector>
 
 #include "actors/api/writes/webhook/admission_attributes.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/result.hpp"
 #include "schema/cel/expression.hpp"
 #include "schema/kinds/admission/admission.hpp"
@@ -55,8 +55,8 @@ class Expressions {
   const Result<cel::Expression>& parsed(const std::string& text) const;
 
  private:
-  mutable std::mutex mutex_;
-  mutable std::map<std::string, Result<cel::Expression>> parsed_;
+  mutable Mutex mutex_;
+  mutable std::map<std::string, Result<cel::Expression>> parsed_ GUARDED_BY(mutex_);
 };
 
 // All policies of a kind that have bindings. Used with View::derived().

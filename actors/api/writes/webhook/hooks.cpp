@@ -68,7 +68,7 @@ Hooks hooks_of(const objects::View& view) {
 }
 
 std::shared_ptr<const Hooks> HookTable::at(const objects::View& view) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (hooks_ && at_ == view.revision()) return hooks_;
   auto configurations = configurations_in(view);
   if (!hooks_ || configurations != made_from_) {

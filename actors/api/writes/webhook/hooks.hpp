@@ -3,11 +3,11 @@
 // long as the configurations do not change.
 
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "actors/api/writes/webhook/review_request.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/result.hpp"
 #include "schema/cel/expression.hpp"
 #include "schema/kinds/admission/admission.hpp"
@@ -47,10 +47,10 @@ class HookTable {
   std::shared_ptr<const Hooks> at(const objects::View& view);
 
  private:
-  std::mutex mutex_;
-  std::shared_ptr<const Hooks> hooks_;
-  std::vector<store::ObjectPtr> made_from_;
-  Revision at_;
+  Mutex mutex_;
+  std::shared_ptr<const Hooks> hooks_ GUARDED_BY(mutex_);
+  std::vector<store::ObjectPtr> made_from_ GUARDED_BY(mutex_);
+  Revision at_ GUARDED_BY(mutex_);
 };
 
 Hooks hooks_of(const objects::View& view);

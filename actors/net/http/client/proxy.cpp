@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <atomic>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <set>
 
 #include "actors/net/http/shared_limit.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 #include "schema/actor/actor_spec.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::http {
@@ -193,7 +193,7 @@ class Proxy::Impl {
 
   // The requests of this node itself have no tenant.
   Status submit(std::optional<std::string> tenant, ClientOptions options, Job job) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (closed_) return {Code::unavailable, "this node is shutting down"};
     if (!(tenant ? forwarded_.take(*tenant, 1) : own_requests_ < own_requests_max))
       return {Code::too_many_requests, "this node forwards too many requests; try again"};
@@ -204,7 +204,7 @@ class Proxy::Impl {
       ++server.requests;
       job(*server.client, [this, tenant, &server] {
         --server.requests;
-        std::lock_guard lock(mutex_);
+        Lock lock(mutex_);
         if (tenant)
           forwarded_.give_back(*tenant, 1);
         else
@@ -215,14 +215,14 @@ class Proxy::Impl {
   }
 
   ActorSpec actor(std::string id) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     started_ = true;
     return client_service(std::move(id), loop);
   }
 
   void close() {
     {
-      std::lock_guard lock(mutex_);
+      Lock lock(mutex_);
       if (std::exchange(closed_, true) || !started_) return;
     }
     loop->call([] {});  // the jobs that are still waiting post the start of their requests
@@ -249,11 +249,11 @@ class Proxy::Impl {
     return servers_[std::move(key)] = {0, std::make_unique<Client>(std::move(options))};
   }
 
-  std::mutex mutex_;  // guards the two flags and own_requests_
-  bool started_ = false;
-  bool closed_ = false;
-  SharedLimit forwarded_{proxy_sessions_max};
-  size_t own_requests_ = 0;
+  Mutex mutex_;
+  bool started_ GUARDED_BY(mutex_) = false;
+  bool closed_ GUARDED_BY(mutex_) = false;
+  SharedLimit forwarded_ GUARDED_BY(mutex_){proxy_sessions_max};
+  size_t own_requests_ GUARDED_BY(mutex_) = 0;
   std::map<std::vector<std::string>, Pooled> servers_;  // used on the I/O thread only
 };
 

@@ -3,12 +3,11 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
-#include <condition_variable>
 #include <future>
-#include <mutex>
 #include <thread>
 
 #include "actors/net/http/testing/test_server.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::http {
 namespace {
@@ -30,14 +29,14 @@ class Writer : public std::enable_shared_from_this<Writer> {
   std::atomic<size_t> written{0};
 
  private:
-  void write() {
-    std::lock_guard lock(mutex_);
+  void write() EXCLUDES(mutex_) {
+    Lock lock(mutex_);
     for (; written < pieces; ++written)
       if (!to_->write(Bytes::copy(std::string(piece_bytes, static_cast<char>('a' + written % 26)))))
         return;
     to_->finish();
   }
-  std::mutex mutex_;
+  Mutex mutex_;  // only serializes write(), so that the pieces stay in order
   const std::shared_ptr<Exchange> to_;
 };
 
@@ -70,29 +69,29 @@ class Relayed : public testing::Test {
     request.response_max = SIZE_MAX;
     request.timeout = 120s;
     events.on_body = [this](std::string_view bytes) {
-      std::lock_guard lock(mutex_);
+      Lock lock(mutex_);
       for (char c : bytes) good_ = good_ && c == 'a' + static_cast<char>(got_++ / piece_bytes % 26);
       changed_.notify_all();
     };
     events.on_end = [this](const Status& status) {
-      std::lock_guard lock(mutex_);
+      Lock lock(mutex_);
       end_ = status;
       changed_.notify_all();
     };
     return client_.stream(std::move(request), std::move(events));
   }
   Status wait_for_end() {
-    std::unique_lock lock(mutex_);
-    changed_.wait_for(lock, 120s, [this] { return end_.has_value(); });
+    Lock lock(mutex_);
+    changed_.wait_for(lock, 120s, [this]() REQUIRES(mutex_) { return end_.has_value(); });
     return end_.value_or(Status(Code::timeout, "no end"));
   }
 
   std::function<void(std::shared_ptr<Exchange>)> answer;
-  std::mutex mutex_;
-  std::condition_variable changed_;
-  size_t got_ = 0;
-  bool good_ = true;
-  std::optional<Status> end_;
+  Mutex mutex_;
+  ConditionVariable changed_;
+  size_t got_ GUARDED_BY(mutex_) = 0;
+  bool good_ GUARDED_BY(mutex_) = true;
+  std::optional<Status> end_ GUARDED_BY(mutex_);
   Proxy proxy_;
   TestServer first_, second_;
   Client client_;
@@ -111,6 +110,7 @@ TEST_F(Relayed, a_slow_reader_stops_the_writer_and_loses_nothing) {
   EXPECT_LT(writer->written, pieces / 2);
   call->hold(false);
   EXPECT_EQ(wait_for_end(), Status());
+  const Lock lock(mutex_);
   EXPECT_EQ(got_, pieces * piece_bytes);
   EXPECT_TRUE(good_) << "bytes came in another order";
 }
@@ -125,8 +125,8 @@ TEST_F(Relayed, a_broken_stream_is_not_reported_as_complete) {
   read();
   auto exchange = started.get_future().get();
   {
-    std::unique_lock lock(mutex_);
-    ASSERT_TRUE(changed_.wait_for(lock, 60s, [this] { return got_ == 4; }));
+    Lock lock(mutex_);
+    ASSERT_TRUE(changed_.wait_for(lock, 60s, [this]() REQUIRES(mutex_) { return got_ == 4; }));
   }
   exchange->abort();
   EXPECT_FALSE(wait_for_end().ok());

@@ -1,7 +1,5 @@
 #include "node/network/dns/sync/dns_sync.hpp"
 
-#include <condition_variable>
-
 #include "actors/dns/dns_settings.hpp"
 #include "actors/runtime/services/thread.hpp"
 #include "node/network/child/child.hpp"
@@ -11,6 +9,7 @@
 #include "node/network/kernel/kernel.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 #include "schema/base/files.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/kinds/core/core.hpp"
 
 namespace shoal::dns {
@@ -59,7 +58,7 @@ class DnsSync final : public node::Sync {
   DnsSync(DnsSetup setup, node::SyncWaker wake)
       : setup_(std::move(setup)), wake_(std::move(wake)) {}
   ~DnsSync() override {
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     ending_ = true;
     ended_.notify_all();
   }
@@ -110,8 +109,8 @@ class DnsSync final : public node::Sync {
 
   void collect_reports() {
     const auto has_ended = [this] {
-      std::unique_lock lock(mutex_);
-      return ended_.wait_for(lock, report_every, [this] { return ending_; });
+      Lock lock(mutex_);
+      return ended_.wait_for(lock, report_every, [this]() REQUIRES(mutex_) { return ending_; });
     };
     while (!has_ended()) {
       if (const auto report = child_->ask(empty_update(), report_every); report.ok())
@@ -195,9 +194,9 @@ class DnsSync final : public node::Sync {
   std::unique_ptr<network::Child> child_;
   bool is_current_ = false;  // the process has all that `index_` has
   int unanswered_ = 0;
-  std::mutex mutex_;  // for ending_
-  std::condition_variable ended_;
-  bool ending_ = false;
+  Mutex mutex_;
+  ConditionVariable ended_;
+  bool ending_ GUARDED_BY(mutex_) = false;
   Thread reporter_;  // last, so that it ends first
 };
 

@@ -5,7 +5,6 @@
 #include <sys/mman.h>
 #include <sys/wait.h>
 
-#include <condition_variable>
 #include <deque>
 #include <thread>
 
@@ -14,6 +13,7 @@
 #include "schema/base/files.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/base/mutex.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
@@ -45,13 +45,13 @@ class Restic::Inbox final : public http::IdentifyingResponder {
   }
   void handle(http::Request&& request, std::shared_ptr<http::Exchange> exchange) override {
     if (!is_restic(request)) return exchange->respond({.status = 401});
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     waiting_.emplace_back(std::move(request), std::move(exchange));
     arrived_.notify_one();
   }
   std::optional<Entry> take(Duration patience) {
-    std::unique_lock lock(mutex_);
-    if (!arrived_.wait_for(lock, patience, [this] { return !waiting_.empty(); }))
+    Lock lock(mutex_);
+    if (!arrived_.wait_for(lock, patience, [this]() REQUIRES(mutex_) { return !waiting_.empty(); }))
       return std::nullopt;
     Entry first = std::move(waiting_.front());
     waiting_.pop_front();
@@ -63,9 +63,10 @@ class Restic::Inbox final : public http::IdentifyingResponder {
     return sha256(request.headers.find("authorization")) == sha256("Basic " + encode_base64(login));
   }
 
-  std::mutex mutex_;
-  std::condition_variable arrived_;
-  std::deque<Entry> waiting_;  // only restic can fill it, with one entry for each connection
+  Mutex mutex_;
+  ConditionVariable arrived_;
+  std::deque<Entry> waiting_
+      GUARDED_BY(mutex_);  // only restic can fill it, with one entry for each connection
 };
 
 Result<Restic> Restic::open(const Order& order, AskNode ask) {

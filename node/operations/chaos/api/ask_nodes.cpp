@@ -1,19 +1,19 @@
 #include "node/operations/chaos/api/fault_api.hpp"
 
 #include <algorithm>
-#include <mutex>
 
 #include "actors/chaos/faults/record.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::chaos {
 namespace {
 
 struct Collection {
-  std::mutex mutex;
-  FaultAnswers answers;
-  size_t missing = 0;
+  Mutex mutex;
+  FaultAnswers answers GUARDED_BY(mutex);
+  size_t missing GUARDED_BY(mutex) = 0;
   std::set<NodeName> replicas;
-  std::function<void(FaultAnswers)> done;  // null after it was called
+  std::function<void(FaultAnswers)> done GUARDED_BY(mutex);  // null after it was called
 };
 
 // A node may only report faults of its own, and with the wanted name if there is one.
@@ -39,15 +39,18 @@ void ask_nodes(const FaultNodes& nodes, const std::map<NodeName, Duration>& dead
                std::function<void(FaultAnswers)> done) {
   if (deadlines.empty()) return done({});
   const auto all = std::make_shared<Collection>();
-  all->missing = deadlines.size();
-  all->done = std::move(done);
+  {
+    const Lock lock(all->mutex);
+    all->missing = deadlines.size();
+    all->done = std::move(done);
+  }
   all->replicas = nodes.replicas();
   for (const auto& [name, deadline] : deadlines) {
     const bool ends_early = until == AskUntil::replica_has_found && all->replicas.contains(name);
     const auto collect = [all, ends_early, wanted = request.name,
                           from = name](const Result<std::vector<std::string>>& answer) {
       auto faults = read_faults(from, wanted, answer);
-      std::unique_lock lock(all->mutex);
+      Lock lock(all->mutex);
       if (!all->done) return;
       auto& found = all->answers.faults;
       const bool is_enough = ends_early && faults.ok() && !faults->empty();
@@ -55,13 +58,14 @@ void ask_nodes(const FaultNodes& nodes, const std::map<NodeName, Duration>& dead
       if (!faults.ok()) all->answers.errors.emplace(from, faults.status());
       if (--all->missing > 0 && !is_enough) return;
       const auto finish = std::exchange(all->done, nullptr);
-      lock.unlock();  // no other thread uses the answers now
-      std::ranges::sort(found, {}, [&](const live::Fault& fault) {
+      FaultAnswers answers = std::move(all->answers);
+      lock.unlock();
+      std::ranges::sort(answers.faults, {}, [&](const live::Fault& fault) {
         return std::tuple(std::string_view(fault.metadata.name),
                           !all->replicas.contains(fault.spec.node),
                           std::string_view(fault.spec.node));
       });
-      finish(std::move(all->answers));
+      finish(std::move(answers));
     };
     request.reply = Reply<std::vector<std::string>>(collect);
     nodes.ask(name, request, deadline);

@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <cstdlib>
-#include <mutex>
 #include <sstream>
 
 #include "node/guard/page.hpp"
 #include "node/runtime/shim/host/files.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::chaos {
 namespace {
@@ -45,9 +45,11 @@ Status check_injection(const guard::Injection& injection) {
   return shared_table()->overlaps(injection) ? overlap_error() : Status();
 }
 
-Result<InjectionEntry*> start_injection(guard::Injection injection) {
-  static std::mutex adding;
-  std::lock_guard lock(adding);
+// Serializes the check for overlaps and the addition. The table itself is shared with the guard.
+static Mutex adding_injection;
+
+Result<InjectionEntry*> start_injection(guard::Injection injection) EXCLUDES(adding_injection) {
+  const Lock lock(adding_injection);
   SHOAL_TRY(check_injection(injection));
   injection.began_ns = guard::boot_now_ns();
   InjectionEntry* entry = shared_table()->add(injection);

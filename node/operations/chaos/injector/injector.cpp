@@ -94,13 +94,13 @@ FaultInjector::~FaultInjector() {
 }
 
 bool FaultInjector::needs_families() const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return setup_.allowed ||
          std::ranges::any_of(ledger_, [](const auto& entry) { return !entry.second.ended; });
 }
 
 ActorSpec FaultInjector::add_families(std::vector<FamilyRow> families) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   std::vector<ActorSpec> actors;
   for (FamilyRow& row : families) {
     const Lane& lane = *lanes_.emplace_back(new Lane{std::move(row)});
@@ -112,17 +112,19 @@ ActorSpec FaultInjector::add_families(std::vector<FamilyRow> families) {
 }
 
 void FaultInjector::start() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   running_ = true;
   for (const auto& lane : lanes_) lane->loop->post([this, own = lane.get()] { advance_all(*own); });
 }
 
 void FaultInjector::stop() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   if (!std::exchange(running_, false)) return;
   for (auto& [name, record] : ledger_) record.must_end(end_shutdown, setup_.node);
+  std::vector<Lane*> lanes;
+  for (const auto& lane : lanes_) lanes.push_back(lane.get());
   lock.unlock();
-  for (const auto& lane : lanes_) lane->loop->call([&] { advance_all(*lane); });
+  for (Lane* lane : lanes) lane->loop->call([&] { advance_all(*lane); });
   lock.lock();
   if (std::ranges::any_of(ledger_, [](const auto& entry) { return !entry.second.ended; })) return;
   ledger_.clear();
@@ -130,7 +132,7 @@ void FaultInjector::stop() {
 }
 
 void FaultInjector::close() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   running_ = false;
   const auto lanes = std::exchange(lanes_, {});
   lock.unlock();
@@ -141,7 +143,7 @@ void FaultInjector::close() {
 }
 
 void FaultInjector::describe(cluster::NodeStatus& status) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   // Links answer before the actors run: on a worker, while it waits for its first state.
   status.faults_allowed = setup_.allowed && running_;
   status.faults_stopped_at = last_stop_.at;
@@ -150,7 +152,7 @@ void FaultInjector::describe(cluster::NodeStatus& status) const {
 
 std::string FaultInjector::find_killing_fault(const Uid& pod, const std::string& container,
                                               WallTime ended) const {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return killing_fault(ledger_, pod, container, ended);
 }
 
@@ -161,7 +163,7 @@ void FaultInjector::serve(const cluster::FaultRequest& request) {
     return;
   }
   const auto list = [&]() -> Result<Faults> {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     SHOAL_ASSIGN(const auto records, select(request));
     Faults faults;
     for (const LedgerEntry* record : records)
@@ -173,7 +175,7 @@ void FaultInjector::serve(const cluster::FaultRequest& request) {
 
 Status FaultInjector::submit(const cluster::FaultRequest& request) {
   SHOAL_ASSIGN(const auto fault, read_new_fault(request.fault, setup_));
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (!running_)
     return {Code::unavailable,
             "node " + setup_.node + " is starting or stopping, so nothing was injected; try again",
@@ -185,7 +187,7 @@ Status FaultInjector::submit(const cluster::FaultRequest& request) {
   ++waiting_requests_;
   lane->loop->post([this, lane, fault, request, stops = stops_] {
     {
-      const std::lock_guard counting(mutex_);
+      const Lock counting(mutex_);
       --waiting_requests_;
     }
     const auto accepted = accept(*lane, fault, request, stops);
@@ -197,12 +199,12 @@ Status FaultInjector::submit(const cluster::FaultRequest& request) {
 
 Result<live::Fault> FaultInjector::accept(Lane& lane, live::Fault fault,
                                           const cluster::FaultRequest& request, uint64_t stops) {
-  const auto check = [&]() -> Status {
+  const auto check = [&]() REQUIRES(mutex_) -> Status {
     if (!running_ || stops != stops_)
       return {Code::conflict, "all faults of node " + setup_.node + " were stopped meanwhile"};
     return check_room(ledger_, fault);
   };
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   if (!running_) return check();  // the parts that `targets` reads may be gone
   lock.unlock();
   SHOAL_TRY(resolve_targets(fault.spec, setup_.targets()));
@@ -245,7 +247,7 @@ Status FaultInjector::end(const cluster::FaultRequest& request) {
   const bool removes = request.verb == FaultVerb::remove;
   const auto uids = std::make_shared<std::vector<std::string>>();
   std::shared_ptr<void> answer;  // it is destroyed after the lock is released
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   SHOAL_ASSIGN(const auto records, select(request));
   if (!records.empty() && !request.uid.empty() && records[0]->metadata.uid != request.uid)
     return {Code::conflict, "the fault " + request.name + " has another uid than the precondition"};
@@ -275,7 +277,7 @@ Status FaultInjector::end(const cluster::FaultRequest& request) {
 
 Result<FaultInjector::Faults> FaultInjector::report_ended(const std::vector<std::string>& uids,
                                                           bool remove) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   --waiting_requests_;
   Faults faults;
   for (const auto& [name, record] : ledger_) {
@@ -295,7 +297,7 @@ Result<FaultInjector::Faults> FaultInjector::report_ended(const std::vector<std:
 
 void FaultInjector::advance_all(Lane& lane) {
   const auto unfinished = [&](const std::function<void(const LedgerEntry&)>& visit) {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (lane_of(lane.row.family) != &lane) return;  // it is closed
     for (const auto& [name, record] : ledger_)
       if (!record.ended && record.family() == lane.row.family) visit(record);
@@ -322,7 +324,7 @@ void FaultInjector::advance_all(Lane& lane) {
 // Other threads only set the reason to end a fault, and remove ended ones. The record therefore
 // stays in place while the lock is released.
 void FaultInjector::advance(Lane& lane, const std::string& name) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   LedgerEntry& record = ledger_.at(name);
   for (Step last = Step::none; last != Step::end;) {
     const Step next = next_step(record, true_now());

@@ -6,11 +6,11 @@
 // from ending. Thread safe.
 
 #include <memory>
-#include <mutex>
 
 #include "actors/cluster/rules/peers.capnp.hpp"
 #include "node/operations/chaos/injector/ledger_files.hpp"
 #include "schema/actor/actor_spec.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::chaos {
 
@@ -67,21 +67,21 @@ class FaultInjector {
   void finish_step(LedgerEntry& record, Step step, const Status& result);
 
   // These need the lock.
-  Lane* lane_of(live::FaultFamily family) const;
-  Result<std::vector<LedgerEntry*>> select(const cluster::FaultRequest& request);
+  Lane* lane_of(live::FaultFamily family) const REQUIRES(mutex_);
+  Result<std::vector<LedgerEntry*>> select(const cluster::FaultRequest& request) REQUIRES(mutex_);
   void save(const LedgerEntry& record);
-  void forget_expired();
+  void forget_expired() REQUIRES(mutex_);
 
   const InjectorSetup setup_;
   const LedgerFiles files_;
   // No family is called and no reply is answered while it is held.
-  mutable std::mutex mutex_;
-  Ledger ledger_;
-  chaos::SavedStop last_stop_;
-  uint64_t stops_ = 0;  // requests to end all faults
-  std::vector<std::unique_ptr<Lane>> lanes_;
-  bool running_ = false;
-  size_t waiting_requests_ = 0;
+  mutable Mutex mutex_;
+  Ledger ledger_ GUARDED_BY(mutex_);
+  chaos::SavedStop last_stop_ GUARDED_BY(mutex_);
+  uint64_t stops_ GUARDED_BY(mutex_) = 0;  // requests to end all faults
+  std::vector<std::unique_ptr<Lane>> lanes_ GUARDED_BY(mutex_);
+  bool running_ GUARDED_BY(mutex_) = false;
+  size_t waiting_requests_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace shoal::chaos

@@ -7,6 +7,8 @@
 #include <future>
 #include <thread>
 
+#include "schema/base/mutex.hpp"
+
 namespace shoal::chaos {
 namespace {
 
@@ -15,17 +17,17 @@ using cluster::FaultVerb;
 // The state outside of the process. It survives the injectors of a test.
 struct World {
   std::string take_calls() {
-    const std::lock_guard lock(mutex);
+    const Lock lock(mutex);
     return std::exchange(calls, "");
   }
   Status note(const std::string& call) {
-    const std::lock_guard lock(mutex);
+    const Lock lock(mutex);
     calls += call + " ";
     return failures[call]-- > 0 ? Status(Code::internal, call + " has failed") : Status();
   }
-  std::mutex mutex;
-  std::string calls;
-  std::map<std::string, int> failures;  // how often each call fails
+  Mutex mutex;
+  std::string calls GUARDED_BY(mutex);
+  std::map<std::string, int> failures GUARDED_BY(mutex);  // how often each call fails
 };
 
 class NotingFamily final : public Family {
@@ -162,7 +164,10 @@ TEST_F(Injector, a_node_offers_faults_only_while_it_can_inject_them) {
 }
 
 TEST_F(Injector, a_fault_that_fails_is_undone_until_that_succeeds) {
-  world_.failures = {{"begin", 1}, {"end", 2}};
+  {
+    const Lock lock(world_.mutex);
+    world_.failures = {{"begin", 1}, {"end", 2}};
+  }
   ASSERT_TRUE(create("1h").ok());
   const auto status = await_end();
   EXPECT_EQ(status.phase, "Failed");

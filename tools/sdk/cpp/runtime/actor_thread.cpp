@@ -43,7 +43,7 @@ ActorType::ActorType(MakeActor maker, size_t concurrency)
     : make(maker), limit(std::make_shared<ConcurrencyLimit>(concurrency)) {}
 
 Duration ConcurrencyLimit::start_delay() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const MonoTime now = std::chrono::steady_clock::now();
   const Duration period = std::clamp<Duration>(starts_end_ - now, 0s, start_delay_max);
   starts_end_ = now + period + start_gap;
@@ -51,13 +51,13 @@ Duration ConcurrencyLimit::start_delay() {
 }
 
 void ConcurrencyLimit::enter(ActorThread& actor) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   waiting_.push_back(&actor);
   admit();
 }
 
 void ConcurrencyLimit::leave(ActorThread& actor) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (std::erase(working_, &actor) == 0) std::erase(waiting_, &actor);
   admit();
 }
@@ -75,7 +75,7 @@ void ConcurrencyLimit::admit() {
     at = waiting_.erase(at);
     working_.push_back(&next);
     ++turns_;
-    const std::lock_guard lock(next.mutex_);
+    const Lock lock(next.mutex_);
     next.has_turn_ = true;
     next.woken_.notify_one();
   }
@@ -96,26 +96,26 @@ ActorThread::ActorThread(ActorType type, external::StartActor start,
       config_(external::ConfigureActor{start_.id, start_.config, start_.config_number}) {}
 
 void ActorThread::configure(external::ConfigureActor config) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   config_ = std::move(config);
   woken_.notify_one();
 }
 
 void ActorThread::deliver(external::ActorMessage message) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (messages_.size() < messages_max) messages_.push_back(std::move(message));
   woken_.notify_one();
 }
 
 void ActorThread::step(int64_t now_unix_ms) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   step_unix_ms_ = now_unix_ms;
   paused_ = false;
   woken_.notify_one();
 }
 
 void ActorThread::stop() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   stopping_ = true;
   woken_.notify_one();
 }
@@ -161,7 +161,7 @@ MonoTime ActorThread::after(Duration delay) const {
 
 bool ActorThread::rest(MonoTime until, bool ends_at_input) {
   type_.limit->leave(*this);
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   while (!stopping_) {
     const Duration left = until - now();
     if (paused_) {
@@ -184,7 +184,8 @@ bool ActorThread::rest(MonoTime until, bool ends_at_input) {
   type_.limit->enter(*this);
   lock.lock();
   uint64_t turns = type_.limit->turns();
-  while (!woken_.wait_for(lock, starvation_time, [this] { return has_turn_ || stopping_; })) {
+  while (!woken_.wait_for(lock, starvation_time,
+                          [this]() REQUIRES(mutex_) { return has_turn_ || stopping_; })) {
     if (turns == type_.limit->turns())
       throw std::runtime_error(
           "it gets no turn, because the working actors of its type do not return; use timers "
@@ -195,7 +196,7 @@ bool ActorThread::rest(MonoTime until, bool ends_at_input) {
 }
 
 void ActorThread::call_handlers(UntypedActor& actor) {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   const auto config = std::exchange(config_, std::nullopt);
   std::optional<external::ActorMessage> message;
   if (!messages_.empty()) {

@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 
+#include "schema/base/mutex.hpp"
 #include "tools/sdk/cpp/runtime/run.hpp"
 #include "tools/sdk/cpp/runtime/send_queue.hpp"
 
@@ -24,13 +25,13 @@ class ConcurrencyLimit {
   uint64_t turns() const { return turns_; }  // that have begun
 
  private:
-  void admit();
+  void admit() REQUIRES(mutex_);
 
   const size_t count_;
-  std::mutex mutex_;
-  std::deque<ActorThread*> working_, waiting_;
+  Mutex mutex_;
+  std::deque<ActorThread*> working_ GUARDED_BY(mutex_), waiting_ GUARDED_BY(mutex_);
   std::atomic<uint64_t> turns_ = 0;
-  MonoTime starts_end_{};
+  MonoTime starts_end_ GUARDED_BY(mutex_){};
 };
 
 class ActorThread {
@@ -68,12 +69,12 @@ class ActorThread {
   std::atomic<bool> stopping_ = false, abandoned_ = false;
   std::atomic<int64_t> step_unix_ms_ = 0;
 
-  std::mutex mutex_;
-  std::condition_variable woken_;
-  std::optional<external::ConfigureActor> config_;
-  std::deque<external::ActorMessage> messages_;
-  bool has_turn_ = false;
-  bool paused_ = start_.stepped;
+  Mutex mutex_;
+  ConditionVariable woken_;
+  std::optional<external::ConfigureActor> config_ GUARDED_BY(mutex_);
+  std::deque<external::ActorMessage> messages_ GUARDED_BY(mutex_);
+  bool has_turn_ GUARDED_BY(mutex_) = false;
+  bool paused_ GUARDED_BY(mutex_) = start_.stepped;
 
   // Only the actor's thread uses these.
   uint64_t config_number_ = 0;

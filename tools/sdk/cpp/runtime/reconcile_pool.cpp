@@ -30,7 +30,7 @@ external::Objects ActivePeriod::read(const external::Read& read) {
     return {.error = "the namespace, name or selector of a read is too long"};
   std::future<external::Objects> answer;
   {
-    const std::lock_guard lock(mutex_);
+    const Lock lock(mutex_);
     if (ended_) return term_has_ended();
     answer = reads_[read.reconcile].get_future();
   }
@@ -39,7 +39,7 @@ external::Objects ActivePeriod::read(const external::Read& read) {
 }
 
 void ActivePeriod::answer(external::Objects objects) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   if (auto waiting = reads_.extract(objects.reconcile))
     waiting.mapped().set_value(std::move(objects));
 }
@@ -51,20 +51,20 @@ void ActivePeriod::decide(const external::Decision& decision) {
 }
 
 void ActivePeriod::end() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   ended_ = true;
   for (auto& [id, waiting] : reads_) waiting.set_value(term_has_ended());
   reads_.clear();
 }
 
 bool ActivePeriod::ended() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   return ended_;
 }
 
 std::string ReconcilePool::add(external::Reconcile reconcile,
                                std::shared_ptr<ActivePeriod> period) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   const auto earlier = running_.lower_bound(reconcile.seed);
   if (earlier != running_.end() && earlier->first == reconcile.seed &&
       std::chrono::steady_clock::now() - earlier->second > stuck_after)
@@ -84,15 +84,15 @@ std::string ReconcilePool::add(external::Reconcile reconcile,
 }
 
 void ReconcilePool::close() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   closed_ = true;
   woken_.notify_all();
 }
 
 void ReconcilePool::work() {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   for (;;) {
-    woken_.wait(lock, [this] { return closed_ || !jobs_.empty(); });
+    woken_.wait(lock, [this]() REQUIRES(mutex_) { return closed_ || !jobs_.empty(); });
     if (closed_) return;
     const Job job = std::move(jobs_.front());
     jobs_.pop_front();

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "actors/controllers/sdk/untyped_context.hpp"
+#include "schema/base/mutex.hpp"
 #include "tools/sdk/cpp/runtime/send_queue.hpp"
 
 namespace shoal::sdk {
@@ -26,9 +27,10 @@ class ActivePeriod {
 
  private:
   const std::shared_ptr<SendQueue> send_queue_;
-  std::mutex mutex_;
-  std::map<uint64_t, std::promise<external::Objects>> reads_;  // by the id of the reconcile
-  bool ended_ = false;
+  Mutex mutex_;
+  std::map<uint64_t, std::promise<external::Objects>> reads_
+      GUARDED_BY(mutex_);  // by the id of the reconcile
+  bool ended_ GUARDED_BY(mutex_) = false;
 };
 
 class ReconcilePool : public std::enable_shared_from_this<ReconcilePool> {
@@ -53,12 +55,13 @@ class ReconcilePool : public std::enable_shared_from_this<ReconcilePool> {
   void run(const Job& job) const;
 
   const Controller controller_;
-  std::mutex mutex_;
-  std::condition_variable woken_;
-  std::deque<Job> jobs_;
-  std::multimap<uint64_t, MonoTime> running_;  // since when; the seed identifies the object
-  size_t threads_ = 0;
-  bool closed_ = false;
+  Mutex mutex_;
+  ConditionVariable woken_;
+  std::deque<Job> jobs_ GUARDED_BY(mutex_);
+  std::multimap<uint64_t, MonoTime> running_
+      GUARDED_BY(mutex_);  // since when; the seed identifies the object
+  size_t threads_ GUARDED_BY(mutex_) = 0;
+  bool closed_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace shoal::sdk

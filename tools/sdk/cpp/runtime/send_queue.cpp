@@ -26,16 +26,17 @@ SendQueue::SendQueue()
 
 bool SendQueue::send(const external::FromProgram& message) {
   const Bytes bytes = mail::encode(message).bytes;
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   if (bytes.size() > message_bytes_max_) return false;
-  emptied_.wait(lock, [this] { return closed_ || bytes_.size() < outbox_full_bytes; });
+  emptied_.wait(lock,
+                [this]() REQUIRES(mutex_) { return closed_ || bytes_.size() < outbox_full_bytes; });
   append(bytes.view());
   return true;
 }
 
 void SendQueue::answer(const external::FromProgram& message) {
   const Bytes bytes = mail::encode(message).bytes;
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   append(bytes.view());
 }
 
@@ -46,18 +47,18 @@ void SendQueue::append(std::string_view bytes) {
 }
 
 void SendQueue::limit_messages(size_t bytes_max) {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   message_bytes_max_ = bytes_max;
 }
 
 void SendQueue::close() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   closed_ = true;
   emptied_.notify_all();
 }
 
 std::string SendQueue::take() {
-  const std::lock_guard lock(mutex_);
+  const Lock lock(mutex_);
   eventfd_t count = 0;
   if (!bytes_.empty()) eventfd_read(signal_.get(), &count);
   emptied_.notify_all();

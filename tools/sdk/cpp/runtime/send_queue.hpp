@@ -1,12 +1,11 @@
 #pragma once
 // SendQueue holds the bytes that the threads of a program want to send in one session. Thread safe.
 
-#include <condition_variable>
-#include <mutex>
 #include <string>
 
 #include "actors/controllers/external/external.capnp.hpp"
 #include "schema/base/fd.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::sdk {
 
@@ -28,14 +27,14 @@ class SendQueue {
   std::string take();
 
  private:
-  void append(std::string_view bytes);
+  void append(std::string_view bytes) REQUIRES(mutex_);
 
   const Fd signal_;
-  std::mutex mutex_;
-  std::condition_variable emptied_;
-  std::string bytes_;
-  size_t message_bytes_max_;
-  bool closed_ = false;
+  Mutex mutex_;
+  ConditionVariable emptied_;
+  std::string bytes_ GUARDED_BY(mutex_);
+  size_t message_bytes_max_ GUARDED_BY(mutex_);
+  bool closed_ GUARDED_BY(mutex_) = false;
 };
 
 // Writes a line with the time to the standard error.

@@ -63,7 +63,7 @@ void FaultProxy::handle(http::Request&& request, std::shared_ptr<http::Exchange>
   if (verb == "create" && key.name.empty()) key.name = identity_of(request.body.view()).name;
   const std::string path = resource.path(key.namespace_, key.name);
 
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (token_.empty() ||
       !tls::constant_time_equal(request.headers.find("authorization"), "Bearer " + token_))
     return answer_with_error(*client, {Code::unauthorized, "use the token in $KUBECONFIG"});
@@ -103,7 +103,7 @@ void FaultProxy::forward(http::ClientRequest request, std::shared_ptr<Pending> p
   }
   ++activity_.in_flight;
   cluster_.send(std::move(request), [this, pending](Result<http::Response> response) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     --activity_.in_flight;
     if (!response.ok()) return answer_with_error(*pending->client, response.status());
     answer(*pending, std::move(*response));
@@ -194,7 +194,7 @@ void FaultProxy::mark_fault() {
 }
 
 std::string FaultProxy::admit_process() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   unanswered_.clear();
   watched_by_process_.clear();
   activity_.requests = activity_.watched_kinds = 0;
@@ -203,7 +203,7 @@ std::string FaultProxy::admit_process() {
 }
 
 void FaultProxy::begin_step(size_t step) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   step_ = step;
   if (plan_ && plan_->fault == Fault::merge && plan_->from == step) hold_watches();
   if (plan_ && plan_->fault == Fault::down && plan_->step == step) {
@@ -213,14 +213,14 @@ void FaultProxy::begin_step(size_t step) {
 }
 
 void FaultProxy::serve_revision(uint64_t revision) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   mark_fault();
   old_revision_ = revision;
   activity_.holds = true;
 }
 
 void FaultProxy::release() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   for (const auto& watch : std::exchange(held_, {}))
     activity_.injected |= watch->release(plan_->fault == Fault::merge) > 0;
   old_revision_ = 0;
@@ -228,17 +228,17 @@ void FaultProxy::release() {
 }
 
 FaultProxy::Activity FaultProxy::activity() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return activity_;
 }
 
 std::set<std::string> FaultProxy::locks() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return locks_;
 }
 
 void FaultProxy::describe_operator(Trace& trace) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   trace.writes = writes_;
   trace.watched = watched_;
   trace.accepts_old = accepts_old_;

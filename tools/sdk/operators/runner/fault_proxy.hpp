@@ -4,6 +4,7 @@
 // API server or network may do. Thread safe.
 
 #include "actors/net/http/server.hpp"
+#include "schema/base/mutex.hpp"
 #include "tools/sdk/operators/analysis/plan.hpp"
 #include "tools/sdk/operators/runner/history.hpp"
 #include "tools/sdk/operators/runner/watch_relay.hpp"
@@ -44,32 +45,34 @@ class FaultProxy final : public http::Responder {
 
  private:
   struct Pending;
-  void forward(http::ClientRequest request, std::shared_ptr<Pending> pending);
-  void answer(Pending& pending, http::Response response);
+  void forward(http::ClientRequest request, std::shared_ptr<Pending> pending) REQUIRES(mutex_);
+  void answer(Pending& pending, http::Response response) REQUIRES(mutex_);
   void relay(const http::Request& request, http::ClientRequest forwarded, const std::string& kind,
-             std::shared_ptr<http::Exchange> client);
+             std::shared_ptr<http::Exchange> client) REQUIRES(mutex_);
   void prepare_list(const http::Request& request, const std::string& kind,
-                    http::ClientRequest& forwarded);
-  bool is_planned(const Write& write) const;
-  bool serves_old(const std::string& kind) const;
-  void hold_watches();
-  void mark_fault();
+                    http::ClientRequest& forwarded) REQUIRES(mutex_);
+  bool is_planned(const Write& write) const REQUIRES(mutex_);
+  bool serves_old(const std::string& kind) const REQUIRES(mutex_);
+  void hold_watches() REQUIRES(mutex_);
+  void mark_fault() REQUIRES(mutex_);
 
   History& history_;
   const std::vector<scenario::ExecRule> exec_rules_;
   const std::optional<Plan> plan_;
-  mutable std::mutex mutex_;  // guards the members up to cluster_
-  std::string token_;
-  size_t step_ = 0;
-  Activity activity_;
-  bool began_ = false;  // the fault
-  uint64_t old_revision_ = 0;
-  std::vector<Write> writes_;
-  std::map<Key, uint64_t> revisions_;  // the last that a write has returned
-  std::set<std::string> watched_, watched_by_process_, accepts_old_, locks_;
-  std::vector<std::weak_ptr<WatchRelay>> planned_watches_;  // those of the plan's kind
-  std::vector<std::shared_ptr<WatchRelay>> held_;
-  std::vector<std::shared_ptr<http::Exchange>> unanswered_;
+  mutable Mutex mutex_;
+  std::string token_ GUARDED_BY(mutex_);
+  size_t step_ GUARDED_BY(mutex_) = 0;
+  Activity activity_ GUARDED_BY(mutex_);
+  bool began_ GUARDED_BY(mutex_) = false;  // the fault
+  uint64_t old_revision_ GUARDED_BY(mutex_) = 0;
+  std::vector<Write> writes_ GUARDED_BY(mutex_);
+  std::map<Key, uint64_t> revisions_ GUARDED_BY(mutex_);  // the last that a write has returned
+  std::set<std::string> watched_ GUARDED_BY(mutex_), watched_by_process_ GUARDED_BY(mutex_),
+      accepts_old_ GUARDED_BY(mutex_), locks_ GUARDED_BY(mutex_);
+  std::vector<std::weak_ptr<WatchRelay>> planned_watches_
+      GUARDED_BY(mutex_);  // those of the plan's kind
+  std::vector<std::shared_ptr<WatchRelay>> held_ GUARDED_BY(mutex_);
+  std::vector<std::shared_ptr<http::Exchange>> unanswered_ GUARDED_BY(mutex_);
   // The callbacks of these two use the members above.
   http::Client cluster_;
   std::unique_ptr<http::Server> server_;

@@ -25,14 +25,14 @@ bool is_recorded(const Resource& resource) {
 
 void History::follow(const Resource& resource) {
   if (!is_recorded(resource)) return;
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const auto [entry, is_new] = followed_.try_emplace(resource.kind(), Followed{resource, begin_});
   entry->second.failures = 0;
   if (is_new) watch(entry->first, entry->second);
 }
 
 void History::resume() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   for (auto& [kind, followed] : followed_)
     if (!followed.watching && followed.failures < watch_failures_max) watch(kind, followed);
 }
@@ -47,7 +47,7 @@ void History::watch(const std::string& kind, Followed& followed) {
     lines.push(bytes, [&](std::string_view line) { record(kind, line); });
   };
   events.on_end = [this, &followed](const Status&) {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     followed.watching = false;
   };
   const auto target =
@@ -62,7 +62,7 @@ void History::record(const std::string& kind, std::string_view line) {
   const auto& object = json::at(event, "object");
   const bool is_lock =
       json::at(json::at(object, "metadata"), "annotations").find(leader_annotation);
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   followed_[kind].revision = change.revision;
   followed_[kind].failures = 0;
   if (is_lock) return;
@@ -82,17 +82,17 @@ void History::record(const std::string& kind, std::string_view line) {
 }
 
 uint64_t History::progress() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return progress_;
 }
 
 std::string History::last_changed() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   return last_changed_.title();
 }
 
 std::vector<Change> History::changes() const {
-  std::unique_lock lock(mutex_);
+  Lock lock(mutex_);
   auto sorted = changes_;
   lock.unlock();
   std::ranges::stable_sort(sorted, {}, &Change::revision);
@@ -100,26 +100,26 @@ std::vector<Change> History::changes() const {
 }
 
 std::vector<Resource> History::resources() const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   std::vector<Resource> all;
   for (const auto& entry : followed_) all.push_back(entry.second.resource);
   return all;
 }
 
 uint64_t History::revision_of(const Key& key) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const auto found = current_.find(key);
   return found == current_.end() ? 0 : found->second.change.revision;
 }
 
 json::Value History::object(const Key& key) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const auto found = current_.find(key);
   return found == current_.end() ? json::Value() : found->second.object;
 }
 
 std::vector<json::Value> History::objects(std::string_view kind) const {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   std::vector<json::Value> found;
   for (const auto& [key, current] : current_)
     if (key.kind == kind) found.push_back(current.object);

@@ -2,8 +2,7 @@
 // History watches kinds of a test cluster and records all their changes after a revision. A kind
 // can be added at any time, because the cluster keeps its changes. Thread safe.
 
-#include <mutex>
-
+#include "schema/base/mutex.hpp"
 #include "tools/sdk/operators/runner/test_cluster.hpp"
 
 namespace shoal::operators {
@@ -49,12 +48,12 @@ class History {
 
   const uint64_t begin_;
   const IgnoresField ignores_;
-  mutable std::mutex mutex_;  // guards the members up to client_
-  std::map<std::string, Followed> followed_;
-  std::vector<Change> changes_;
-  std::map<Key, Current> current_;
-  uint64_t progress_ = 0;
-  Key last_changed_;
+  mutable Mutex mutex_;
+  std::map<std::string, Followed> followed_ GUARDED_BY(mutex_);
+  std::vector<Change> changes_ GUARDED_BY(mutex_);
+  std::map<Key, Current> current_ GUARDED_BY(mutex_);
+  uint64_t progress_ GUARDED_BY(mutex_) = 0;
+  Key last_changed_ GUARDED_BY(mutex_);
   http::Client client_;  // the last member, because its callbacks use the others
 };
 

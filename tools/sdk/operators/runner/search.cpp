@@ -4,11 +4,11 @@
 
 #include <filesystem>
 #include <list>
-#include <mutex>
 #include <numeric>
 #include <thread>
 
 #include "actors/net/tls/authority.hpp"
+#include "schema/base/mutex.hpp"
 #include "tools/sdk/operators/analysis/baseline.hpp"
 
 namespace shoal::operators {
@@ -57,11 +57,13 @@ Signature signature_of(const Finding& finding) {
 void in_parallel(
     size_t count, size_t jobs, const std::function<void(size_t)>& work,
     const std::function<bool()>& admit = [] { return true; }) {
-  std::mutex mutex;
-  size_t next = 0;
+  struct {
+    Mutex mutex;
+    size_t index GUARDED_BY(mutex) = 0;
+  } next;
   const auto take = [&] {
-    std::lock_guard lock(mutex);
-    return next < count && admit() ? next++ : count;
+    Lock lock(next.mutex);
+    return next.index < count && admit() ? next.index++ : count;
   };
   std::vector<std::jthread> threads;
   for (size_t i = 0; i < std::min(count, jobs); ++i)
@@ -81,13 +83,15 @@ class Search {
     if (references.size() == reference_runs) {
       learn_from(references);
       say(fmt::format("the operator made {} writes; {} plans, {} at a time",
-                      references.front().trace.writes.size(), report_.plans.size(), options_.jobs));
-      if (report_.plans.empty()) report_.errors.push_back("there is no plan for these faults");
+                      references.front().trace.writes.size(), plans_.size(), options_.jobs));
       if (!options_.only_list)
         in_parallel(
-            report_.plans.size(), options_.jobs, [&](size_t i) { try_plan(i); },
+            plans_.size(), options_.jobs, [&](size_t i) { try_plan(i); },
             [&] { return await_free_cpu(); });
     }
+    const Lock lock(mutex_);
+    if (reference_ && plans_.empty()) report_.errors.push_back("there is no plan for these faults");
+    report_.plans = plans_;
     report_.interrupted = *options_.interrupt;
     if (report_.interrupted) report_.ended_early = "the command was interrupted";
     report_.duration = elapsed();
@@ -108,7 +112,7 @@ class Search {
 
   Result<TrialResult> trial(const std::string& name, std::optional<Plan> plan, Duration patience,
                             std::optional<size_t> last_step = {}) {
-    std::unique_lock lock(mutex_);
+    Lock lock(mutex_);
     const auto demand = cpu_demands_.emplace(cpu_demands_.end(), 1.0);
     lock.unlock();
     auto result = run_trial(
@@ -131,7 +135,7 @@ class Search {
         discard(name);
         result = trial(name, std::nullopt, {});
       }
-      std::lock_guard lock(mutex_);
+      Lock lock(mutex_);
       if (result.ok()) results.push_back(std::move(*result));
       if (result.ok() || *options_.interrupt || failed_.exchange(true)) return discard(name);
       report_.errors.push_back(fmt::format("the scenario fails without faults (logs: {}): {}",
@@ -156,16 +160,15 @@ class Search {
     }
     // The run with the fewest writes has the fewest that depend on timing.
     const auto writes = [](const Trace& trace) { return trace.writes.size(); };
-    report_.plans = options_.plans.empty()
-                        ? derive_plans(*std::ranges::min_element(traces, {}, writes))
-                        : options_.plans;
-    std::erase_if(report_.plans, [&](const Plan& plan) {
+    plans_ = options_.plans.empty() ? derive_plans(*std::ranges::min_element(traces, {}, writes))
+                                    : options_.plans;
+    std::erase_if(plans_, [&](const Plan& plan) {
       return !options_.faults.empty() && !options_.faults.contains(plan.fault);
     });
   }
 
   bool may_go_on() {
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     auto& reason = report_.ended_early;
     if (elapsed() > options_.budget) reason = "the time is over (--budget)";
     if (report_.errors.size() >= failed_runs_max) reason = "too many runs failed";
@@ -179,24 +182,24 @@ class Search {
     const double cpus = std::max(std::thread::hardware_concurrency(), 1u);
     while (may_go_on()) {
       std::this_thread::sleep_for(admission_gap);
-      std::lock_guard lock(mutex_);
+      Lock lock(mutex_);
       if (std::accumulate(cpu_demands_.begin(), cpu_demands_.end(), 0.0) < cpus) return true;
     }
     return false;
   }
 
   void try_plan(size_t index) {
-    const Plan& plan = report_.plans[index];
+    const Plan& plan = plans_[index];
     const std::string name = fmt::format("plan-{}", index + 1);
     const auto outcome = outcome_of(plan, name);
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (!outcome.ok() && *options_.interrupt) return discard(name);
     if (!outcome.ok())
       report_.errors.push_back(fmt::format("{} (logs: {}): {}", print_plan(plan), folder_of(name),
                                            outcome.status().message()));
     else if (std::ranges::count(report_.findings, folder_of(name), &Finding::logs) == 0)
       discard(name);
-    say(fmt::format("[{}/{}] {}: {}", ++report_.tried, report_.plans.size(), print_plan(plan),
+    say(fmt::format("[{}/{}] {}: {}", ++report_.tried, plans_.size(), print_plan(plan),
                     outcome.ok() ? *outcome : "the run failed"));
   }
 
@@ -216,8 +219,8 @@ class Search {
                                                          : result.differences[0].object + ": " +
                                                                result.differences[0].text;
     if (!result.injected && !first.empty())
-      return note(report_.unconfirmed, plan, "differs before the fault: " + first);
-    if (!result.injected) return note(report_.without_effect, plan, "no effect");
+      return note(&Report::unconfirmed, plan, "differs before the fault: " + first);
+    if (!result.injected) return note(&Report::without_effect, plan, "no effect");
     if (result.differences.empty()) return std::string("ok");
     Finding finding{plan,
                     result.trace.stages.back().step,
@@ -226,14 +229,13 @@ class Search {
                     {},
                     folder_of(name)};
     // Neighbouring plans often have the same result, which needs only one confirmation.
-    const std::lock_guard turn(mutex_of(finding));
-    if (std::lock_guard lock(mutex_); add_to_similar(finding))
-      return std::string("a known difference");
+    const Lock turn(mutex_of(finding));
+    if (Lock lock(mutex_); add_to_similar(finding)) return std::string("a known difference");
     SHOAL_ASSIGN(auto confirmed, run_again(finding, name));
     if (confirmed.differences.empty())
-      return note(report_.unconfirmed, plan, fmt::format("{}: {}", confirmed.doubt, first));
+      return note(&Report::unconfirmed, plan, fmt::format("{}: {}", confirmed.doubt, first));
     finding.differences = std::move(confirmed.differences);
-    std::lock_guard lock(mutex_);
+    Lock lock(mutex_);
     if (add_to_similar(finding)) return std::string("a known difference");
     finding.found_after = elapsed();
     const Difference& shown = report_.findings.emplace_back(std::move(finding)).differences.front();
@@ -269,19 +271,18 @@ class Search {
                    ends[control]);
   }
 
-  std::mutex& mutex_of(const Finding& finding) {
-    std::lock_guard lock(mutex_);
+  Mutex& mutex_of(const Finding& finding) {
+    Lock lock(mutex_);
     return confirmations_[signature_of(finding)];
   }
 
-  std::string note(std::vector<Plan>& list, const Plan& plan, std::string outcome) {
-    std::lock_guard lock(mutex_);
-    list.push_back(plan);
+  std::string note(std::vector<Plan> Report::* list, const Plan& plan, std::string outcome) {
+    Lock lock(mutex_);
+    (report_.*list).push_back(plan);
     return outcome;
   }
 
-  // The caller holds the mutex.
-  bool add_to_similar(const Finding& finding) {
+  bool add_to_similar(const Finding& finding) REQUIRES(mutex_) {
     for (auto& known : report_.findings)
       if (signature_of(known) == signature_of(finding)) {
         known.similar.push_back(finding.plan);
@@ -295,11 +296,13 @@ class Search {
   const MonoTime began_ = system_clock().mono();
   std::atomic<bool> failed_ = false;  // a run without faults
   std::optional<Reference> reference_;
+  std::vector<Plan> plans_;    // does not change once the first of them runs
   Duration first_patience_{};  // for the first run of a plan
-  std::mutex mutex_;           // guards the members below, except the plans
-  Report report_;
-  std::list<std::atomic<double>> cpu_demands_;     // of the trials that are running
-  std::map<Signature, std::mutex> confirmations_;  // each is locked while its runs go on
+  Mutex mutex_;
+  Report report_ GUARDED_BY(mutex_);
+  std::list<std::atomic<double>> cpu_demands_ GUARDED_BY(mutex_);  // of the trials that are running
+  // Each mutex serializes the runs that confirm one signature, and guards no data.
+  std::map<Signature, Mutex> confirmations_ GUARDED_BY(mutex_);
 };
 
 }  // namespace

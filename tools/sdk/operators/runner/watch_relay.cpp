@@ -37,7 +37,7 @@ void WatchRelay::start(http::Client& cluster, http::ClientRequest request) {
 }
 
 void WatchRelay::begin(int status, const http::Headers& headers) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const std::string type(headers.find("content-type"));
   started_ = true;
   refused_ = status != 200;
@@ -46,7 +46,7 @@ void WatchRelay::begin(int status, const http::Headers& headers) {
 }
 
 void WatchRelay::receive(std::string_view bytes) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   if (refused_) return (void)client_->write(Bytes::copy(bytes));
   partial_ += bytes;
   for (auto& event : take_events(partial_, protobuf_)) events_.push_back(std::move(event));
@@ -54,7 +54,7 @@ void WatchRelay::receive(std::string_view bytes) {
 }
 
 void WatchRelay::end(const Status& status) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   ended_ = true;
   if (!started_) return answer_with_error(*client_, status);
   if (!held_ || refused_) flush();
@@ -67,12 +67,12 @@ void WatchRelay::flush() {
 }
 
 void WatchRelay::hold() {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   held_ = true;
 }
 
 size_t WatchRelay::release(bool merges) {
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   size_t affected = events_.size();
   if (merges) {
     events_ = merge_events(events_, protobuf_);

@@ -2,10 +2,9 @@
 // WatchRelay passes the events of one watch on to the operator, and can hold them back.
 // Thread safe.
 
-#include <mutex>
-
 #include "actors/net/http/client/client.hpp"
 #include "actors/net/http/exchange.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal::operators {
 
@@ -24,14 +23,16 @@ class WatchRelay : public std::enable_shared_from_this<WatchRelay> {
   void begin(int status, const http::Headers& headers);
   void receive(std::string_view bytes);
   void end(const Status& status);
-  void flush();
+  void flush() REQUIRES(mutex_);
 
   const std::shared_ptr<http::Exchange> client_;
   const bool websocket_;
-  std::mutex mutex_;  // guards the members below
-  bool started_ = false, refused_ = false, protobuf_ = false, held_ = false, ended_ = false;
-  std::string partial_;
-  std::vector<std::string> events_;  // not sent yet
+  Mutex mutex_;
+  bool started_ GUARDED_BY(mutex_) = false, refused_ GUARDED_BY(mutex_) = false,
+                protobuf_ GUARDED_BY(mutex_) = false, held_ GUARDED_BY(mutex_) = false,
+                ended_ GUARDED_BY(mutex_) = false;
+  std::string partial_ GUARDED_BY(mutex_);
+  std::vector<std::string> events_ GUARDED_BY(mutex_);  // not sent yet
 };
 
 }  // namespace shoal::operators

@@ -95,7 +95,7 @@ void WebhookClient::ask(ReviewRequest review_request, std::function<void(Respons
     done(Status(Code::unavailable, std::move(why)));
   };
   const std::string post = "Post \"" + shown_url(review_request) + "\": ";
-  std::lock_guard lock(mutex_);
+  Lock lock(mutex_);
   const auto to = destination_of(review_request.address, view_(), asked_++);
   if (!to.ok()) return fail(post + to.status().message());
   Server& used = server(*to, review_request.address.ca_pem);

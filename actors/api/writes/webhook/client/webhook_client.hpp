@@ -7,11 +7,11 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 
 #include "actors/api/writes/webhook/destination.hpp"
 #include "actors/api/writes/webhook/review_request.hpp"
+#include "schema/base/mutex.hpp"
 
 namespace shoal {
 class IoLoop;
@@ -41,16 +41,18 @@ class WebhookClient final : public WebhookDispatcher {
 
  private:
   struct Server;
-  Server& server(const Destination& destination, const std::string& ca_pem);
-  void close_idle_server();
+  Server& server(const Destination& destination, const std::string& ca_pem) REQUIRES(mutex_);
+  void close_idle_server() REQUIRES(mutex_);
 
   const std::function<objects::View()> view_;
   const OnFailed on_failed_;
   const std::shared_ptr<IoLoop> loop_;
-  std::mutex mutex_;
-  std::map<std::string, std::unique_ptr<Server>> servers_;  // by address, name and CA
-  uint64_t asked_ = 0;
-  std::shared_ptr<std::atomic<size_t>> under_way_ = std::make_shared<std::atomic<size_t>>(0);
+  Mutex mutex_;
+  std::map<std::string, std::unique_ptr<Server>> servers_
+      GUARDED_BY(mutex_);  // by address, name and CA
+  uint64_t asked_ GUARDED_BY(mutex_) = 0;
+  std::shared_ptr<std::atomic<size_t>> under_way_ GUARDED_BY(mutex_) =
+      std::make_shared<std::atomic<size_t>>(0);
 };
 
 }  // namespace shoal::webhook
