@@ -29,7 +29,8 @@ bool read(int argc, char** argv, shoal::bench::LoadOptions& load) {
   load.data_dir = text("--data-dir");
   load.node = text("--node");
   load.clients = static_cast<int>(number("--clients", load.clients));
-  load.connections = static_cast<int>(number("--connections", (load.clients + 15) / 16));
+  const int connections = (load.clients + 15) / 16;
+  load.connections = static_cast<int>(number("--connections", connections));
   load.seconds = number("--seconds", load.seconds);
   load.warm_up_s = number("--warm-up", load.warm_up_s);
   load.value_bytes = static_cast<size_t>(number("--value-bytes", double(load.value_bytes)));

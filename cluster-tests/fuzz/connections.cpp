@@ -132,7 +132,7 @@ PeerSocket PeerSocket::connect_to(const std::string& path) {
 
 PeerSocket PeerSocket::accept() const {
   run_ready_handlers();
-  return PeerSocket(::accept(fd_, nullptr, nullptr));
+  return PeerSocket(::accept4(fd_, nullptr, nullptr, SOCK_CLOEXEC));
 }
 
 uint16_t PeerSocket::port() const {

@@ -153,7 +153,7 @@ Texts snapshot_pair_seeds() {
 }
 
 bool read_archive(std::string_view bytes) {
-  const int file = memfd_create("archive", 0);
+  const int file = memfd_create("archive", MFD_CLOEXEC);
   require(write(file, bytes.data(), bytes.size()) == ssize_t(bytes.size()), "memory is available");
   const bool valid = archive::verify(descriptor_path(file)).ok();
   close(file);

@@ -346,7 +346,6 @@ TEST_P(Shuffled, any_actor_killed_at_any_time_changes_nothing) {
     ASSERT_EQ(w.replica.phase("web"), "Running") << path;
     EXPECT_TRUE(w.replica.is_ready("web"));
     EXPECT_EQ(w.replica.pod("web")->status.containerStatuses[0].restartCount, 0) << path;
-    Uid uid = w.replica.pod("web")->metadata.uid;
     auto since = w.replica.pod("web")->status.conditions;
     (void)w.system->kill(path);
     w.pass(40s);

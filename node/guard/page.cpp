@@ -25,7 +25,10 @@ Page* map_page(const char* file, bool create) {
       open(file, create ? O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC : O_RDWR | O_CLOEXEC, 0600));
   if (!fd) return nullptr;
   // A hole in the file would raise SIGBUS when its file system is full.
-  if (create && (errno = posix_fallocate(fd.get(), 0, sizeof(Page))) != 0) return nullptr;
+  if (create) {
+    errno = posix_fallocate(fd.get(), 0, sizeof(Page));
+    if (errno != 0) return nullptr;
+  }
   // Accessing a mapped file beyond its end would raise SIGBUS.
   bool whole = lseek(fd.get(), 0, SEEK_END) >= off_t(sizeof(Page));
   void* memory = whole

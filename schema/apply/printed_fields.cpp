@@ -65,7 +65,9 @@ std::string element_in(std::string_view key) {
   std::string element;
   element.reserve(text.size());
   for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '\\' && ++i < text.size() && text[i] != '"' && text[i] != '\\') {
+    const bool is_escape = text[i] == '\\';
+    if (is_escape) ++i;
+    if (is_escape && i < text.size() && text[i] != '"' && text[i] != '\\') {
       const auto plain = json::parse(key);  // rare: a control character
       return plain ? plain->text() : std::string(text);
     }

@@ -493,7 +493,7 @@ TEST(StateStore, a_crash_during_an_install_leaves_the_old_state_the_new_or_none)
       ASSERT_TRUE(content.ok());
       Store store;
       const auto applied = content->applied.value;
-      store.load(std::move(*content));
+      store.load(*content);
       const auto found = dump(store);
       EXPECT_TRUE(found == now || (!installed && (applied == 0 || found == old)))
           << "fault " << int(fault) << " at " << nth;

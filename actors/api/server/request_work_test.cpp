@@ -55,6 +55,7 @@ TEST(RequestWork, only_long_requests_have_a_low_priority) {
   const auto nice = [] { return getpriority(PRIO_PROCESS, 0); };
   const int normal = nice();
   bool privileged = false;
+  // NOLINTNEXTLINE(bugprone-unused-raii): the destructor waits for the thread.
   Thread("test", [&] { privileged = setpriority(PRIO_PROCESS, 0, normal - 1) == 0; });
   const int low = privileged ? std::min(normal + low_priority_nice, 19) : normal;
   std::vector<int> seen;
@@ -63,6 +64,7 @@ TEST(RequestWork, only_long_requests_have_a_low_priority) {
     Thread("started", [&] { seen.push_back(nice()); });
   };
   // The priority of the main thread is the normal one, so the requests need another thread.
+  // NOLINTNEXTLINE(bugprone-unused-raii)
   Thread("requests", [&] {
     run_user_jobs(RequestSize::long_requests, {{"a", look}});
     run_user_jobs(RequestSize::short_requests, {{"a", look}});

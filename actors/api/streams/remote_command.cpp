@@ -21,7 +21,7 @@ void send_on(Channel channel, std::string_view bytes, http::Subprotocol::Output&
 
 void RemoteCommand::open(const http::Headers&, Output& out) {
   SpdyEncoder encoder;
-  for (uint8_t channel = 0; channel < open_.size(); ++channel)
+  for (uint8_t channel = 0; channel < uint8_t(open_.size()); ++channel)
     if (open_[channel])
       encoder.open(stream_of(channel), "streamtype", stream_types[channel], out.to_producer);
   // As in Kubernetes, an empty message tells the client that the session is open.

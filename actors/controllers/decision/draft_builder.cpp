@@ -151,7 +151,8 @@ Result<json::Value> DraftBuilder::parse_json(std::string_view text) {
   if (text.size() > object_bytes_max)
     return {Code::too_large,
             "an object has more than " + std::to_string(object_bytes_max >> 20) + " MiB"};
-  if ((work_bytes_ += text.size()) > work_bytes_max) return too_much_work();
+  work_bytes_ += text.size();
+  if (work_bytes_ > work_bytes_max) return too_much_work();
   SHOAL_TRY(json::check_values(text));
   auto tree = json::parse(text);
   if (!tree.ok()) return api::bad_request("an object is not JSON: " + tree.status().message());
@@ -188,7 +189,8 @@ Status DraftBuilder::load(Draft& draft) {
   if (draft.target.name.empty())
     return api::bad_request("the " + std::string(draft.target.kind->kind) + " needs metadata.name");
   if (const auto held = access_.view().snapshot().get(draft.target.key())) {
-    if ((work_bytes_ += store::body_size(*held)) > work_bytes_max) return too_much_work();
+    work_bytes_ += store::body_size(*held);
+    if (work_bytes_ > work_bytes_max) return too_much_work();
     draft.stored_body = store::body_of(*held);
   }
   SHOAL_ASSIGN(draft.stored, access_.get(draft.target));

@@ -136,7 +136,7 @@ struct Reader::State {
 };
 
 Reader::Reader(const Scope& scope, objects::View view, Seed seed, ReadBounds bounds)
-    : state_(new State{Access(scope, std::move(view), seed), bounds}) {}
+    : state_(new State{Access(scope, view, seed), bounds}) {}
 Reader::~Reader() = default;
 
 Result<PrimaryObject> Reader::subject(const std::string& namespace_, const std::string& name) {

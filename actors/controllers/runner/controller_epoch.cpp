@@ -255,8 +255,11 @@ void ControllerActor::on(const ReadMoreChanges& m) {
 
 schema::KindPtr ControllerActor::watched_kind(std::string_view key, const objects::View& view) {
   if (external_) return external_->watched_kind(key);
-  auto after = kinds_.upper_bound(key);
-  if (after != kinds_.begin() && key.starts_with((--after)->first)) return after->second;
+  const auto after = kinds_.upper_bound(key);
+  if (after != kinds_.begin()) {
+    const auto& [prefix, kind] = *std::prev(after);
+    if (key.starts_with(prefix)) return kind;
+  }
   return row_.watches_every_kind() ? kind_of_key(view, key) : nullptr;
 }
 

@@ -70,7 +70,11 @@ std::vector<Trial> old_views(const Reach& reach) {
       *frozen = turns_behind;
       world.crash_controllers();
     };
-    faults.frozen = [frozen] { return *frozen > 0 && (*frozen)-- > 0; };
+    faults.frozen = [frozen] {
+      if (*frozen <= 0) return false;
+      --*frozen;
+      return true;
+    };
     return faults;
   };
   std::vector<Trial> trials;

@@ -64,7 +64,8 @@ void PeerRules::add(const Peers& peers, size_t& size) {
     if (peer.namespaceSelector) term.namespaces = selector_or_nothing(*peer.namespaceSelector);
     const size_t terms = 1 + term.pods.requirements().size() +
                          (term.namespaces ? term.namespaces->requirements().size() : 0);
-    if ((size += terms) > peer_terms_max) return;
+    size += terms;
+    if (size > peer_terms_max) return;
     (term.namespaces ? wide_terms_ : own_terms_) += terms;
     (term.namespaces ? wide_ : own_).push_back(std::move(term));
   }

@@ -26,7 +26,8 @@ class SharedLimit {
   void give_back(const std::string& user, size_t amount) {
     const Lock lock(mutex_);
     free_ += amount;
-    if ((held_[user] -= amount) == 0) held_.erase(user);
+    held_[user] -= amount;
+    if (held_[user] == 0) held_.erase(user);
   }
 
  private:

@@ -175,6 +175,7 @@ bool Stream::write(Bytes chunk) {
     if (chunk.empty() || head_request_) return true;
     if (!compressor_) push(std::move(chunk));
   }
+  // NOLINTNEXTLINE(bugprone-use-after-move): the chunk has moved only if there is no compressor.
   if (compressor_) return write_compressed(chunk.view(), false);
   wake();
   return true;

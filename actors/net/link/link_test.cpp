@@ -2,6 +2,7 @@
 // limit.
 
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
 #include <signal.h>
@@ -462,7 +463,7 @@ TEST(Link, joins_over_the_rate_limit_are_asked_to_retry) {
 TEST(Link, a_killed_process_is_detected_at_once) {
   Pair p;
   int ports[2];
-  ASSERT_EQ(::pipe(ports), 0);
+  ASSERT_EQ(::pipe2(ports, O_CLOEXEC), 0);
   pid_t child = ::fork();
   if (child == 0) {
     // The other node runs in its own process, which inherits no threads.

@@ -211,10 +211,11 @@ void Peer::dial_failed(LinkClass lane, Connection::CloseReason why, const std::s
   else if (state.refused &&
            asio::steady_timer::clock_type::now() - state.dialed_at >= silent_dial_min)
     report(lane, LinkDown::silent, place);  // its machine is gone too
-  else if (state.tries_at_once > 0 && state.tries_at_once--)
+  else if (state.tries_at_once > 0) {
+    --state.tries_at_once;
     return dial(lane);
-  else if (why != Connection::CloseReason::local && lane == LinkClass::control &&
-           is_news(lane, place))
+  } else if (why != Connection::CloseReason::local && lane == LinkClass::control &&
+             is_news(lane, place))
     context_.log("link: cannot connect to " + name_ + " at " + place + "; trying again");
   redial_later(lane);
 }
@@ -452,8 +453,9 @@ void Peer::update_limits() {
 
 void Peer::deliver(Frame frame) {
   if (metrics_) metrics_->received_bytes.add(frame.payload.size());
-  if (frame.kind == FrameKind::response) return finish(frame.correlation, std::move(frame));
-  if (frame.kind == FrameKind::failure) return finish(frame.correlation, failure_in(frame));
+  const auto correlation = frame.correlation;
+  if (frame.kind == FrameKind::response) return finish(correlation, std::move(frame));
+  if (frame.kind == FrameKind::failure) return finish(correlation, failure_in(frame));
   context_.callbacks.on_frame(name_, std::move(frame));
 }
 

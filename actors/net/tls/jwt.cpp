@@ -81,7 +81,7 @@ bool verifies(const PublicKey& key, std::string_view name, std::string_view mess
   const Algorithm* algorithm = algorithm_of(key);
   if (!algorithm || algorithm->name != name) return false;
   if (!algorithm->number_bytes) return key.verify(message, signature, algorithm->hash);
-  if (signature.size() != static_cast<size_t>(2 * algorithm->number_bytes)) return false;
+  if (signature.size() != 2 * static_cast<size_t>(algorithm->number_bytes)) return false;
   return key.verify(message, to_der(signature, algorithm->number_bytes), algorithm->hash);
 }
 

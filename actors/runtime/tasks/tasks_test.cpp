@@ -1,3 +1,4 @@
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -100,7 +101,7 @@ TEST_F(Tasks, of_one_owner_take_no_place_of_another) {
 
 TEST(Waits, end_with_the_descriptor_or_the_deadline) {
   int ends[2];
-  ASSERT_EQ(pipe(ends), 0);
+  ASSERT_EQ(pipe2(ends, O_CLOEXEC), 0);
   const auto is_ready = [](int fd, Readiness readiness, Duration limit) {
     return run_to_end(
         [=](auto loop) { return until_ready(loop, fd, readiness, loop->now() + limit); });

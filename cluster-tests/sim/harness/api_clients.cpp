@@ -182,7 +182,8 @@ void ApiClients::ask(SimNode& node, ApiRequest request, Then then) {
   send_request(
       cluster_, node, to_http(call.request, call.id),
       [this, id = call.id](const http::Response& response) { finish(id, answer_of(response)); });
-  under_way_.emplace(call.id, UnderWay{std::move(call), std::move(then)});
+  const auto id = call.id;
+  under_way_.emplace(id, UnderWay{std::move(call), std::move(then)});
 }
 
 void ApiClients::finish(uint64_t id, ApiAnswer answer) {

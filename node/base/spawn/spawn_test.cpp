@@ -14,7 +14,7 @@ namespace {
 
 // Runs the program to its end, and returns its standard output.
 std::string output_of(Spawn spawn) {
-  const int output = memfd_create("output", 0);
+  const int output = memfd_create("output", MFD_CLOEXEC);
   spawn.files[STDOUT_FILENO] = output;
   const auto pid = spawn_program(spawn);
   if (pid.ok()) waitpid(*pid, nullptr, 0);

@@ -27,8 +27,10 @@ class PendingWork {
  private:
   void count(uint32_t client, const std::string& purpose, int change) {
     total_ += change;
-    if ((by_purpose_[purpose] += change) == 0) by_purpose_.erase(purpose);
-    if ((by_client_[{client, purpose}] += change) == 0) by_client_.erase({client, purpose});
+    by_purpose_[purpose] += change;
+    if (by_purpose_[purpose] == 0) by_purpose_.erase(purpose);
+    by_client_[{client, purpose}] += change;
+    if (by_client_[{client, purpose}] == 0) by_client_.erase({client, purpose});
   }
 
   size_t total_ = 0;

@@ -29,8 +29,8 @@ Status change_route(Netlink& netlink, bool add, const Route& route, uint32_t nod
                      .rtm_dst_len = route.destination.bits,
                      .rtm_table = RT_TABLE_MAIN,
                      .rtm_protocol = route_protocol,
-                     .rtm_scope = on_link ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE,
-                     .rtm_type = route.unreachable ? RTN_UNREACHABLE : RTN_UNICAST,
+                     .rtm_scope = uint8_t(on_link ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE),
+                     .rtm_type = uint8_t(route.unreachable ? RTN_UNREACHABLE : RTN_UNICAST),
                      .rtm_flags = route.tunnel ? RTNH_F_ONLINK : 0u};
   auto* request =
       add ? netlink.begin(RTM_NEWROUTE, NLM_F_ACK | NLM_F_CREATE | NLM_F_REPLACE, header)

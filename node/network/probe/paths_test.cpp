@@ -21,7 +21,7 @@ struct TriedServer : testing::Test {
   // The server waits for the end of the client's data, and then closes the connection.
   int error_if_server_closes(bool with_reset) {
     const std::jthread server([&] {
-      const Fd client(accept(listener.get(), nullptr, nullptr));
+      const Fd client(accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
       char byte = 0;
       EXPECT_EQ(recv(client.get(), &byte, 1, 0), 0);
       const linger reset{with_reset, 0};

@@ -45,14 +45,15 @@ int set_link_up(Netlink& netlink, uint32_t index) {
 }
 
 int add_link_route(Netlink& netlink, Ipv4Range to, uint32_t index, uint32_t gateway) {
-  auto* request = netlink.begin(RTM_NEWROUTE, create_flags,
-                                rtmsg{.rtm_family = AF_INET,
-                                      .rtm_dst_len = to.bits,
-                                      .rtm_table = RT_TABLE_MAIN,
-                                      .rtm_protocol = RTPROT_BOOT,
-                                      .rtm_scope = gateway ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK,
-                                      .rtm_type = RTN_UNICAST,
-                                      .rtm_flags = gateway ? RTNH_F_ONLINK : 0u});
+  auto* request =
+      netlink.begin(RTM_NEWROUTE, create_flags,
+                    rtmsg{.rtm_family = AF_INET,
+                          .rtm_dst_len = to.bits,
+                          .rtm_table = RT_TABLE_MAIN,
+                          .rtm_protocol = RTPROT_BOOT,
+                          .rtm_scope = uint8_t(gateway ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK),
+                          .rtm_type = RTN_UNICAST,
+                          .rtm_flags = gateway ? RTNH_F_ONLINK : 0u});
   mnl_attr_put_u32(request, RTA_DST, htonl(to.base));
   mnl_attr_put_u32(request, RTA_OIF, index);
   if (gateway) mnl_attr_put_u32(request, RTA_GATEWAY, htonl(gateway));

@@ -1,5 +1,6 @@
 #include "schema/base/log/logging.hpp"
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -71,7 +72,7 @@ TEST(Logging, the_fields_of_a_debug_line_are_computed_only_if_it_is_wanted) {
 
 TEST(Logging, a_log_that_hangs_stops_nobody_and_reports_what_it_has_dropped) {
   int ends[2];
-  ASSERT_EQ(pipe(ends), 0);
+  ASSERT_EQ(pipe2(ends, O_CLOEXEC), 0);
   struct : Executor {
     void post(std::function<void()> job) override { threads.emplace_back(std::move(job)); }
     std::vector<std::jthread> threads;

@@ -124,9 +124,11 @@ class SizeWalk {
   bool items(const schema::Field& field, size_t count, std::span<const FieldLimit> limits) {
     if (field.shape == schema::Shape::single) return true;
     const auto limit = std::ranges::find(limits, field.name, &FieldLimit::field);
-    if (limit != limits.end() && !within(counts_[&*limit - limits_of_fields] += count,
-                                         limit->items_max, "items of this field in one object"))
-      return false;
+    if (limit != limits.end()) {
+      auto& total = counts_[&*limit - limits_of_fields];
+      total += count;
+      if (!within(total, limit->items_max, "items of this field in one object")) return false;
+    }
     if (field.shape == schema::Shape::optional) return true;
     return (field.shape == schema::Shape::map ||
             within(count, list_items_max, "items in a list")) &&

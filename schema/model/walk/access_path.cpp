@@ -121,7 +121,9 @@ json::Value json_of(const api::Json& text) {
 std::optional<json::Value> get_in_json(const json::Value& root, std::string_view path) {
   const json::Value* at = &root;
   while (const auto step = next_step(path)) {
-    if (step->broken || !(at = at->find(step->name))) return std::nullopt;
+    if (step->broken) return std::nullopt;
+    at = at->find(step->name);
+    if (!at) return std::nullopt;
   }
   return *at;
 }

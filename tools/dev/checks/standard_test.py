@@ -16,6 +16,7 @@ project(planted LANGUAGES CXX)
 include_directories(.)
 add_library(planted node/a.cpp node/b.cpp)
 add_custom_target(generated_files)
+add_custom_target(sdk_test_schemas)
 """
 COUNTER = """struct __attribute__((capability("mutex"))) Lock {};
 struct Counter {

@@ -60,10 +60,11 @@ std::vector<char*> pointers(const std::vector<std::string>& words) {
     _exit(126);
   };
   setsid();
-  int in = open("/dev/null", O_RDONLY);
+  int in = open("/dev/null", O_RDONLY | O_CLOEXEC);
   int log = open(launch.log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
   if (log < 0) fail(fmt::format("{}: {}", launch.log_file, std::strerror(errno)));
   dup2(in, 0);
+  fcntl(0, F_SETFD, 0);  // dup2() keeps the flag if `in` is 0 already
   dup2(log, 1);
   dup2(log, 2);
   for (const auto& variable : launch.environment) putenv(strdup(variable.c_str()));

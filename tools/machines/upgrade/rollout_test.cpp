@@ -582,7 +582,7 @@ TEST(Rollout, a_repetition_finishes_the_work_after_an_interruption_at_any_step) 
         try {
           world.apply("2");
           break;
-        } catch (const Interruption&) {
+        } catch (const Interruption&) {  // NOLINT(bugprone-empty-catch): the test goes on below
         }
         const bool fails = !failing.empty() && repeated_with == "2";
         SCOPED_TRACE(failing + " " + repeated_with + " " + std::to_string(steps));

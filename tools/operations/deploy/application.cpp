@@ -18,7 +18,9 @@ namespace {
 using json::Members;
 
 json::Value one(json::Value element) {
-  return json::Array(1, std::move(element));
+  json::Array array;
+  array.push_back(std::move(element));
+  return array;
 }
 
 json::Value selector_of(const Application& application) {

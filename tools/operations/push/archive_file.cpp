@@ -138,7 +138,8 @@ std::string normalized(const std::filesystem::path& path) {
 
 Result<ArchiveFile> ArchiveFile::open(const std::string& path) {
   ArchiveFile opened;
-  FILE* file = path == "-" ? fdopen(dup(STDIN_FILENO), "r") : fopen(path.c_str(), "re");
+  FILE* file = path == "-" ? fdopen(fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0), "r")
+                           : fopen(path.c_str(), "re");
   if (!file) return system_failure("cannot open it");
   opened.file_.reset(file, fclose);
   struct stat facts;

@@ -55,10 +55,12 @@ void become_program(char** command, char** environment, const ProcessOptions& op
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);
   signal(SIGPIPE, SIG_DFL);
-  signal(SIGTTOU,
-         SIG_IGN);  // It may write to the terminal, although its group is in the background.
+  // It may write to the terminal, although its group is in the background.
+  signal(SIGTTOU, SIG_IGN);
+  // NOLINTBEGIN(android-cloexec-*): close_range() below marks these descriptors.
   if (!options.interactive) dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);
   const int errors = dup(options.stderr_fd);
+  // NOLINTEND(android-cloexec-*)
   dup2(options.stdout_fd, STDOUT_FILENO);
   dup2(errors, STDERR_FILENO);
   if (session >= 0) dup2(session, session_fd_in_program);

@@ -9,7 +9,7 @@
 namespace shoal::api {
 
 Status taint_new_node(AdmissionRequest& request) {
-  constexpr std::string_view not_ready = "node.kubernetes.io/not-ready";
+  static constexpr std::string_view not_ready = "node.kubernetes.io/not-ready";
   if (!request.creates<core::Node>()) return {};
   auto& taints = request.object->as<core::Node>().spec.taints;
   const bool has = std::any_of(taints.begin(), taints.end(), [](const auto& taint) {

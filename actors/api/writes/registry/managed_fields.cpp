@@ -143,7 +143,8 @@ apply::Entries entries_before(const RecordedWrite& written, apply::Entries sent)
   if (!written.subresource.empty() || sent.empty() || sent == stored) return stored;
   if (apply::is_reset(sent)) return none;
   auto checked = apply::checked(std::move(sent));
-  return checked ? std::move(*checked) : stored;
+  if (!checked) return stored;
+  return std::move(*checked);
 }
 
 }  // namespace

@@ -320,8 +320,10 @@ Client::Impl::Impl(ClientOptions options)
                          options_.server_name.empty() ? options_.host : options_.server_name,
                          options_.certificate};
     auto context = TlsContext::client(rules);
-    if (context) tls_ = std::move(context).value();
-    if (!tls_) tls_status_ = context.status();
+    if (context)
+      tls_ = std::move(context).value();
+    else
+      tls_status_ = context.status();
   }
   if (!options_.loop) loop_->run_in_thread("http-client");
 }

@@ -102,7 +102,8 @@ class ProxySession final : public std::enable_shared_from_this<ProxySession> {
 
   void receive(std::string_view bytes) {
     // Input is held before the bytes are posted, so a call of sent() always follows.
-    if ((unsent_bytes_ += bytes.size()) > unsent_input_bytes_max) client_->hold_input(true);
+    const size_t unsent = unsent_bytes_ += bytes.size();
+    if (unsent > unsent_input_bytes_max) client_->hold_input(true);
     loop_->post([weak = weak_from_this(), bytes = std::string(bytes)]() mutable {
       const auto self = weak.lock();
       if (!self || !self->call_) return;

@@ -20,7 +20,7 @@ class ResponseLines : public testing::Test {
     client_.emplace(ClientOptions{.port = ntohs(address_.sin_port), .tls = false});
     call_ =
         client_->stream({}, {.on_end = [this](const Status& status) { ended_.set_value(status); }});
-    accepted_ = accept(listener_, nullptr, nullptr);
+    accepted_ = accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC);
     char request[1000];
     ASSERT_GT(recv(accepted_, request, sizeof request, 0), 0);
   }

@@ -45,7 +45,7 @@ class HealthServer {
 
  private:
   void serve() {
-    int fd = accept(listener_, nullptr, nullptr);
+    int fd = accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC);
     if (fd < 0) return;
     nghttp2_session_callbacks* callbacks = nullptr;
     nghttp2_session_callbacks_new(&callbacks);

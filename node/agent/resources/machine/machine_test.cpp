@@ -145,12 +145,13 @@ class RunningPods : public FullDisk {
 
   static void hold_file(const std::string& root, const char* path, size_t bytes, File file) {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    const int fd = chroot(root.c_str()) == 0 ? open(path, O_CREAT | O_RDWR, 0600) : -1;
+    const int fd = chroot(root.c_str()) == 0 ? open(path, O_CREAT | O_RDWR | O_CLOEXEC, 0600) : -1;
     if (posix_fallocate(fd, 0, bytes) != 0) _exit(1);
     if (file != File::kept) unlink(path);
-    if (file == File::mapped) mmap(nullptr, bytes, PROT_READ, MAP_SHARED, fd, 0);
+    if (file == File::mapped && mmap(nullptr, bytes, PROT_READ, MAP_SHARED, fd, 0) == MAP_FAILED)
+      _exit(1);
     if (file == File::in_a_message) send_to_self(fd);
-    if (file == File::open ? dup(fd) < 0 : close(fd) != 0) _exit(1);
+    if (file == File::open ? fcntl(fd, F_DUPFD_CLOEXEC, 0) < 0 : close(fd) != 0) _exit(1);
     raise(SIGSTOP);
     _exit(0);
   }

@@ -64,7 +64,8 @@ spec:
   bool gets_connection(int timeout_ms = 30'000) {
     pollfd waiting{listener_.get(), POLLIN};
     if (poll(&waiting, 1, timeout_ms) != 1) return false;
-    return bool(connections_.emplace_back(accept(listener_.get(), nullptr, nullptr)));
+    return bool(
+        connections_.emplace_back(accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC)));
   }
 
   const Fd listener_{socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};

@@ -66,7 +66,7 @@ int main(int argc, char** argv) {
   // The process must not inherit the protection that shoald has from the OOM killer.
   write_number("/proc/self/oom_score_adj", 0);
   int start[2];
-  if (pipe(start) != 0) return errno;
+  if (pipe2(start, O_CLOEXEC) != 0) return errno;
   const pid_t child = fork();
   if (child < 0) return errno;
   if (child == 0) {

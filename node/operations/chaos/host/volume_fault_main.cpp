@@ -241,7 +241,7 @@ void Tracer::run(int report) {
 
 int main(int argc, char** argv) {
   int report[2];
-  if (argc <= first_mount || pipe(report) != 0) {
+  if (argc <= first_mount || pipe2(report, O_CLOEXEC) != 0) {
     fputs("shoald runs shoal-volume-fault for the faults of volumes\n", stderr);
     return 1;
   }

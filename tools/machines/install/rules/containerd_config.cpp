@@ -26,7 +26,8 @@ Lines::iterator find_line(Lines& lines, std::string_view beginning) {
 // Returns the normalized value of a key; empty if the table lacks it.
 std::string value_in(Lines& lines, const std::string& table, const std::string& key) {
   auto at = find_line(lines, "[" + table + "]");
-  while (at != lines.end() && ++at != lines.end() && !normalized(*at).starts_with('['))
+  if (at == lines.end()) return "";
+  for (++at; at != lines.end() && !normalized(*at).starts_with('['); ++at)
     if (normalized(*at).starts_with(key + "=")) return normalized(*at).substr(key.size() + 1);
   return "";
 }

@@ -5,3 +5,6 @@ target_compile_definitions(libsdk_runtime PRIVATE SHOAL_SDK_VERSION="${PROJECT_V
 shoal_add_schema(${SHOAL_TESTS} runtime_test.capnp)
 shoal_add_schema(${SHOAL_TESTS} ../../testdata/everything.capnp)
 shoal_add_schema(${SHOAL_TESTS} ../../testdata/versions.capnp)
+# For the preset "editor".
+get_target_property(headers ${SHOAL_TESTS} SOURCES)
+add_custom_target(sdk_test_schemas DEPENDS ${headers})

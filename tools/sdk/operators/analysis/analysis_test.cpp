@@ -32,7 +32,10 @@ void add_line(const std::string& line, Trace& trace) {
   } else if (first.starts_with("stale-")) {
     (first == "stale-begins" ? trace.stale_begin : trace.stale_end) = revision;
   } else {
-    if (std::islower(first[0])) words >> (verb = first, first);
+    if (std::islower(first[0])) {
+      verb = first;
+      words >> first;
+    }
     std::getline(words >> kind >> name >> uid, text);
     json::Value object = yaml::parse(text).value();
     json::Value& metadata = object.set("metadata", json::at(object, "metadata"));

@@ -41,8 +41,12 @@ std::string with_placeholders(std::string_view text) {
   std::string result;
   while (!text.empty()) {
     size_t length = 0;
-    for (const auto& [shape, placeholder] : shapes)
-      if (length == 0 && (length = shape_length(text, shape)) > 0) result += placeholder;
+    for (const auto& [shape, placeholder] : shapes) {
+      length = shape_length(text, shape);
+      if (length == 0) continue;
+      result += placeholder;
+      break;
+    }
     if (length == 0) result += text[length++];
     text.remove_prefix(length);
   }
