@@ -154,8 +154,8 @@ void WorkloadActor::keep_outlines() {
   if (const auto timer = std::exchange(drop_timer_, std::nullopt)) context().cancel(*timer);
   memory_->kept_bytes -= std::exchange(kept_bytes_, kept_.bytes());
   if (kept_bytes_ == 0) return;
-  memory_->kept_bytes += kept_bytes_;
-  if (memory_->kept_bytes > kept_outlines_max_bytes) return drop_outlines();
+  const size_t total = memory_->kept_bytes += kept_bytes_;
+  if (total > kept_outlines_max_bytes) return drop_outlines();
   drop_timer_ = send_later(keep_outlines_for, DropOutlines{});
 }
 
