@@ -342,7 +342,8 @@ Status RealCluster::open() {
 }
 
 void RealCluster::log_leader(const replica::LeaderChanged& change) {
-  if (std::exchange(logged_leader_, change.leader) == change.leader) return;
+  if (logged_leader_ == change.leader) return;
+  logged_leader_ = change.leader;
   if (!change.leader) return log_info("leader_lost", {{"term", change.term}});
   // A new member may not know the name yet.
   const auto member = cluster_->directory.find(change.leader);

@@ -64,7 +64,8 @@ Status FeedActor::start() {
 void FeedActor::on(const StateAdvanced&) {
   const Duration wait = advanced_at_ + advance_gap - context().now();
   if (wait <= Duration::zero()) return advance();
-  if (std::exchange(advance_due_, true)) return;
+  if (advance_due_) return;
+  advance_due_ = true;
   context().later(
       wait,
       [this] {
@@ -166,7 +167,8 @@ void FeedActor::serve(const NodeName& worker) {
 void FeedActor::open(const NodeName& worker, Subscriber& subscriber) {
   const MonoTime began = context().now();
   if (const Duration delay = subscriber.opens.delay(began, open_credit); delay > 0s) {
-    if (!std::exchange(subscriber.opens_later, true))
+    if (!subscriber.opens_later) {
+      subscriber.opens_later = true;
       context().later(
           delay,
           [this, worker] {
@@ -175,6 +177,7 @@ void FeedActor::open(const NodeName& worker, Subscriber& subscriber) {
             serve(worker);
           },
           "open");
+    }
     return;
   }
   if (began - subscriber.heard_at > waiting_silence_max)

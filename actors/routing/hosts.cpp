@@ -63,8 +63,10 @@ class IngressReader {
     bool all_have_tls = false;  // a host keeps its first certificate
     for (const auto& tls : spec.tls) {
       for (const auto& name : tls.hosts) add_tls(name, tls.secretName);
-      if (tls.hosts.empty() && !std::exchange(all_have_tls, true))
+      if (tls.hosts.empty() && !all_have_tls) {
+        all_have_tls = true;
         for (const auto& rule : spec.rules) add_tls(rule.host, tls.secretName);
+      }
     }
   }
 

@@ -117,7 +117,8 @@ void AgentActor::on(const Changed&) {
 
 // The first change is handled immediately. Later changes within a short time are handled together.
 void AgentActor::check_soon() {
-  if (std::exchange(reconcile_due_, true)) return;
+  if (reconcile_due_) return;
+  reconcile_due_ = true;
   const Duration credit = reconcile_gap * (setup().simulated ? 0 : reconcile_burst);
   send_later(reconciles_.delay(context().now(), credit), SyncPods{});
 }
@@ -440,7 +441,8 @@ void AgentActor::see_references(const store::Snapshot& snapshot) {
   // After a rotation of the cluster's keys, pods need new service account tokens.
   const auto record = snapshot.get(cluster::keys_record_key);
   const Revision keys_now = record ? record->revision : Revision();
-  const bool rotated = std::exchange(keys_seen_, keys_now) != keys_now;
+  const bool rotated = keys_seen_ != keys_now;
+  keys_seen_ = keys_now;
   std::map<std::string, Revision> now;
   for (auto& [id, seen] : seen_) {
     bool changed = rotated;
@@ -453,7 +455,9 @@ void AgentActor::see_references(const store::Snapshot& snapshot) {
       auto before = references_.find(key);
       changed = changed || before == references_.end() || before->second != revision;
     }
-    if (std::exchange(seen.is_new, false) || !changed) continue;
+    const bool was_new = seen.is_new;
+    seen.is_new = false;
+    if (was_new || !changed) continue;
     if (auto at = table_->find(id)) (void)at->ref.send(ReconcilePod{true});
   }
   references_ = std::move(now);

@@ -87,7 +87,10 @@ void RegistrarActor::on(const CapabilitiesRead& m) {
   if (m.status.ok()) runtime_ = m.value;
   writing_ = false;
   // The answer may be older than the change that was reported meanwhile.
-  if (std::exchange(again_, false)) return reconcile();
+  if (again_) {
+    again_ = false;
+    return reconcile();
+  }
   update_node();
 }
 
@@ -156,14 +159,18 @@ void RegistrarActor::on(const NodeWritten& m) {
           "", setup().node, m.uid,
           {false, reason, "Node " + setup().node + " status is now: " + reason, {}});
   writing_ = false;
-  if (std::exchange(again_, false) && written) return reconcile();
+  const bool again = again_;
+  again_ = false;
+  if (again && written) return reconcile();
   requeue_in(written ? Duration::zero() : write_retry_after);
 }
 
 // The API server's rules may make an update a no-op, so it is not retried immediately.
 void RegistrarActor::finish_unchanged() {
   writing_ = false;
-  requeue_in(std::exchange(again_, false) ? write_retry_after : check_every(setup()));
+  const Duration delay = again_ ? write_retry_after : check_every(setup());
+  again_ = false;
+  requeue_in(delay);
 }
 
 }  // namespace shoal::agent

@@ -14,9 +14,13 @@ int64_t restart_delay(Deaths& deaths, int64_t lived_ns) {
 
 bool spins(HeartbeatWatch& watch, uint64_t heartbeat, int64_t oldest_since_ns, int64_t now_ns,
            int64_t bound_ns) {
-  const bool paused = now_ns - std::exchange(watch.checked_ns, now_ns) > guard_pause_ns;
+  const bool paused = now_ns - watch.checked_ns > guard_pause_ns;
+  watch.checked_ns = now_ns;
   if (heartbeat == 0 || paused) watch.began_ns = watch.changed_ns = now_ns;
-  if (std::exchange(watch.heartbeat, heartbeat) != heartbeat) watch.changed_ns = now_ns;
+  if (watch.heartbeat != heartbeat) {
+    watch.heartbeat = heartbeat;
+    watch.changed_ns = now_ns;
+  }
   if (oldest_since_ns == 0) return false;
   const int64_t handling_ns = now_ns - std::max(oldest_since_ns, watch.began_ns);
   const bool still = now_ns - watch.changed_ns >= bound_ns;

@@ -131,8 +131,10 @@ Status NodeCertificates::install_keys(const keys::KeySet& keys) {
   const Status renewed = renew_locked(true);
   // A watch or a stream is authenticated only when it begins, so it would outlive its credentials.
   const auto& oldest = keys.authorities.front().certificate_pem;
-  if (std::exchange(oldest_authority_, oldest) != oldest && servers_)
-    servers_->disconnect_clients(retired_connections_grace);
+  if (oldest_authority_ != oldest) {
+    oldest_authority_ = oldest;
+    if (servers_) servers_->disconnect_clients(retired_connections_grace);
+  }
   SHOAL_TRY(cluster::save_rotated_keys(options_.data_dir + "/identity", encode(keys)));
   return renewed;
 }

@@ -47,8 +47,10 @@ void HealthPorts::update(const std::map<std::string, HealthCheck>& by_service) {
                                                      "too many Services have a health check port");
     if (server.ok())
       port.server = std::move(*server);
-    else if (!std::exchange(port.logged, true))
+    else if (!port.logged) {
+      port.logged = true;
       log_error("health_port_failed", {{"service", service}, {"error", server.status().message()}});
+    }
   }
 }
 

@@ -73,8 +73,10 @@ class ServiceSync final : public node::Sync {
       : setup_(setup), rules_(setup.node), health_ports_(setup.node.ip) {}
 
   Status run(const objects::View& view, bool verify) override {
-    if (auto ranges = view.derived<CurrentRanges>(); std::exchange(ranges_, ranges) != ranges)
+    if (auto ranges = view.derived<CurrentRanges>(); ranges_ != ranges) {
+      ranges_ = ranges;
       rules_.set_ranges(*ranges);
+    }
     rules_.set_api_address(api::api_settings_of(view).address);
     for (const auto& problem : rules_.update(view, *setup_.window))
       report_problem(setup_, writer_, view, problem);

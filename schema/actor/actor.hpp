@@ -50,7 +50,8 @@ template <class T>
 Reply<T> reply_here(Context& context, Duration deadline, std::function<void(Result<T>)> then) {
   auto once = std::make_shared<std::function<void(Result<T>)>>(std::move(then));
   auto call = [once](Result<T> result) {
-    if (auto run = std::exchange(*once, nullptr)) run(std::move(result));
+    auto run = std::exchange(*once, nullptr);
+    if (run) run(std::move(result));
   };
   TimerId timer = context.later(
       deadline, [call] { call(Status(Code::timeout, "no answer in time")); }, "deadline");

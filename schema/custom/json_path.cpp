@@ -22,7 +22,10 @@ class JsonPath::Parser {
       Step step;
       if (++steps_ > steps_max || !(rest_[0] == '.' ? dotted(step) : bracketed(step))) return false;
       // Each further search at any depth would multiply the time by the depth of the object.
-      if (step.kind == Step::Kind::deep && std::exchange(has_deep_step_, true)) return false;
+      if (step.kind == Step::Kind::deep) {
+        if (has_deep_step_) return false;
+        has_deep_step_ = true;
+      }
       if (step.kind != Step::Kind::field || !step.name.empty()) steps.push_back(std::move(step));
     }
     return true;

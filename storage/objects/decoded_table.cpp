@@ -36,7 +36,11 @@ void DecodedTable::put(Entry entry, size_t bytes_max) {
   while (entries_ > 0 && bytes_ + entry.bytes > bytes_max) {
     // An odd step visits all slots. With a step of one, the slots before the hand would fill up.
     hand_ = (hand_ + golden_ratio) & (slots_.size() - 1);
-    if (slots_[hand_].object && !std::exchange(slots_[hand_].recent, false)) remove(hand_);
+    if (!slots_[hand_].object) continue;
+    if (slots_[hand_].recent)
+      slots_[hand_].recent = false;
+    else
+      remove(hand_);
   }
   if (++entries_ * 2 > slots_.size()) rehash();
   bytes_ += entry.bytes;
@@ -67,7 +71,11 @@ void DecodedTable::rehash() {
 
 void DecodedTable::drop_unused() {
   for (Entry& entry : slots_) {
-    if (!entry.object || std::exchange(entry.used, false)) continue;
+    if (!entry.object) continue;
+    if (entry.used) {
+      entry.used = false;
+      continue;
+    }
     --entries_;
     bytes_ -= entry.bytes;
     entry = {};

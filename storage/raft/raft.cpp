@@ -269,9 +269,11 @@ void Raft::report_unreachable(MemberId peer) {
 void Raft::report_snapshot(MemberId peer, bool delivered) {
   auto it = core_->peers.find(peer);
   if (it == core_->peers.end()) return;
-  if (std::exchange(it->second.state_under_way, false))
+  if (it->second.state_under_way) {
+    it->second.state_under_way = false;
     // Ignores a second request that the follower may have sent in the meantime.
     it->second.state_pause = core_->config.election_ticks;
+  }
   if (it->second.state != ReplicaState::snapshot) return;
   if (!delivered) it->second.pending_snapshot = {};
   it->second.become_probe();

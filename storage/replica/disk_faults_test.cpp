@@ -349,7 +349,10 @@ bool endure(const Agreed& agreed, const std::vector<Op>& ops, const Run& run, ui
   size_t power_fails_at = SIZE_MAX;
   for (size_t i = 0; i < ops.size() && !::testing::Test::HasFatalFailure();) {
     const bool alive = member.perform(ops[i]);
-    if (!std::exchange(hit, hit || met()) && hit && member.lies) power_fails_at = i + lie_lasts;
+    if (!hit && met()) {
+      hit = true;
+      if (member.lies) power_fails_at = i + lie_lasts;
+    }
     if (alive && i != power_fails_at) {
       member.check();
       ++i;

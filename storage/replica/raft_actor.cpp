@@ -258,9 +258,11 @@ void RaftActor::on(const GetStatus& m) {
 
 void RaftActor::on(const PeerRefused& m) {
   if (!awake()) return;
-  if (m.peer == raft_->leader() && !std::exchange(refusal_logged_, true))
+  if (m.peer == raft_->leader() && !refusal_logged_) {
+    refusal_logged_ = true;
     log_info("raft_peer_refused",
              {{"mono_ns", mono_ns(context())}, {"term", raft_->term()}, {"peer", m.peer}});
+  }
   raft_->peer_link_refused(m.peer);
   drain();
 }
@@ -391,7 +393,8 @@ void RaftActor::log_election(const raft::SoftState& state) {
   if (state.role == raft::Role::leader) {
     opening_ = raft_->status().last;
     log_info("elected", {{"mono_ns", mono_ns(context())}, {"term", raft_->term()}});
-  } else if (state.role != raft::Role::follower && !std::exchange(campaign_logged_, true)) {
+  } else if (state.role != raft::Role::follower && !campaign_logged_) {
+    campaign_logged_ = true;
     log_info("campaign", {{"mono_ns", mono_ns(context())}, {"term", raft_->term()}});
   }
 }

@@ -121,7 +121,8 @@ Result<std::vector<std::pair<std::string, ObjectPtr>>> WatchWindow::undo_since(
     for (size_t i = 0, end = chunk->filled; i < end; ++i) {
       const auto& slot = chunk->slots[i];
       if (slot.change.revision <= at || slot.change.revision > reading.last) continue;
-      if (std::exchange(first, false) && slot.first_of_transaction <= at) return expired;
+      if (first && slot.first_of_transaction <= at) return expired;
+      first = false;
       const auto& key = slot.change.key();
       if (key.starts_with(prefix)) was.emplace(key, slot.change.before);
     }

@@ -189,7 +189,10 @@ Result<backup::Progress> back_up_and_wait(ApiSession& session, int64_t timeout_s
       return Status(Code::timeout,
                     "the time is over (" + state +
                         "); the nodes continue, and `shoal status` shows the result");
-    if (waited > backup_progress_after && std::exchange(said, state) != state) say(state);
+    if (waited > backup_progress_after && said != state) {
+      said = state;
+      say(state);
+    }
   }
 }
 

@@ -164,8 +164,10 @@ class PoolSetup {
       const bool is_late = cluster_->now() - began > new_member_wait_max;
       const bool may_improve = !checks.verdict.ok() && checks.has_absent && !is_late;
       if (checks.complete && !may_improve) return {};
-      if (is_late && !std::exchange(has_explained, true))
+      if (is_late && !has_explained) {
+        has_explained = true;
         for (const auto& problem : checks.problems) say("still waiting; " + problem);
+      }
       return {Code::conflict, ""};
     });
     for (const auto& problem : checks.problems) say(problem);
@@ -187,7 +189,10 @@ class PoolSetup {
         awaited = "the StorageClass";
       }
       for (const auto& problem : known_problems(pool_)) awaited += " (" + problem + ")";
-      if (std::exchange(said, awaited) != awaited) say("waiting for " + awaited);
+      if (said != awaited) {
+        said = awaited;
+        say("waiting for " + awaited);
+      }
       return {Code::timeout,
               "the time is over, and the nodes continue; see `shoal storage status`"};
     });

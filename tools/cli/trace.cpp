@@ -85,7 +85,10 @@ Status follow_trace(ApiSession& session, const TraceRequest& request,
     const Code code = answer.status().code();
     const bool may_pass = code == Code::unavailable || code == Code::too_many_requests;
     if (!may_pass || last || now - answered > trace_outage_max) return answer.status();
-    if (!std::exchange(failing, true)) say(answer.status().message() + "; trying again");
+    if (!failing) {
+      failing = true;
+      say(answer.status().message() + "; trying again");
+    }
   }
   return {};
 }

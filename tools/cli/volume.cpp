@@ -59,7 +59,10 @@ Status await_volumes(
     if (waited > std::chrono::seconds(timeout_s))
       return {Code::timeout, "the time is over (" + state + "); the nodes continue"};
     const std::pair<std::string, int64_t> news(state, waited / volume_progress_every);
-    if (std::exchange(said, news) != news) say(fmt::format("{} ({}s)", state, waited / 1s));
+    if (said != news) {
+      said = news;
+      say(fmt::format("{} ({}s)", state, waited / 1s));
+    }
   }
 }
 

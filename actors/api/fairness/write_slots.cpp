@@ -5,8 +5,8 @@
 namespace shoal::fairness {
 
 void WriteSlots::acquire(const std::string& user, MonoTime now, std::function<void()> propose) {
-  if (user != last_user_ && !std::exchange(last_user_, user).empty())
-    contended_until_ = now + contention_lasts;
+  if (user != last_user_ && !last_user_.empty()) contended_until_ = now + contention_lasts;
+  last_user_ = user;
   User& writer = users_[user];
   writer.waiting.push_back(std::move(propose));
   ++waiting_;

@@ -91,7 +91,8 @@ struct EncodingCache::Shard {
     size_t at = 0;
     for (int i = 0; i < samples; ++i) {
       at = random() % entries.size();
-      if (!std::exchange(entries[at].used, false)) break;
+      if (!entries[at].used) break;
+      entries[at].used = false;
     }
     return at;
   }

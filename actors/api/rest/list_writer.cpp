@@ -175,8 +175,9 @@ void ListWriter::encode() {
     Bytes text = item(page_[next_]);
     if (text.empty()) continue;
     // The first item has no comma.
-    if (!std::exchange(has_item_, true) && !is_protobuf_list(call_.response_format))
+    if (!has_item_ && !is_protobuf_list(call_.response_format))
       text = text.slice(1, text.size() - 1);
+    has_item_ = true;
     append(std::move(text));
   }
   append(Bytes::copy(end_));

@@ -349,7 +349,10 @@ void RequestActor::on(const ExpireReads&) {
 }
 
 void RequestActor::expire_later() {
-  if (!std::exchange(expiry_due_, true)) send_later(expire_reads_every, ExpireReads{});
+  if (!expiry_due_) {
+    expiry_due_ = true;
+    send_later(expire_reads_every, ExpireReads{});
+  }
 }
 
 // Waits until the replica has reached the revision that the request asks for.

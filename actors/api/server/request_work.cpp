@@ -68,7 +68,8 @@ void RequestWork::run_always(const Call& call, ExchangePtr exchange, fairness::W
 }
 
 void RequestWork::work_soon() {
-  if (queue_.size() == 0 || std::exchange(working_, true)) return;
+  if (queue_.size() == 0 || working_) return;
+  working_ = true;
   context_.reentry().post([this] { work(); }, "work");
 }
 
@@ -170,7 +171,10 @@ Status RequestWork::start_stream(const ListPtr& list) {
   };
   list->exchange->on_close(in_actor([this](auto& closed) { close_stream(closed); }, "closed"));
   const auto resume = [this](const ListPtr& drained) {
-    if (std::exchange(drained->waits, false)) continue_list(drained);
+    if (drained->waits) {
+      drained->waits = false;
+      continue_list(drained);
+    }
   };
   list->exchange->on_drained(in_actor(resume, "drained"));
   return {};

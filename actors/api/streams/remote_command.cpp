@@ -52,7 +52,8 @@ void RemoteCommand::from_client(std::string_view message, Output& out) {
 }
 
 void RemoteCommand::end(Output& out) {
-  if (std::exchange(has_result_, true)) return;
+  if (has_result_) return;
+  has_result_ = true;
   const Status lost{Code::unavailable,
                     "the container runtime closed the connection before it reported an exit code"};
   send_on(result, api::status_json(lost), out);

@@ -51,7 +51,10 @@ std::string_view take_prefix(std::string_view& bytes, size_t size_max) {
 // The headers of a connection form one zlib stream. They are too few to be worth the memory of a
 // compressor, so they are sent in stored blocks.
 void SpdyEncoder::compress(std::string_view headers, std::string& out) {
-  if (!std::exchange(has_zlib_header_, true)) out += zlib_header;
+  if (!has_zlib_header_) {
+    has_zlib_header_ = true;
+    out += zlib_header;
+  }
   put_stored_block(headers, out);
   put_stored_block({}, out);  // a sync flush
 }

@@ -37,12 +37,18 @@ void FailoverChecker::note_health(const ClusterSample& sample) {
 }
 
 void FailoverChecker::count_death(const NodeSample& node) {
-  if (!std::exchange(nodes_[node.name].counted, true)) violations_.checked("dead_node_is_noticed");
+  if (!nodes_[node.name].counted) {
+    nodes_[node.name].counted = true;
+    violations_.checked("dead_node_is_noticed");
+  }
 }
 
 void FailoverChecker::check_dead(const NodeSample& node) {
   count_death(node);
-  if (!std::exchange(nodes_[node.name].checked, true)) ++deaths_checked_;
+  if (!nodes_[node.name].checked) {
+    nodes_[node.name].checked = true;
+    ++deaths_checked_;
+  }
   if (node.ready || node.serves)
     report("dead_node_is_noticed",
            node.name + " is dead, but " + (node.ready ? "Ready" : "in an endpoint"));

@@ -130,7 +130,9 @@ bool ClusterContext::note_moved(const PeerAddress& at, bool moved) {
     return false;
   }
   auto& known = moved_[at.name];
-  return std::exchange(known, at) != at;
+  const bool has_moved = known != at;
+  known = at;
+  return has_moved;
 }
 
 void ClusterContext::send_disk_report(const NodeName& to) const {

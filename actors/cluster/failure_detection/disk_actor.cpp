@@ -32,7 +32,8 @@ void DiskActor::reconcile() {
   if (cluster_->worker()) return;  // its disk does not concern the state
   if (!cluster_->disks.any_low()) return conclude({});
   rounds_.soon();
-  if (std::exchange(asking_, true)) return;
+  if (asking_) return;
+  asking_ = true;
   cluster_->setup.raft.send_unbounded(replica::GetStatus{
       reply_here<raft::RaftStatus>(status_deadline, [this](Result<raft::RaftStatus> status) {
         asking_ = false;

@@ -74,7 +74,8 @@ void FailureDetectorActor::reconcile() {
     leader_state_->stalls = stall_detector(cluster_->setup.extra_patience);
   }
   if (leader_state_) judge();
-  if (std::exchange(asking_raft_, true)) return;
+  if (asking_raft_) return;
+  asking_raft_ = true;
   cluster_->setup.raft.send_unbounded(replica::GetStatus{
       reply_here<raft::RaftStatus>(status_deadline, [this](Result<raft::RaftStatus> status) {
         asking_raft_ = false;
@@ -142,7 +143,9 @@ void FailureDetectorActor::collect_reports() {
       cluster_->leads() ? cluster_->directory.members() : cluster_->directory.group();
   comparison->follow(*members);
   const Status clock = comparison->check_clock();
-  if (std::exchange(own_clock_ok_, clock.ok()) != clock.ok() && !clock.ok()) {
+  const bool began_to_differ = own_clock_ok_ && !clock.ok();
+  own_clock_ok_ = clock.ok();
+  if (began_to_differ) {
     log_warning("own_clock_differs", {{"reason", clock.message()}});
     reports_asked_.clear();  // the other clocks may have been set, too
   }

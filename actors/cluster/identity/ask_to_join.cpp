@@ -120,8 +120,10 @@ Result<JoinAnswer> ask_to_join(const JoinOptions& options, const link::NodeKey& 
     if (answer.ok()) return decode_join_answer(*answer);
     if (answer.status().code() != Code::unavailable) return answer.status();
     if (clock.mono() >= until) return answer.status();
-    if (std::exchange(last, answer.status().message()) != answer.status().message())
+    if (last != answer.status().message()) {
+      last = answer.status().message();
       log_warning("join_waiting", {{"reason", last}});
+    }
     std::this_thread::sleep_for(pause);
   }
 }

@@ -31,7 +31,8 @@ NodeKeys::Known NodeKeys::refreshed() const {
   Lock lock(mutex_);
   const auto state = state_();
   const auto object = state.get(record_key);
-  if (!object || std::exchange(seen_, object->revision) == object->revision) return known_;
+  if (!object || seen_ == object->revision) return known_;
+  seen_ = object->revision;
   auto stored = unlock(record_of(state));
   if (!stored.ok()) return known_;
   if (stored->generation > known_.keys->generation) return known_ = Known(std::move(*stored));

@@ -61,7 +61,10 @@ void MembersActor::reconcile() {
           judge(*status);
         else
           rounds_.soon();  // RaftActor has not yet published its latest state
-        if (std::exchange(requeue_after_, false)) reconcile();
+        if (requeue_after_) {
+          requeue_after_ = false;
+          reconcile();
+        }
       })});
 }
 
@@ -109,7 +112,8 @@ void MembersActor::save_members_file() {
   auto now = std::make_shared<Members>(members_to_save(*all, cluster_->name()));
   if (!now->contains(cluster_->name())) return;
   const bool saved = kept_ && *kept_ == *now;
-  if (std::exchange(noted_count_, all->size()) == all->size() && saved) return;
+  if (noted_count_ == all->size() && saved) return;
+  noted_count_ = all->size();
   // An existing note is kept up to date after --init was removed.
   std::error_code error;
   if (cluster_->setup.init ||

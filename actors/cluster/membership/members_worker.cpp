@@ -51,8 +51,9 @@ bool MembersActor::join_from_new_host() {
 }
 
 void MembersActor::note_refusal(const std::string& refusal) {
-  if (std::exchange(refusal_, refusal) != refusal && !refusal.empty())
-    log_error("node_not_registered", {{"reason", refusal}});
+  if (refusal_ == refusal) return;
+  refusal_ = refusal;
+  if (!refusal.empty()) log_error("node_not_registered", {{"reason", refusal}});
 }
 
 void MembersActor::take_answer(const RecordAnswer& answer) {

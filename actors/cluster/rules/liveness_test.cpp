@@ -197,9 +197,11 @@ struct Rounds {
         ++asked;
       }
       const auto set = [&](const NodeName& name, bool stalled) {
-        if (std::exchange(members.at(name).stalled, stalled) != stalled)
+        if (members.at(name).stalled != stalled) {
+          members.at(name).stalled = stalled;
           changes +=
               name + (stalled ? " stalls at " : " recovers at ") + std::to_string(passed) + ";";
+        }
       };
       for (const auto& name : verdict.stalled) set(name, true);
       for (const auto& name : verdict.recovered) set(name, false);

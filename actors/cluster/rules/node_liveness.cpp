@@ -192,7 +192,8 @@ HostState state_of(const Member& member) {
 void NodeLiveness::refresh(const objects::View& view) {
   const auto prefix = objects::prefix_of(objects::View::kind_of<core::Node>(), {});
   const Revision last_change = view.snapshot().last_change(store::ResourceFilter::bit_of(prefix));
-  if (std::exchange(last_change_, last_change) == last_change) return;
+  if (last_change_ == last_change) return;
+  last_change_ = last_change;
   auto before = std::exchange(nodes_, {});
   view.snapshot().scan(prefix, {}, [&](const store::ObjectPtr& object) {
     const auto name = std::string_view(object->key).substr(prefix.size());

@@ -51,7 +51,8 @@ bool StallDetector::should_ask(const Member& member, Position& position, Duratio
 }
 
 void StallDetector::follow_record(const Member& member, Position& position, MonoTime now) const {
-  if (std::exchange(position.recorded_stalled, member.stalled) == member.stalled) return;
+  if (position.recorded_stalled == member.stalled) return;
+  position.recorded_stalled = member.stalled;
   if (!member.stalled)
     position.recovered_at = now;
   else if (position.recovered_at && now - *position.recovered_at < rules_.relapse)

@@ -134,7 +134,9 @@ void UpstreamActor::take(feed::Part part) {
 
 void UpstreamActor::advanced() {
   applying_ = false;
-  if (std::exchange(reached_, applied()) < applied()) progressed_at_ = context().now();
+  const auto reached = applied();
+  if (reached_ < reached) progressed_at_ = context().now();
+  reached_ = reached;
   if (awaited_ && awaited_ <= applied()) note_current();
   poll();
 }

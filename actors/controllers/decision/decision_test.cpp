@@ -155,9 +155,9 @@ class Story {
     }
     if (command == "permissions") {
       const uint64_t now = permissions_of(scope, log.view());
-      return std::exchange(permissions_, now) == now
-                 ? "same\n"
-                 : "changed; " + check_reach(scope, log.view()).to_string() + "\n";
+      if (permissions_ == now) return "same\n";
+      permissions_ = now;
+      return "changed; " + check_reach(scope, log.view()).to_string() + "\n";
     }
     words >> second;
     external::Read read;
@@ -215,7 +215,10 @@ class Story {
       decided = decide(scope, log.view(), {log.view(), true}, namespace_, name, decision, context,
                        memory_);
     }
-    if (std::exchange(loses_, false)) decided.admitted.proposals.clear();
+    if (loses_) {
+      loses_ = false;
+      decided.admitted.proposals.clear();
+    }
     committed_ = !decided.admitted.proposals.empty();
     memory_ = decided.memory;
     std::string out;

@@ -99,7 +99,9 @@ void forget_added_field(Memory& memory, const std::string& key) {
 
 void confirm_repairs(Memory& memory, bool committed) {
   for (auto& [key, history] : memory.histories) {
-    if (!std::exchange(history.unconfirmed, false) || committed) continue;
+    if (!history.unconfirmed) continue;
+    history.unconfirmed = false;
+    if (committed) continue;
     --history.repairs;
     history.version.clear();
   }

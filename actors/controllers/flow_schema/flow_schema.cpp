@@ -14,8 +14,10 @@ void FlowSchemaController::reconcile(const flowcontrol::FlowSchema& flow, Contex
       std::ranges::find(conditions, "Dangling", &flowcontrol::FlowSchemaCondition::type);
   auto& condition = known == conditions.end() ? conditions.emplace_back() : *known;
   const std::string status = exists ? "False" : "True";
-  if (std::exchange(condition.status, status) != status)
+  if (condition.status != status) {
+    condition.status = status;
     condition.lastTransitionTime = context.timestamp();
+  }
   condition.type = "Dangling";
   condition.reason = exists ? "Found" : "NotFound";
   condition.message = "This FlowSchema references the PriorityLevelConfiguration object named \"" +

@@ -104,15 +104,18 @@ bool ChurnBackoff::may_create(const std::string& place) {
   const WallTime until = found->second.last + delay_after(found->second.count);
   if (until <= inputs_.now) return true;
   requeue_at(until);
-  if (!std::exchange(reported_, true))
+  if (!reported_) {
+    reported_ = true;
     plan_.reports.push_back({true, "BackOff",
                              "Back-off creating pods: the last ones were rejected, evicted or "
                              "preempted soon after their creation. See their Events."});
+  }
   return false;
 }
 
 void ChurnBackoff::note_created(const core::Pod& pod, const std::string& place) {
-  if (std::exchange(created_, true) && followed_ >= followed_pods_max) return;
+  if (created_ && followed_ >= followed_pods_max) return;
+  created_ = true;
   ++followed_;
   inputs_.times->seen(prefix_ + "pod " + pod.metadata.name + " " + place);
 }

@@ -106,7 +106,10 @@ void EventAggregator::note(const About& about, const objects::Report& reported, 
   line.report = std::move(report);
   line.last = now;
   ++line.count;
-  if (!std::exchange(line.pending, true)) pending_.push_back(key);
+  if (!line.pending) {
+    line.pending = true;
+    pending_.push_back(key);
+  }
   forget_oldest();
 }
 

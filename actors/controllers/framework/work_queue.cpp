@@ -30,7 +30,8 @@ void WorkQueue::add(const ObjectName& name, MonoTime now) {
 
 void WorkQueue::rest_until(const ObjectName& name, MonoTime at) {
   Entry& entry = entries_[name];
-  if (const auto due = std::exchange(entry.due, {})) due_.erase({*due, name});
+  const auto due = std::exchange(entry.due, {});
+  if (due) due_.erase({*due, name});
   entry.not_before = at;
   add(name, at);
 }

@@ -138,7 +138,8 @@ Plan ask_for_volume(Claim claim, const Typed<storage::StorageClass>& storage_cla
   const auto& provisioner = storage_class->provisioner;
   if (provisioner.starts_with("kubernetes.io/"))
     return report_only(true, "ProvisioningFailed", "no volume plugin matched name: " + provisioner);
-  if (std::exchange(annotations[provisioner_key], provisioner) == provisioner) return {};
+  if (annotations[provisioner_key] == provisioner) return {};
+  annotations[provisioner_key] = provisioner;
   annotations["volume.beta.kubernetes.io/storage-provisioner"] = provisioner;
   auto unit = objects::unit_of(objects::update_of(std::move(claim)), "ask for a new volume");
   unit.reports.push_back({false, "ExternalProvisioning",

@@ -134,8 +134,10 @@ Plan expand(const Space& space, const Claim& claim, PersistentVolume volume, Rep
   const int64_t reserved = data.status.reservedBytes;
   // A user may lower a request that the pool has not granted.
   const int64_t wanted = std::max(valid_size(requested_bytes(claim)), reserved);
-  if (std::exchange(data.spec.bytes, wanted) != wanted)
+  if (data.spec.bytes != wanted) {
+    data.spec.bytes = wanted;
     return plan_of(objects::update_of(std::move(data)), "ask for another size");
+  }
   if (reserved < wanted) {
     Plan plan = report_expansion(claim, volume, resizing, now);
     return plan.empty() ? warning("VolumeResizeFailed", space.refusal(data)) : std::move(plan);

@@ -86,7 +86,8 @@ std::vector<Parsed> list_parsed(const View& view, const schema::Kind& stand_in) 
 }
 
 Plan set_status(Parsed parsed, const json::Value& status) {
-  if (std::exchange(parsed.status, status) == status) return {};
+  if (parsed.status == status) return {};
+  parsed.status = status;
   return plan_of(objects::update_status_of(*parsed.kind, parsed.box()), "report the snapshot");
 }
 

@@ -164,13 +164,15 @@ void ActorTable::stop_actor(const std::string& path, Entry& entry) {
 bool ActorTable::accept_updates(Entry& entry) {
   bool changed = false;
   bytes_ -= entry.bytes();
-  if (auto report = std::exchange(entry.new_report, {})) {
+  auto report = std::exchange(entry.new_report, {});
+  if (report) {
     changed = *report != entry.report || !entry.failure.empty();
     entry.report = std::move(*report);
     entry.failure = {};
   }
   bytes_ += entry.bytes();
-  if (auto failure = std::exchange(entry.new_failure, {})) {
+  auto failure = std::exchange(entry.new_failure, {});
+  if (failure) {
     changed |= *failure != entry.failure;
     entry.failure = std::move(*failure);
     entry.failed = true;

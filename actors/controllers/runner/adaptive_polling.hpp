@@ -26,8 +26,10 @@ class AdaptivePolling {
   // Call this after each read that has found changes. If it returns a delay, call end_period() and
   // read again after that time.
   std::optional<Duration> after_read(MonoTime now) {
-    const bool is_quick = std::exchange(last_read_, now) > now - 2 * period;
-    const bool is_needless = !std::exchange(concerned_, false) && is_quick;
+    const bool is_quick = last_read_ > now - 2 * period;
+    const bool is_needless = !concerned_ && is_quick;
+    last_read_ = now;
+    concerned_ = false;
     needless_reads_ = is_needless ? std::min(needless_reads_ + 1, needless_reads_max) : 0;
     if (needless_reads_ < needless_reads_max || is_polling_.exchange(true)) return std::nullopt;
     // All controllers read at the same multiples of the period.

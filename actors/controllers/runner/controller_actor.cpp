@@ -240,7 +240,9 @@ void ControllerActor::finish_if_done(const ObjectName& name) {
   if (found == jobs_.end()) return;
   Job& job = found->second;
   if (job.in_flight == 0 && job.waiting.size() == 1 && job.awaited_commits > 0) {
-    if (job.last.committed == std::exchange(job.awaited_commits, 0)) return proposing_.add(name, 1);
+    const bool all_committed = job.last.committed == job.awaited_commits;
+    job.awaited_commits = 0;
+    if (all_committed) return proposing_.add(name, 1);
     job.waiting.clear();
   }
   if (job.in_flight == 0 && job.waiting.empty()) finish(name, job.last.refused > 0);

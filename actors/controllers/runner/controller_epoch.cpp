@@ -88,7 +88,8 @@ MonoTime ControllerActor::check_leader() {
   if (!setup_.has_leader) return leader_since_;
   if (!setup_.has_leader()) return MonoTime::max();
   const MonoTime now = context().now();
-  if (now - std::exchange(leader_seen_, now) > setup_.bounds.outage_min) leader_since_ = now;
+  if (now - leader_seen_ > setup_.bounds.outage_min) leader_since_ = now;
+  leader_seen_ = now;
   return leader_since_;
 }
 

@@ -74,7 +74,10 @@ void ExternalShard::stand_by() {
 
 bool ExternalShard::follow(const objects::View& view, const objects::Quarantine& quarantine) {
   const bool quarantined = quarantine.skips(external_state_->controller_key);
-  if (std::exchange(quarantined_, quarantined) != quarantined) publish_later();
+  if (quarantined_ != quarantined) {
+    quarantined_ = quarantined;
+    publish_later();
+  }
   const bool kinds = follow_kinds(view), permissions = follow_permissions(view);
   if (kinds || permissions) {
     reach_ = decision::check_reach(external_state_->scope, view);
@@ -135,9 +138,12 @@ bool ExternalShard::follow_kinds(const objects::View& view) {
 
 bool ExternalShard::follow_permissions(const objects::View& view) {
   const Revision changed = decision::last_change_of_permissions(view);
-  if (std::exchange(permissions_changed_, changed) == changed) return false;
+  if (permissions_changed_ == changed) return false;
+  permissions_changed_ = changed;
   const uint64_t permissions = decision::permissions_of(external_state_->scope, view);
-  return std::exchange(permissions_, permissions) != permissions;
+  if (permissions_ == permissions) return false;
+  permissions_ = permissions;
+  return true;
 }
 
 schema::KindPtr ExternalShard::watched_kind(std::string_view key) const {
@@ -202,7 +208,8 @@ void ExternalShard::on(const AskProgram& m) {
 }
 
 void ExternalShard::check_deadlines_later() {
-  if (std::exchange(checking_deadlines_, true)) return;
+  if (checking_deadlines_) return;
+  checking_deadlines_ = true;
   const Duration deadline = external_state_->options.bounds.answer_deadline;
   self_.send_later(deadline / OpenReconciles::deadline_checks, CheckDeadlines{});
 }
@@ -383,7 +390,10 @@ void ExternalShard::publish() {
 }
 
 void ExternalShard::publish_later() {
-  if (!std::exchange(publishing_, true)) self_.send_later(publish_delay, PublishReport{});
+  if (!publishing_) {
+    publishing_ = true;
+    self_.send_later(publish_delay, PublishReport{});
+  }
 }
 
 void ExternalShard::on(const PublishReport&) {

@@ -65,9 +65,11 @@ std::string print_samples(MetricSamples samples) {
   std::string text, last;
   for (const auto& [series, value] : samples) {
     const std::string name = series.substr(0, series.find('{'));
-    if (std::exchange(last, name) != name)
+    if (last != name) {
+      last = name;
       text += fmt::format("# HELP {0} Reported by an external controller\n# TYPE {0} {1}\n", name,
                           is_counter_name(name) ? "counter" : "gauge");
+    }
     text += fmt::format("{} {}\n", series, value);
   }
   return text;
@@ -101,7 +103,8 @@ void ProgramMetrics::clear() {
 }
 
 std::optional<MetricSamples> ProgramMetrics::take_changed() {
-  if (!std::exchange(changed_, false)) return std::nullopt;
+  if (!changed_) return std::nullopt;
+  changed_ = false;
   MetricSamples samples;
   for (const auto& [key, sum] : series_) samples.emplace_back(key, static_cast<double>(sum.value));
   return samples;

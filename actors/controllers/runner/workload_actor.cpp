@@ -151,7 +151,8 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
 }
 
 void WorkloadActor::keep_outlines() {
-  if (const auto timer = std::exchange(drop_timer_, std::nullopt)) context().cancel(*timer);
+  const auto timer = std::exchange(drop_timer_, std::nullopt);
+  if (timer) context().cancel(*timer);
   memory_->kept_bytes -= std::exchange(kept_bytes_, kept_.bytes());
   if (kept_bytes_ == 0) return;
   if ((memory_->kept_bytes += kept_bytes_) > kept_outlines_max_bytes) return drop_outlines();

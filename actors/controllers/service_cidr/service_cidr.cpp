@@ -88,8 +88,10 @@ objects::Plan ServiceCidrController::reconcile(const Observed& observed, const I
   condition.type = "Ready";
   std::tie(condition.reason, condition.message) = reason_and_message(next, observed.needed_by);
   const std::string status = condition.reason.empty() ? "True" : "False";
-  if (std::exchange(condition.status, status) != status)
+  if (condition.status != status) {
+    condition.status = status;
     condition.lastTransitionTime = api::Time::from_unix_ns(to_unix_ns(inputs.now));
+  }
   if (next.status == observed.cidr->status) return plan;
   plan.units.push_back(
       objects::unit_of(objects::update_status_of(std::move(next)), "report whether it is ready"));

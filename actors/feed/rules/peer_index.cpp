@@ -104,7 +104,8 @@ void PeerIndex::read_policies(const objects::View& view, const objects::Quaranti
     policies.emplace(object->key, std::move(policy));
     return true;
   });
-  if (policies.empty() || std::exchange(has_pods_, true)) return;
+  if (policies.empty() || has_pods_) return;
+  has_pods_ = true;
   ByNamespace touched;
   Changes unused;
   view.snapshot().scan(pods_prefix, {}, [&](const store::ObjectPtr& pod) {
@@ -186,7 +187,8 @@ bool PeerIndex::apply_budget(const objects::View& view, const objects::Quarantin
     const size_t cost = policy.own_terms * std::max(own_pods, compared_pods_min) +
                         policy.wide_terms * std::max(numbers_.size(), compared_pods_min);
     const bool fits = cost <= namespace_comparisons_max;
-    if (std::exchange(policy.is_selecting, fits) == fits) continue;
+    if (policy.is_selecting == fits) continue;
+    policy.is_selecting = fits;
     changed = true;
     policy.isolated = policy.peers = {};
     if (!fits) continue;

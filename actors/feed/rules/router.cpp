@@ -295,8 +295,9 @@ BatchEnd Router::end_for(Session& session) const {
   const auto add_epoch = [&](const NodeName& node) {
     const NodeEpoch epoch = state.node_epoch(node);
     const auto [sent, first] = session.epochs.try_emplace(node);
-    if (std::exchange(sent->second, epoch) != epoch || first)
-      end.records.push_back({store::join(store::record_key::node, node), epoch.value});
+    if (!first && sent->second == epoch) return;
+    sent->second = epoch;
+    end.records.push_back({store::join(store::record_key::node, node), epoch.value});
   };
   add_epoch(session.member.name);
   // The epoch of a simulated node is raised only together with a write of its Node, and a new
@@ -307,12 +308,14 @@ BatchEnd Router::end_for(Session& session) const {
         cluster::represents(session.member, node))
       add_epoch(node);
   // The range is set when the cluster is created.
-  if (!std::exchange(session.knows_pod_range, true))
+  if (!session.knows_pod_range) {
+    session.knows_pod_range = true;
     state.claims(cluster::cluster_cidr_pool, [&](std::string_view range, std::string_view holder) {
       end.records.push_back(
           {store::claim_key(cluster::cluster_cidr_pool, range), 0, std::string(holder)});
       return false;
     });
+  }
   return end;
 }
 

@@ -321,7 +321,8 @@ void SocketConnection::shut_down() {
 }
 
 void SocketConnection::close() {
-  if (std::exchange(closed_, true)) return;
+  if (closed_) return;
+  closed_ = true;
   error_code ignored;
   socket_.close(ignored);
   if (protocol_) protocol_->disconnected();

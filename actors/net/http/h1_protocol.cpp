@@ -279,7 +279,8 @@ void H1Protocol::shut_down() {
 
 void H1Protocol::disconnected() {
   done_ = true;
-  if (auto stream = std::exchange(stream_, nullptr)) stream->close();
+  auto stream = std::exchange(stream_, nullptr);
+  if (stream) stream->close();
 }
 
 }  // namespace

@@ -251,7 +251,10 @@ int H2Protocol::frame_received(const nghttp2_frame& frame) {
   }
   H2Stream* stream = find(frame.hd.stream_id);
   if (!stream || stream->exchange) return 0;
-  if (!std::exchange(stream->has_head, true) && !stream->refused) complete_head(*stream);
+  if (!stream->has_head) {
+    stream->has_head = true;
+    if (!stream->refused) complete_head(*stream);
+  }
   if (frame.hd.flags & NGHTTP2_FLAG_END_STREAM) stream->ended = true;
   if (stream->refused || (stream->ended && !context_->identifying))
     complete(frame.hd.stream_id, *stream);
@@ -291,9 +294,11 @@ void H2Protocol::complete(int32_t id, H2Stream& stream) {
 // Continues with the requests that have waited for the user, and the responses that have waited for
 // room in a shared buffer.
 void H2Protocol::resume_streams() {
-  if (!context_->identifying && std::exchange(has_waiting_, false))
+  if (!context_->identifying && has_waiting_) {
+    has_waiting_ = false;
     for (auto& [id, stream] : streams_)
       if (stream.ended && !stream.exchange) complete(id, stream);
+  }
   SharedBuffer& buffer = *context_->buffer;
   if (!buffer.full() && !context_->user_buffer->full() && buffer.awaited.exchange(false))
     for (auto& [id, stream] : streams_)

@@ -9,7 +9,8 @@ void ConnectionContext::identify(Request& head) {
   head.peer_error = peer_error;
   head.remote_address = remote_address;
   head.remote_port = remote_port;
-  if (!lacks_credentials() || std::exchange(identifying, true)) return;
+  if (!lacks_credentials() || identifying) return;
+  identifying = true;
   identifier->identify(head, [weak = weak_from_this(), own_loop = loop](std::string found) {
     const auto note = [weak, found] {
       const auto self = weak.lock();

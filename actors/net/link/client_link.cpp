@@ -59,7 +59,10 @@ class RealClientLink final : public ClientLink {
     std::promise<Status> promise;
     bool finished = false;  // used on the link's thread only
     void finish(Status status) {
-      if (!std::exchange(finished, true)) promise.set_value(std::move(status));
+      if (!finished) {
+        finished = true;
+        promise.set_value(std::move(status));
+      }
     }
   };
   NodeName node_;

@@ -87,8 +87,8 @@ void Peer::connect_now() {
     if (context_.options.client && lane == LinkClass::bulk) continue;
     if (state.lane.up() || (state.dialing && state.greeted)) continue;
     // The pending attempt may use an outdated address.
-    if (auto dialing = std::exchange(state.dialing, nullptr))
-      dialing->close(Connection::CloseReason::local, "new address");
+    auto dialing = std::exchange(state.dialing, nullptr);
+    if (dialing) dialing->close(Connection::CloseReason::local, "new address");
     state.wait = {};
     if (dials_first())
       dial(lane);

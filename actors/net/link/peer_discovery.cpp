@@ -30,8 +30,8 @@ void PeerDiscovery::discover() {
 void PeerDiscovery::end() {
   ended_ = true;
   retry_.cancel();
-  if (auto connection = std::exchange(connection_, nullptr))
-    connection->close(Connection::CloseReason::local, "ended");
+  auto connection = std::exchange(connection_, nullptr);
+  if (connection) connection->close(Connection::CloseReason::local, "ended");
 }
 
 void PeerDiscovery::met(Connection& connection) {
@@ -46,9 +46,11 @@ void PeerDiscovery::met(Connection& connection) {
 void PeerDiscovery::failed(const std::string& why) {
   connection_ = nullptr;
   if (ended_) return;
-  if (std::exchange(last_failure_, why) != why)
+  if (last_failure_ != why) {
+    last_failure_ = why;
     context_.log("link: looking for a member at " + place_.host + ":" +
                  std::to_string(place_.port) + ": " + why + "; trying again");
+  }
   wait_ = std::clamp(wait_ * 2, context_.options.reconnect_first, scout_wait_max);
   retry_.expires_after(wait_);
   retry_.async_wait([self = shared_from_this()](boost::system::error_code error) {

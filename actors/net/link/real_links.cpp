@@ -297,7 +297,8 @@ void Impl::respond(const NodeName& name, const Frame& request, Result<Bytes> ans
 }
 
 void Impl::accept() {
-  if (std::exchange(accepting_, true)) return;
+  if (accepting_) return;
+  accepting_ = true;
   acceptor_.async_accept([this](boost::system::error_code error, Tcp::socket socket) {
     accepting_ = false;
     if (ending_) return;
@@ -450,7 +451,8 @@ void Impl::serve_join(const ConnectionPtr& accepted, const Hello& hello) {
 struct JoinCall {
   std::function<void(Result<Bytes>)> done;
   void finish(Result<Bytes> result) {
-    if (auto call = std::exchange(done, nullptr)) call(std::move(result));
+    auto call = std::exchange(done, nullptr);
+    if (call) call(std::move(result));
   }
 };
 

@@ -300,7 +300,8 @@ void Incarnation::report(const std::string& reason) {
 
 // Every incarnation ends here, whatever the reason. None of its code runs after detach().
 void Incarnation::end(Exit exit, const std::string& reason) {
-  if (std::exchange(ended_, true)) return;
+  if (ended_) return;
+  ended_ = true;
   if (in_hand_ && exit == Exit::failure) {
     quarantined_ = setup_.spec.mailbox->put_back(std::move(in_hand_));
   }

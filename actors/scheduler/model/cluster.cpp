@@ -94,7 +94,9 @@ void Cluster::reorder() const {
 
 bool Cluster::put_namespace(std::string_view name, const Labels& labels) {
   const auto [at, added] = namespaces_.try_emplace(std::string(name), labels);
-  return !added && std::exchange(at->second, labels) != labels;
+  if (added || at->second == labels) return false;
+  at->second = labels;
+  return true;
 }
 
 void Cluster::remove_namespace(std::string_view name) {

@@ -66,9 +66,11 @@ class DynamicResources final : public Relation {
     Outcome outcome{allocate(inventory_, demands_, offers, budget_, picks)};
     work_.add(budget_unit_steps * (before - budget_) + offer_steps * std::ssize(offers.all));
     const Demand* previous = nullptr;
-    for (const Pick& pick : picks)
-      if (std::exchange(previous, pick.demand) != pick.demand)
-        outcome.score += &pick.demand->alternatives.back() - pick.alternative;
+    for (const Pick& pick : picks) {
+      if (pick.demand == previous) continue;
+      previous = pick.demand;
+      outcome.score += &pick.demand->alternatives.back() - pick.alternative;
+    }
     return outcome;
   }
 

@@ -36,8 +36,8 @@ void WorkerStates::worker_has(const cluster::Member& worker, const store::Snapsh
     violations_.add(
         property, worker.name + " at index " + std::to_string(state.applied().value) + ": " + what);
   };
-  if (const LogIndex last = std::exchange(last_[worker.name], state.applied());
-      last > state.applied())
+  const LogIndex last = std::exchange(last_[worker.name], state.applied());
+  if (last > state.applied())
     report("worker_never_goes_back", "it was at index " + std::to_string(last.value));
   if (!states_.contains(state.applied()))
     return report("worker_has_its_set", "no replica has had a state with this index");

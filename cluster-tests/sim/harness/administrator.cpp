@@ -122,14 +122,20 @@ void Administrator::leave(uint64_t random_bits, const Done& done) {
 void Administrator::ask_to_leave(SimNode& node, const Done& done) {
   auto finished = std::make_shared<bool>(false);
   auto again = [this, &node, done, finished] {
-    if (!std::exchange(*finished, true)) ask_to_leave(node, done);
+    if (!*finished) {
+      *finished = true;
+      ask_to_leave(node, done);
+    }
   };
   cluster_.loop().after(timeout, again);
   auto& at = cluster_.node(cluster_.random().below(cluster_.size()));
   if (!at.serves() || &at == &node) return;
   at.cluster().leave(node.name(), Reply<shoal::Done>([=, this, &node](Result<shoal::Done> left) {
                        if (!left.ok() && left.status().code() != Code::not_found) return;
-                       if (!std::exchange(*finished, true)) gone(node, done);
+                       if (!*finished) {
+                         *finished = true;
+                         gone(node, done);
+                       }
                      }));
 }
 

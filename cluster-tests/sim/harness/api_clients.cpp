@@ -122,7 +122,8 @@ ApiRequest ApiClients::next_request(Client& client) {
       ApiVerb::update, ApiVerb::update, ApiVerb::patch,  ApiVerb::patch,  ApiVerb::patch,
       ApiVerb::patch,  ApiVerb::patch,  ApiVerb::patch,  ApiVerb::remove, ApiVerb::remove};
   auto& random = client.random;
-  if (auto next = std::exchange(client.next, std::nullopt)) return *next;
+  auto next = std::exchange(client.next, std::nullopt);
+  if (next) return *next;
   ApiRequest request;
   request.verb = verbs[random.below(std::size(verbs))];
   if (request.verb == ApiVerb::list && random.below(10) == 0)

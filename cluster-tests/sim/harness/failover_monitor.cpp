@@ -90,7 +90,8 @@ void FailoverMonitor::sample() {
   for (size_t i = 0; i < cluster_.size(); ++i)
     sample.nodes.push_back({cluster_.node(i).name(), health_of(i)});
   const auto view = cluster_.newest_view();
-  sample.calm = !std::exchange(disturbed_, false) && view && is_calm(sample.nodes);
+  sample.calm = !disturbed_ && view && is_calm(sample.nodes);
+  disturbed_ = false;
   if (view) add_beliefs(*view, sample.nodes);
   if (sample.calm) sample.waiting = waiting_work(*view);
   failover_.sample(sample);

@@ -41,7 +41,8 @@ void SimExecutor::post(std::function<void()> job) {
 
 // The speed at the start of a job counts, so a backlog is worked off fast once the disk is healthy.
 void SimExecutor::start_next() {
-  if (waiting_.empty() || std::exchange(busy_, true)) return;
+  if (waiting_.empty() || busy_) return;
+  busy_ = true;
   auto typical = static_cast<uint64_t>(speed_.typical.count()) * speed_.slowness;
   Duration delay(static_cast<int64_t>(typical / 2 + random_.below(typical + 1)));
   finish_at(std::max(loop_.now(), speed_.hung_until) + delay);

@@ -61,7 +61,9 @@ bool Network::may_connect(size_t a, size_t b) const {
 
 void Network::set_blocked(const NodeName& from, const NodeName& to, bool is) {
   const size_t a = place_of(from), b = place_of(to);
-  if (std::exchange(path(a, b).blocked, is) != is) update(a, b);
+  if (path(a, b).blocked == is) return;
+  path(a, b).blocked = is;
+  update(a, b);
 }
 
 void Network::heal() {
@@ -129,8 +131,10 @@ void Network::check_silence(size_t from, size_t to) {
   if (!end.silent_since || hosts_[to].silent) return;
   const Duration silence = loop_.now() - *end.silent_since;
   const auto& suspect = hosts_[to].links->callbacks_.on_suspect;
-  if (silence >= suspect_after && !std::exchange(end.suspected, true) && suspect)
-    suspect(hosts_[from].name, true, silence);
+  if (silence >= suspect_after && !end.suspected) {
+    end.suspected = true;
+    if (suspect) suspect(hosts_[from].name, true, silence);
+  }
   if (silence < close_after) return;
   close_end(from, to, LinkDown::silent);
   update(from, to);
@@ -151,7 +155,9 @@ void Network::hear_again(size_t from, size_t to) {
   end.silent_since.reset();
   for (const auto& frame : std::exchange(end.held, {})) deliver(from, to, frame, hosts_[to].life);
   const auto& suspect = hosts_[to].links->callbacks_.on_suspect;
-  if (std::exchange(end.suspected, false) && suspect) suspect(hosts_[from].name, false, {});
+  if (!end.suspected) return;
+  end.suspected = false;
+  if (suspect) suspect(hosts_[from].name, false, {});
 }
 
 void Network::connect(size_t a, size_t b) {
@@ -213,7 +219,8 @@ void Network::join(const NodeName& from, const NodeName& to, const JoinHello& he
                    std::function<void(Result<Bytes>)> done) {
   auto once = std::make_shared<std::function<void(Result<Bytes>)>>(std::move(done));
   auto answer = [once](const Result<Bytes>& result) {
-    if (auto then = std::exchange(*once, nullptr)) then(result);
+    auto then = std::exchange(*once, nullptr);
+    if (then) then(result);
   };
   loop_.after(join_timeout, [answer] { answer(Status(Code::timeout, "no answer to the join")); });
   loop_.after(delay(), [this, from = place_of(from), to = place_of(to), hello, answer] {
@@ -255,7 +262,8 @@ SimLinks::~SimLinks() {
 }
 
 void SimLinks::beats_began() {
-  if (std::exchange(beating_, true)) return;
+  if (beating_) return;
+  beating_ = true;
   network_.loop_.after(beat_every, [this, alive = alive_] {
     if (*alive) beat();
   });

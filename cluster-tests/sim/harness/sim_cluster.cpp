@@ -151,9 +151,11 @@ void SimCluster::settle() {
 void SimCluster::step(Duration end) {
   settle();
   check_unconfirmed(loop_.now() - unconfirmed_max);
-  if (network_->saw_message_storm() && !std::exchange(storm_reported_, true))
+  if (network_->saw_message_storm() && !storm_reported_) {
+    storm_reported_ = true;
     violations_.add("no_storm", "more than " + std::to_string(deliveries_max) +
                                     " messages in one simulated second");
+  }
   Duration next = std::min(end, loop_.next().value_or(end));
   for (auto& node : nodes_) next = std::min(next, node->next_timer().value_or(end));
   loop_.advance(next);

@@ -43,7 +43,8 @@ bool SimExchange::write(Bytes chunk) {
 
 void SimExchange::took(size_t bytes) {
   buffered_ -= std::min(bytes, buffered_);
-  if (buffered_ > buffered_max / 2 || !std::exchange(refused_, false)) return;
+  if (buffered_ > buffered_max / 2 || !refused_) return;
+  refused_ = false;
   if (on_drained_) on_drained_();
 }
 
@@ -58,7 +59,8 @@ void SimExchange::on_close(std::function<void()> callback) {
 }
 
 void SimExchange::over() {
-  const bool streamed = std::exchange(state_, State::over) == State::streaming;
+  const bool streamed = state_ == State::streaming;
+  state_ = State::over;
   auto waiting = std::exchange(on_close_, {});
   for (const auto& callback : waiting) callback();
   if (streamed && client_.ended) std::exchange(client_.ended, nullptr)();

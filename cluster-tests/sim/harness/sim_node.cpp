@@ -38,7 +38,8 @@ SimNode::~SimNode() {
 }
 
 void SimNode::join() {
-  if (std::exchange(joining_, true)) return;
+  if (joining_) return;
+  joining_ = true;
   parts_.events.join(self(), [this](Result<cluster::Members> members) {
     joining_ = false;
     if (members.ok()) {
@@ -137,11 +138,15 @@ void SimNode::restart(Duration away, bool power) {
 }
 
 void SimNode::pause(Duration lasting) {
-  if (!process_ || std::exchange(paused_, true)) return;
+  if (!process_ || paused_) return;
+  paused_ = true;
   speed_.paused_until = parts_.loop->now() + lasting;
   parts_.network->silence(name());
   parts_.loop->after(lasting, [this, life = life_] {
-    if (life == life_ && std::exchange(paused_, false)) parts_.network->resume(name());
+    if (life == life_ && paused_) {
+      paused_ = false;
+      parts_.network->resume(name());
+    }
   });
 }
 

@@ -175,7 +175,8 @@ std::shared_ptr<StoreClients::Call> StoreClients::begin(SimNode& node, Action ac
 }
 
 void StoreClients::finish(Call& call, Answer answer) {
-  if (std::exchange(call.finished, true)) return;
+  if (call.finished) return;
+  call.finished = true;
   if (call.gone) call.node->forget_gone(call.gone);
   call.op.answer = answer;
   call.op.answered = cluster_.loop().now();

@@ -264,8 +264,8 @@ void KubeletActor::on(const VolumesMeasured& m) {
 }
 
 void KubeletActor::end_wait_for_volumes(Measurements& node) {
-  if (const auto request = std::exchange(node.waiting_for_volumes, std::nullopt))
-    continue_with_volumes(node, *request);
+  const auto request = std::exchange(node.waiting_for_volumes, std::nullopt);
+  if (request) continue_with_volumes(node, *request);
 }
 
 // For the summary, the volumes are only one part of the measurement.

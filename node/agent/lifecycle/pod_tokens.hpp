@@ -24,7 +24,10 @@ class PodTokens {
 
   // Forgets all tokens if another key signs them now (api::Tokens::signing_key_id).
   void see_signing_key(const std::string& id) {
-    if (std::exchange(signing_key_id_, id) != id) cached_.clear();
+    if (signing_key_id_ != id) {
+      signing_key_id_ = id;
+      cached_.clear();
+    }
   }
   // Returns the token for an audience and a lifetime in seconds. Calls `issue` if there is none, or
   // if it is due to be replaced.

@@ -51,7 +51,8 @@ class Story {
         yaml += line + "\n";
         continue;
       }
-      if (std::exchange(in_pod, line == "pod")) read_pod(yaml);
+      if (in_pod) read_pod(yaml);
+      in_pod = line == "pod";
       if (in_pod) continue;
       std::istringstream words(line);
       std::string verb;

@@ -117,8 +117,8 @@ void LogReaders::read(uint64_t stream) {
   if (delivered == Handover::reader_busy)
     return (void)self_.send_later(log_reader_gap, ReadMoreLog{stream});
   if (delivered == Handover::reader_gone || session.over) return end(stream, Done{});
-  if (Duration pause = std::exchange(session.pause, {}); pause > Duration::zero())
-    return (void)self_.send_later(pause, ReadMoreLog{stream});
+  const Duration pause = std::exchange(session.pause, {});
+  if (pause > Duration::zero()) return (void)self_.send_later(pause, ReadMoreLog{stream});
   ask(setup_.runtime.ref,
       runtime::ReadLogChunk{session.place.key, session.place.path, session.offset, session.file,
                             self_.reply_as(LogChunkRead{stream}, read_timeout)});

@@ -24,7 +24,8 @@ void LogText::line(std::string_view line, std::string& out) {
   auto entry = runtime::parse_log_entry(line);
   if (!entry) return;
   if (options_.since && entry->time < *options_.since) return;
-  const bool begins = !std::exchange(mid_line_, entry->partial);
+  const bool begins = !mid_line_;
+  mid_line_ = entry->partial;
   lines_ += begins;
   if (counting_ || lines_ < first_shown_ || lines_ > last_shown_) return;
   std::string text;
@@ -40,7 +41,9 @@ uint64_t LogText::lines_before_tail() const {
 }
 
 std::optional<uint64_t> LogText::caught_up() {
-  if (!std::exchange(counting_, false) || lines_before_tail() == lines_) return std::nullopt;
+  if (!counting_) return std::nullopt;
+  counting_ = false;
+  if (lines_before_tail() == lines_) return std::nullopt;
   first_shown_ = lines_before_tail() + 1;
   if (!options_.follow) last_shown_ = lines_;
   const Chunk first = std::exchange(chunks_, {}).front();

@@ -19,7 +19,8 @@ WritePermits::Permit WritePermits::issue() {
 void WritePermits::give_back() {
   Lock lock(mutex_);
   ++free_;
-  if (std::exchange(granting_, true)) return;
+  if (granting_) return;
+  granting_ = true;
   while (free_ > 0 && !waiting_.empty()) {
     auto next = std::move(waiting_.front());
     waiting_.pop_front();

@@ -194,7 +194,8 @@ void DriverSync::release_deleted(Round& round, const std::set<Uid>& deleted) {
   for (const Uid& uid : stopped_) (void)release(round, uid);
   if (stopped_ == deleted) return;
   waiting_ = true;
-  if (std::exchange(listing_, true)) return;
+  if (listing_) return;
+  listing_ = true;
   using All = std::vector<runtime::SandboxStatus>;
   const Reply<All> reply([this, deleted, hand_in = jobs_.hand_in()](auto sandboxes) {
     hand_in([this, deleted, sandboxes] {

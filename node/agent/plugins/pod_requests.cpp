@@ -52,8 +52,10 @@ std::map<Uid, PodRequest> PodRequests::all() const {
 void PodRequests::answer(const Uid& pod, const PodAnswer& answer) {
   Lock lock(mutex_);
   PodRequest& request = requests_.at(pod);
-  if (std::exchange(request.answer, answer) != answer)
+  if (request.answer != answer) {
+    request.answer = answer;
     (void)request.actor.send(agent::ReconcilePod{});
+  }
 }
 
 void PodRequests::forget(const Uid& pod) {

@@ -142,7 +142,8 @@ void ContainerActor::on(const Launched& m) {
                                              {"error", id.status().message()}});
     return container_->pod_actor.send_unbounded(StartFailed{spec.name, step, id.status()});
   }
-  if (std::exchange(state_->started, spec.attempt) != spec.attempt) {
+  if (state_->started != spec.attempt) {
+    state_->started = spec.attempt;
     events_.record(false, "Created", "Container created", field);
     events_.record(false, "Started", "Container started", field);
     if (setup().logs_pods())

@@ -28,7 +28,10 @@ void LocalPod::refresh_tracked() {
 }
 
 void LocalPod::ask_runtime() {
-  if (!std::exchange(asking_, true)) list_sandboxes();
+  if (!asking_) {
+    asking_ = true;
+    list_sandboxes();
+  }
 }
 
 void LocalPod::list_sandboxes() {

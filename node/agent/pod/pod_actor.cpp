@@ -107,7 +107,9 @@ std::unique_ptr<const core::Pod> PodActor::removed_in_absence(const objects::Vie
 void PodActor::note_deletion(const core::Pod* pod, const objects::View& view) {
   if (pod) lease_bound_ = core::is_lease_bound(*pod);
   const bool existed = std::exchange(exists_, pod != nullptr);
-  if (std::exchange(deletion_noted_, pod == nullptr) || pod) return;
+  const bool was_noted = deletion_noted_;
+  deletion_noted_ = pod == nullptr;
+  if (was_noted || pod) return;
   removed_ = removed_in_absence(view);
   if (removed_) return;
   pod_.tracked.stopping_since.reset();
@@ -118,7 +120,10 @@ void PodActor::note_deletion(const core::Pod* pod, const objects::View& view) {
 // Returns false when nothing is left to stop.
 bool PodActor::stop_removed_pod(const objects::View& view) {
   if (!removed_) return false;
-  if (!std::exchange(tracking_, true)) pod_.begin_tracking(*removed_);
+  if (!tracking_) {
+    tracking_ = true;
+    pod_.begin_tracking(*removed_);
+  }
   note_ephemeral(pod_.tracked, *removed_);
   pod_.refresh_tracked();
   reporter_.log_exits(removed_.get());
@@ -158,7 +163,8 @@ void PodActor::reconcile() {
   const objects::Quarantine quarantine(view, std::string(work_component));
   if (quarantine.skips(work_key)) return wait_for_release(pod.value.get());
   const WorkMark mark = quarantine.mark(work_key);
-  if (pod && !std::exchange(tracking_, true)) {
+  if (pod && !tracking_) {
+    tracking_ = true;
     pod_.begin_tracking(*pod);
     children_.recall_hooks();
     reporter_.begin(*pod);
@@ -205,7 +211,10 @@ void PodActor::carry_out(const PodActions& actions, const core::Pod* pod,
   if (actions.remove_sandbox) sandbox_.remove();
   if (actions.delete_object && !drivers_.waiting()) reporter_.request_deletion();
   if (pod && is_terminal(pod->status.phase) && !pod_.may_have_sandbox()) children_.retire();
-  if (actions.gone && children_.retire() && !std::exchange(gone_, true)) report_gone();
+  if (actions.gone && children_.retire() && !gone_) {
+    gone_ = true;
+    report_gone();
+  }
 }
 
 void PodActor::start_what_may_start(const PodActions& actions, const core::Pod& pod,

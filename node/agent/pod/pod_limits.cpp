@@ -14,9 +14,11 @@ namespace shoal::agent {
 void PodLimits::enforce(const PodPtr& pod) {
   if (!pod_.setup().cgroup_parent.empty()) limit_sandbox(*pod);
   if (!pod_.setup().machine) return;
-  if (pod_.runtime_status && !std::exchange(rank_recorded_, true))
+  if (pod_.runtime_status && !rank_recorded_) {
+    rank_recorded_ = true;
     pod_.setup().files->post(pod_.name.namespace_, pod_.name.uid,
                              [machine = pod_.setup().machine, pod] { machine->record_rank(*pod); });
+  }
   const bool ended = is_terminal(pod->status.phase);
   if (const auto evicted = pod_.node.resources->evicted(pod_.name.uid); evicted && !ended) {
     if (!pod_.tracked.eviction) begin_eviction(evicted->eviction);
@@ -24,7 +26,8 @@ void PodLimits::enforce(const PodPtr& pod) {
   }
   if (!ended && !pod_.tracked.eviction) return check_storage(pod);
   if (pod_.tracked.eviction && pod_.tracked.eviction->for_shutdown()) return;
-  if (pod_.may_have_sandbox() || std::exchange(released_, true)) return;
+  if (pod_.may_have_sandbox() || released_) return;
+  released_ = true;
   pod_.setup().files->post(
       pod_.name.namespace_, pod_.name.uid,
       [pod, resources = pod_.node.resources_actor,
@@ -52,14 +55,18 @@ void PodLimits::finish_shutdown(const core::Pod& pod, bool waits_for_drivers) {
       is_terminal(pod.status.phase)
           ? !pod_.may_have_sandbox() && !waits_for_drivers
           : pod_.tracked.report_failed && is_terminal(phase_of(in, facts_of(in)).phase);
-  if (done && !std::exchange(shutdown_finished_, true))
+  if (done && !shutdown_finished_) {
+    shutdown_finished_ = true;
     pod_.node.resources_actor.send_unbounded(PodReleased{pod_.name.uid});
+  }
 }
 
 void PodLimits::limit_sandbox(const core::Pod& pod) {
   const auto wanted =
       pod_.tracked.sandbox_removing ? std::nullopt : sandbox_limits(pod_.input(&pod));
-  if (std::exchange(applied_, wanted) == wanted || !wanted) return;
+  if (applied_ == wanted) return;
+  applied_ = wanted;
+  if (!wanted) return;
   const auto limited = pod_.self.reply_as(SandboxLimited{pod_.context.now()});
   ask(pod_.runtime(), runtime::LimitSandbox{pod_.name.uid, *wanted, limited});
 }

@@ -64,8 +64,8 @@ void PodReporter::log_exits(const core::Pod* pod) {
   for (const runtime::ContainerStatus& run : pod_.runtime_status->containers) {
     if (run.state != runtime::ContainerState::exited) continue;
     auto* tracked = find_tracked(pod_.tracked, run.name);
-    if (!tracked || tracked->attempt != run.attempt || std::exchange(tracked->exit_logged, true))
-      continue;
+    if (!tracked || tracked->attempt != run.attempt || tracked->exit_logged) continue;
+    tracked->exit_logged = true;
     if (pod && says_ended(pod->status, run)) continue;
     log_info("container_exited", {{"pod", pod_.name.text()},
                                   {"container", run.name},
@@ -82,15 +82,18 @@ void PodReporter::log_exits(const core::Pod* pod) {
 }
 
 void PodReporter::log_status(const core::PodStatus& status) {
-  if (const bool ready = says_ready(status); std::exchange(logged_ready_, ready) != ready) {
+  if (const bool ready = says_ready(status); logged_ready_ != ready) {
+    logged_ready_ = ready;
     if (ready)
       log_info("pod_ready", {{"pod", pod_.name.text()}});
     else
       log_info("pod_unready", {{"pod", pod_.name.text()}});
   }
-  if (is_terminal(status.phase) && !std::exchange(logged_end_, true))
+  if (is_terminal(status.phase) && !logged_end_) {
+    logged_end_ = true;
     log_info("pod_finished",
              {{"pod", pod_.name.text()}, {"phase", status.phase}, {"reason", status.reason}});
+  }
 }
 
 // A controller marks the pods of a node that is not ready. Overwriting that would make their

@@ -142,7 +142,8 @@ void ResourcesActor::manage_reserve() {
 void ResourcesActor::reclaim(Signal signal) {
   const bool images_help = signal >= Signal::image_bytes ||
                            (is_disk(signal) && shortage_->images == ImageLocation::same_disk);
-  if (!images_help || std::exchange(images_removed_, true)) return collect_stats(signal);
+  if (!images_help || images_removed_) return collect_stats(signal);
+  images_removed_ = true;
   ask(setup().runtime.ref,
       runtime::RemoveUnusedImages{reply_as(ImagesRemoved{signal}, image_call_timeout)});
 }

@@ -100,7 +100,8 @@ void StaticPodsActor::see_files(const Manifests& manifests) {
 }
 
 void StaticPodsActor::adopt() {
-  if (!scanned_ || std::exchange(adopting_, true)) return;
+  if (!scanned_ || adopting_) return;
+  adopting_ = true;
   ask(setup().runtime.ref,
       runtime::ListSandboxes{reply_as(SandboxesListed{context().now()}, runtime_timeout)});
 }

@@ -29,8 +29,10 @@ class Removal {
   explicit Removal(const std::function<bool()>& should_pause) : should_pause_(should_pause) {}
 
   bool run(const std::string& path) {
-    do remove_entry(-1, AT_FDCWD, path.c_str(), 0);
-    while (std::exchange(has_moved_, false) && !paused_);
+    do {
+      has_moved_ = false;
+      remove_entry(-1, AT_FDCWD, path.c_str(), 0);
+    } while (has_moved_ && !paused_);
     return !paused_;
   }
 

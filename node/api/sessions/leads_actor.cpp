@@ -151,7 +151,8 @@ void LeadsActor::check_catch_up() {
     return;
   }
   unconfirmed_ticks_ = std::min(unconfirmed_ticks_ + 1, behind_after_ticks);
-  if (unconfirmed_ticks_ < confirm_after_ticks || std::exchange(confirming_, true)) return;
+  if (unconfirmed_ticks_ < confirm_after_ticks || confirming_) return;
+  confirming_ = true;
   setup_->catch_up(reply_here<Done>(confirm_deadline, [this](const Result<Done>& current) {
     confirming_ = false;
     if (current.ok()) unconfirmed_ticks_ = 0;

@@ -182,7 +182,8 @@ bool SessionActor::may_read() {
   }
   if (period_bytes_ < bounds.input_bytes_max && period_messages_ < bounds.input_messages_max)
     return true;
-  if (std::exchange(paused_, true)) return false;
+  if (paused_) return false;
+  paused_ = true;
   const auto resume = [this] {
     paused_ = false;
     on(ConnectionChanged{});
@@ -215,7 +216,10 @@ void SessionActor::read() {
 void SessionActor::handle(external::FromProgram message) {
   ++period_messages_;
   unanswered_ = 0;
-  if (std::exchange(state_.silent, false)) report();
+  if (state_.silent) {
+    state_.silent = false;
+    report();
+  }
   debugged_ |= std::holds_alternative<external::Debugging>(message);
   if (auto* hello = std::get_if<external::Hello>(&message)) {
     send(external::Welcome{external::protocol_version, setup_->node(),
@@ -271,7 +275,8 @@ void SessionActor::count_buffers() {
 // A program that has broken the protocol may still be writing. Closing the connection would then
 // reset it and destroy the goodbye, so flush() leaves it open, and the LeadsActor closes it later.
 void SessionActor::say_goodbye() {
-  if (std::exchange(said_goodbye_, true)) return;
+  if (said_goodbye_) return;
+  said_goodbye_ = true;
   reader_ = {};
   output_.clear();
   output_bytes_ = 0;

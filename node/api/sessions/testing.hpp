@@ -37,7 +37,9 @@ class Program final : public http::Exchange {
   void hold_input(bool held) override { is_held = held; }
 
   void close() {
-    if (!std::exchange(is_closed, true) && on_close_) on_close_();
+    if (is_closed) return;
+    is_closed = true;
+    if (on_close_) on_close_();
   }
   void send_bytes(std::string_view bytes) {
     if (input_ && !is_closed) input_(bytes);

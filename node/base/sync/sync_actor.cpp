@@ -137,7 +137,8 @@ void SyncActor::run_if_due() {
 void SyncActor::finish(const Status& status, Duration took, bool again) {
   runner_.durations->observe(took);
   runner_.setup.health->report(runner_.spec.area, runner_.spec.name, status, context().now());
-  if (std::exchange(last_error_, status.message()) != status.message()) {
+  if (last_error_ != status.message()) {
+    last_error_ = status.message();
     if (status.ok())
       log_info("sync_recovered", {{"part", runner_.spec.name}});
     else

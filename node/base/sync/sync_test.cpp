@@ -24,7 +24,8 @@ class CarelessSync final : public Sync {
   explicit CarelessSync(SyncCounts& counts) : counts_(counts) { ++counts.made; }
 
   Status run(const objects::View& view, bool) override {
-    if (std::exchange(has_read_, true)) return {};
+    if (has_read_) return {};
+    has_read_ = true;
     if (!view.get<core::ConfigMap>("default", "a") && ++counts_.saw_absent == 1)
       counts_.acted.set_value();
     return {};

@@ -90,8 +90,10 @@ void WritesActor::decided(const Open& open, NodeAnswer answer) {
         if (reached) return reply.answer(answer);
         reply.answer(Status(Code::timeout, "this worker has not received the result of its write"));
       });
-  if (!std::exchange(expiring_, true))
+  if (!expiring_) {
+    expiring_ = true;
     (void)context().later(1s, [this] { expire_waits(); }, "expire");
+  }
 }
 
 void WritesActor::expire_waits() {

@@ -35,7 +35,8 @@ void BootstrapActor::on(const Reconcile&) {
 bool BootstrapActor::is_due() {
   const Revision members = setup_->replica->view().snapshot().last_change(
       store::ResourceFilter::bit_of(cluster::members_prefix));
-  if (std::exchange(members_seen_, members) == members && context().now() < due_) return false;
+  if (members_seen_ == members && context().now() < due_) return false;
+  members_seen_ = members;
   due_ = context().now() + check_rarely;
   return true;
 }

@@ -92,7 +92,10 @@ class TableRecorder final : public WorkRecorder {
     ThreadMarks& marks = thread_marks;
     const uint32_t at = --marks.depth;
     if (!marks.slot || at >= work_depth_max) return;
-    if (by_exception && !std::exchange(marks.charged, true)) charge(marks.slot->frames[at].work);
+    if (by_exception && !marks.charged) {
+      marks.charged = true;
+      charge(marks.slot->frames[at].work);
+    }
     marks.slot->depth.store(at, std::memory_order_release);
     if (at == 0) std::exchange(marks.slot, nullptr)->thread.store(0, std::memory_order_release);
   }

@@ -25,8 +25,9 @@ void RenewalActor::on(const AskForCertificate&) {
                          : std::clamp(2 * pause_, renewal_pause_min, renewal_pause_max);
     // A brief failure, such as a change of the upstream, is not reported.
     const std::string problem = pause_ == renewal_pause_max ? status.message() : "";
-    if (std::exchange(problem_, problem) != problem && !problem.empty())
+    if (problem_ != problem && !problem.empty())
       log_warning("certificate_not_received", {{"reason", problem}});
+    problem_ = problem;
     send_later(pause_, AskForCertificate{});
   };
   setup_.ask(GetCertificate{key_->public_key().to_pem(), installed_,

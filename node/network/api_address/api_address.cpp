@@ -22,7 +22,10 @@ class ApiAddressSync final : public node::Sync {
 
   Status run(const objects::View& view, bool verify) override {
     const auto address = api::api_settings_of(view).address;
-    if (std::exchange(address_, address) != address) keeper_.reset();
+    if (address_ != address) {
+      address_ = address;
+      keeper_.reset();
+    }
     if (!address) return delete_table();
     // With a wrong clock, this node would issue no credentials to its local clients.
     const bool serves = setup_.shared->serves && setup_.shared->comparison->check_clock().ok();
@@ -48,7 +51,10 @@ class ApiAddressSync final : public node::Sync {
                                   print_ipv4(setup_.node.ip) + "; change --listen-api"};
     if (verify || !keeper_) {
       SHOAL_ASSIGN(const auto ethernet, ethernet_for(*address_));
-      if (std::exchange(ethernet_, ethernet) != ethernet) keeper_.reset();
+      if (ethernet_ != ethernet) {
+        ethernet_ = ethernet;
+        keeper_.reset();
+      }
     }
     if (!keeper_) {
       SHOAL_ASSIGN(keeper_, AddressKeeper::start(setup_, *address_, ethernet_));

@@ -150,11 +150,13 @@ class EthernetKeeper final : public AddressKeeper {
       if (owns) log_info("api_address_taken", {{"address", print_ipv4(address_)}});
       if (!owns) log_info("api_address_yielded", {{"address", print_ipv4(address_)}});
     }
-    if (election_.foreign_owner() && !std::exchange(foreign_owner_logged_, true))
+    if (election_.foreign_owner() && !foreign_owner_logged_) {
+      foreign_owner_logged_ = true;
       log_error("api_address_in_use",
                 {{"address", print_ipv4(address_)},
                  {"mac", print_mac(*election_.foreign_owner())},
                  {"remedy", "choose an unused address in the ConfigMap kube-system/shoal-api"}});
+    }
     if (owns) foreign_owner_logged_ = false;
   }
 

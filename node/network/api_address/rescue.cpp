@@ -43,13 +43,20 @@ void ClientRescue::receive_notices(const std::vector<PacketSocket::Received>& pa
 }
 
 void ClientRescue::set_role(bool owns, const std::vector<Mac>& standbys) {
-  if (std::exchange(owns_, owns) != owns) orphans_ = std::exchange(clients_, {}).all();
-  if (std::exchange(standbys_, standbys) != standbys) tell_standbys(true, clients_.all());
+  if (owns_ != owns) {
+    owns_ = owns;
+    orphans_ = std::exchange(clients_, {}).all();
+  }
+  if (standbys_ != standbys) {
+    standbys_ = standbys;
+    tell_standbys(true, clients_.all());
+  }
 }
 
 void ClientRescue::tick(const std::optional<Mac>& owner, bool serves) {
   segments_.listen_for(owner);
-  const bool stops = std::exchange(serves_, serves) && !serves;
+  const bool stops = serves_ && !serves;
+  serves_ = serves;
   if (stops) clients_ = {};
   if (++ticks_ % full_notice_every_ticks == 0 || stops) tell_standbys(true, clients_.all());
   while (!lost_syns_.empty() && ticks_ - lost_syns_.front().first > lost_syn_ticks)

@@ -123,7 +123,8 @@ bool Haproxy::change_at_runtime(const Wanted& wanted) {
   std::vector<std::string> commands;
   may_differ_ |= !installed_->routes.servers().update(wanted.services, changed_services_, commands);
   const bool has_endpoints = send_all(commands);
-  if (!std::exchange(certificates_changed_, false)) return has_endpoints;
+  if (!certificates_changed_) return has_endpoints;
+  certificates_changed_ = false;
   commands = haproxy::challenge_commands(installed_->challenges, wanted.challenges);
   const bool has_challenges = commands.size() <= commands_max && send_all(commands);
   if (has_challenges) installed_->challenges = wanted.challenges;

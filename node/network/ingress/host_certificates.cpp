@@ -84,8 +84,10 @@ haproxy::CertificateList HostCertificates::list(const objects::View& view,
   const auto pair = authority.value_or(tls::KeyPair());
   const auto signer = tls::Authority::from_pem(pair.certificate_pem, pair.key_pem);
   const std::string signer_text = pair.certificate_pem + pair.key_pem;
-  if (std::exchange(authority_, signer_text) != signer_text)
+  if (authority_ != signer_text) {
+    authority_ = signer_text;
     for (auto& [key, entry] : entries_) entry.issued = {};
+  }
   auto before = std::exchange(entries_, {});
   const objects::Quarantine quarantine(view, "ingress");
   const auto has_secret = [&](const routing::Tls& tls) {

@@ -154,8 +154,8 @@ class IngressSync final : public node::Sync {
     });
     if (!read.ok() && !wanted_.table) return read;
     if (!read.ok()) std::tie(table, addresses) = std::tie(wanted_.table, addresses_);
-    if (const auto before = std::exchange(addresses_, addresses);
-        before && before != addresses && before->by_service != addresses->by_service)
+    const auto before = std::exchange(addresses_, addresses);
+    if (before && before != addresses && before->by_service != addresses->by_service)
       proxy_->routes_changed();
     const Revision secrets = std::max(last_change_of(view, "/secrets/"),
                                       last_change_of(view, objects::quarantines_prefix));
@@ -176,7 +176,10 @@ class IngressSync final : public node::Sync {
     std::set<uint32_t> all;
     if (const auto ip = api::api_settings_of(view).address) all.insert(*ip);
     for (const auto& [id, ips] : addresses_of_proxy_) all.insert(ips.begin(), ips.end());
-    if (std::exchange(wanted_.shared_addresses, all) != all) proxy_->routes_changed();
+    if (wanted_.shared_addresses != all) {
+      wanted_.shared_addresses = all;
+      proxy_->routes_changed();
+    }
   }
 
   // Returns the endpoints on nodes that were declared dead since the last call. This node reaches
@@ -184,7 +187,8 @@ class IngressSync final : public node::Sync {
   std::set<uint32_t> read_dead_nodes(const objects::View& view) {
     std::set<uint32_t> ips;
     const Revision changed = last_change_of(view, nodes_prefix);
-    if (std::exchange(nodes_read_, changed) == changed) return ips;
+    if (nodes_read_ == changed) return ips;
+    nodes_read_ = changed;
     const auto before = std::exchange(dead_nodes_, {});
     objects::each_node_outline(view, [&](const core::Node& node) {
       if (cluster::is_declared_dead(node) && node.metadata.name != setup_.node.name)

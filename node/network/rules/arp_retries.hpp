@@ -24,7 +24,9 @@ class ArpRetries {
     }
     if (asked_at_.size() >= arp_requests_remembered_max) return true;
     const auto [request, is_first] = asked_at_.try_emplace({sender, wanted}, now);
-    return now - std::exchange(request->second, now) <= arp_retry_gap_max && !is_first;
+    const Duration gap = now - request->second;
+    request->second = now;
+    return !is_first && gap <= arp_retry_gap_max;
   }
 
  private:

@@ -376,7 +376,10 @@ Items PodInterfaces::update(
   std::optional<std::vector<Sandbox>> sandboxes;
   const auto owns = [&](const core::Pod& pod, uint32_t interface) {
     if (before.contains({pod.metadata.uid, interface})) return true;
-    if (!std::exchange(asked, true)) sandboxes = list_sandboxes();
+    if (!asked) {
+      asked = true;
+      sandboxes = list_sandboxes();
+    }
     return sandboxes &&
            std::ranges::any_of(*sandboxes, [&](const auto& each) { return belongs_to(each, pod); });
   };

@@ -265,7 +265,8 @@ void ServiceRules::set_ranges(const ClusterRanges& ranges) {
 }
 
 void ServiceRules::set_api_address(std::optional<uint32_t> address) {
-  ranges_changed_ |= std::exchange(api_address_, address) != address;
+  ranges_changed_ |= api_address_ != address;
+  api_address_ = address;
 }
 
 // Any user who may write a Service chooses its external IPs. The address of a load balancer comes
@@ -302,8 +303,12 @@ std::vector<ServiceProblem> ServiceRules::update(const objects::View& view,
   std::vector<ServiceProblem> problems;
   auto changed = index_.update(view, window);
   const auto assigned = view.derived<controllers::LoadBalancerAddresses>();
-  ranges_changed_ |= std::exchange(assigned_, assigned) != assigned;
-  if (std::exchange(ranges_changed_, false)) changed.merge(with_chosen_addresses_);
+  ranges_changed_ |= assigned_ != assigned;
+  assigned_ = assigned;
+  if (ranges_changed_) {
+    ranges_changed_ = false;
+    changed.merge(with_chosen_addresses_);
+  }
   for (const auto& id : changed) {
     const WorkMark mark = index_.mark(id);
     const auto* entry = index_.find(id);

@@ -97,7 +97,8 @@ std::string Table::take_script() {
   const std::string full_name = (family_ == Family::ip ? "ip " : "ip6 ") + name_;
   Script script(full_name);
   const auto touched = std::exchange(before_, {});
-  if (std::exchange(replace_, false)) {
+  if (replace_) {
+    replace_ = false;
     for (const auto& [item, owners] : owners_) script.change(item, nullptr, owners.begin()->second);
     // Deleting a table that does not exist is an error, so it is added first.
     const std::string table = " table " + full_name + "\n";

@@ -138,8 +138,10 @@ class CheckupSync final : public node::Sync {
   void warn_of_unused_flag(const objects::View& view) {
     const auto kept = cluster::cluster_cidr_of(view.snapshot());
     const Ipv4Range range = kept.value_or(cluster::default_cluster_cidr);
-    if (setup_.cluster_cidr.value_or(range) != range && !std::exchange(warned_, true))
+    if (setup_.cluster_cidr.value_or(range) != range && !warned_) {
+      warned_ = true;
       log_warning("cluster_cidr_kept", {{"flag", "--cluster-cidr"}, {"range", range.to_string()}});
+    }
   }
 
   Status test_network(std::vector<NetworkTester::Peer> peers, uint32_t interface_mtu) {
@@ -150,15 +152,18 @@ class CheckupSync final : public node::Sync {
     // On a bridge, the address of the probe is the broadcast address.
     SHOAL_ASSIGN(const auto routes, network::pod_routes(node.pod_range));
     const Status probe = tester_.keep_probe(routes.bridge == 0);
-    if (std::exchange(probe_error_, probe.message()) != probe.message() && !probe.ok())
+    if (probe_error_ != probe.message() && !probe.ok())
       log_warning("probe_not_created", {{"reason", probe.message()}});
+    probe_error_ = probe.message();
     tester_.run_round(peers, interface_mtu);
     measured_ = true;
     setup_.paths->set(tester_.mtus());
-    for (const auto& [ip, mtu] : tester_.mtus())
-      if (std::exchange(logged_mtus_[ip], mtu) != mtu)
-        log_info("path_mtu_changed",
-                 {{"node", print_ipv4(ip)}, {"mtu", std::to_string(mtu ? mtu : interface_mtu)}});
+    for (const auto& [ip, mtu] : tester_.mtus()) {
+      if (logged_mtus_[ip] == mtu) continue;
+      logged_mtus_[ip] = mtu;
+      log_info("path_mtu_changed",
+               {{"node", print_ipv4(ip)}, {"mtu", std::to_string(mtu ? mtu : interface_mtu)}});
+    }
     return apply_path_rules();
   }
 
@@ -194,8 +199,10 @@ class CheckupSync final : public node::Sync {
     condition.status = text.holds ? "True" : "False";
     condition.reason = text.reason;
     condition.message = text.message;
-    if ((held || text.holds) && std::exchange(reported_, text.message) != text.message)
+    if ((held || text.holds) && reported_ != text.message) {
+      reported_ = text.message;
       report(view, *stored, text);
+    }
     return write(view, objects::update_status_of(std::move(node)));
   }
 

@@ -164,7 +164,8 @@ void QuarantineActor::maintain(const objects::View& view,
       continue;
     }
     Tracked& tracked = tracked_[name];
-    if (std::exchange(tracked.revision, stored.revision) != stored.revision) {
+    if (tracked.revision != stored.revision) {
+      tracked.revision = stored.revision;
       tracked.since = context().now();
       tracked.examined.reset();
       tracked.reported.reset();
@@ -264,7 +265,11 @@ void QuarantineActor::propose(log::Transaction transaction, std::function<void()
     // A condition whose write was lost is still missing, although the object has not changed.
     if (!outcome.ok())
       for (auto& [name, tracked] : tracked_) tracked.examined.reset();
-    if (--in_flight_ == 0) review_in(std::exchange(failed_, false) ? review_retry : Duration());
+    --in_flight_;
+    if (in_flight_ != 0) return;
+    const Duration delay = failed_ ? review_retry : Duration();
+    failed_ = false;
+    review_in(delay);
   };
   // If the mailbox is full, the message is destroyed, and its reply reports the error.
   (void)setup_.proposer.send(replica::Propose{std::move(transaction), write_timeout,

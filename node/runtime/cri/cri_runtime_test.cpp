@@ -214,8 +214,10 @@ TEST_F(FakeContainerd, a_proof_stops_when_it_reaches_the_reserve_of_the_disk) {
   IsolatedPull pull{.folder = folder_ + "/pulls", .free_mib_min = 0};
   // The disk is full once the pull runs. If that does not stop it, the next look cancels it.
   const auto cancelled = [&] {
-    return std::filesystem::exists(folder_ + "/bin/ctr.pulls") &&
-           std::exchange(pull.free_mib_min, UINT64_MAX) != 0;
+    if (!std::filesystem::exists(folder_ + "/bin/ctr.pulls")) return false;
+    const bool was_full = pull.free_mib_min != 0;
+    pull.free_mib_min = UINT64_MAX;
+    return was_full;
   };
   const Status status = prove_delivery({options_.socket, "", 300s, cancelled}, pull, {});
   EXPECT_TRUE(lacks_disk_space(status)) << status.message();

@@ -65,7 +65,8 @@ std::optional<Features> Monitor::features() const {
 
 void Monitor::ask(const std::string& id) {
   Watched& container = watched_.at(id);
-  if (std::exchange(container.asking, true)) return;
+  if (container.asking) return;
+  container.asking = true;
   container.wait = {};
   const auto detail = container.process_known ? Pods::Detail::brief : Pods::Detail::with_pid;
   tasks_.start(questions_.run({}, pods_.inspect(container.key, id, detail)),
@@ -82,7 +83,8 @@ void Monitor::answered(const std::string& id, const Result<ContainerStatus>& sta
     return;
   }
   const bool runs = status.ok() && status->state == ContainerState::running;
-  if (runs && !std::exchange(container.process_known, true)) {
+  if (runs && !container.process_known) {
+    container.process_known = true;
     container.log_path = status->log_path;
     container.process.reset(int(syscall(SYS_pidfd_open, pid_t(status->pid), 0)));
   }

@@ -66,10 +66,12 @@ Result<Bytes> ClusterImages::read_from(const NodeName& source, const BlobRange& 
     const auto member = members.find(source);
     if (member == members.end() || member->second.dead || closed_)
       return Status(Code::unavailable, "it is down");
-    if (!std::exchange(sent, true))
+    if (!sent) {
+      sent = true;
       setup_.read(member->second, range, Reply<BlobChunk>([answer](Result<BlobChunk> got) {
                     answer->set_value(std::move(got));
                   }));
+    }
   }
   const auto chunk = future.get();
   if (chunk.status().code() == Code::not_found) return chunk.status();

@@ -59,7 +59,8 @@ void RelayActor::await_start() {
 void RelayActor::on(const ChooseReplicas&) {
   if (!started_) return;
   auto backends = relay_backends(setup_.self, setup_.members());
-  if (std::exchange(backends_, backends) == backends) return;
+  if (backends_ == backends) return;
+  backends_ = backends;
   log_info("api_relayed", {{"replicas", backends.size()},
                            {"first", backends.empty() ? "" : backends.front().address}});
   setup_.forwarder->set_backends(std::move(backends));

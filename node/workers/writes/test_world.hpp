@@ -58,7 +58,8 @@ class WorkerWorld : public ::testing::Test, public objects::LocalReplica {
     setup_->propose = replica::Proposer(
         fake_actor<replica::ProposerMail>([this](replica::ProposerMail m) {
           auto& propose = std::get<replica::Propose>(m);
-          if (const auto race = std::exchange(before_commit_, nullptr)) race();
+          const auto race = std::exchange(before_commit_, nullptr);
+          if (race) race();
           propose.reply.answer(commit(std::move(propose.transaction)));
         }),
         [this](const log::Transaction&) { return proposer_refusal_; }, &journal_);

@@ -150,7 +150,8 @@ void WorkerWritesActor::judge_when_current(const JobPtr& job) {
 }
 
 void WorkerWritesActor::begin_audit(Job& job, api::Attributes wanted) {
-  if (!setup_->audit.policy || std::exchange(job.is_audited, true)) return;
+  if (!setup_->audit.policy || job.is_audited) return;
+  job.is_audited = true;
   for (auto* text : {&wanted.resource, &wanted.namespace_, &wanted.name})
     *text = printable_label(*text);
   decision::Audit audit = setup_->audit;
@@ -164,7 +165,8 @@ void WorkerWritesActor::begin_audit(Job& job, api::Attributes wanted) {
 }
 
 Status WorkerWritesActor::spend(Job& job, RequestQueue::Budget budget) {
-  if (std::exchange(job.has_paid, true)) return {};
+  if (job.has_paid) return {};
+  job.has_paid = true;
   return setup_->queue->spend(*job.turn.worker, node::is_about_node(job.request), budget);
 }
 

@@ -58,7 +58,8 @@ void LineWriter::write_all() {
   while (lines_done_ < lines_added_) {
     const uint64_t reached = lines_added_;
     std::string text = std::exchange(waiting_, {});
-    if (const auto dropped = std::exchange(lines_dropped_, 0))
+    const auto dropped = std::exchange(lines_dropped_, 0);
+    if (dropped > 0)
       text += "level=warning event=log_lines_dropped count=" + std::to_string(dropped) + "\n";
     writing_ = true;
     writing_since_ = std::chrono::steady_clock::now();

@@ -93,11 +93,12 @@ void validate_scope_selector(const core::ResourceQuotaSpec& spec, const std::str
     if (!is_scope(wanted.scopeName))
       errors.push_back(schema::invalid(list + ".scopeName", schema::quoted(wanted.scopeName),
                                        "unsupported scope"));
-    for (const auto& [resource, amount] : spec.hard)
-      if (is_quota_resource(resource) && !applies(wanted.scopeName, resource) &&
-          !std::exchange(reported, true))
-        errors.push_back(schema::invalid(list, as_json(*spec.scopeSelector),
-                                         "unsupported scope applied to resource"));
+    for (const auto& [resource, amount] : spec.hard) {
+      if (reported || !is_quota_resource(resource) || applies(wanted.scopeName, resource)) continue;
+      reported = true;
+      errors.push_back(schema::invalid(list, as_json(*spec.scopeSelector),
+                                       "unsupported scope applied to resource"));
+    }
     validate_scope_operator(wanted, list, errors);
     scopes.insert(wanted.scopeName);
   }

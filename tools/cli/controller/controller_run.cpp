@@ -117,7 +117,9 @@ class ControllerRun {
   // A compiler or an editor may still be writing, so a change counts once it has lasted a tick.
   void follow_files() {
     const std::string now = project::fingerprint(program_);
-    if (std::exchange(seen_, now) != now || now.empty()) return;
+    const bool has_lasted = seen_ == now;
+    seen_ = now;
+    if (!has_lasted || now.empty()) return;
     if (now != loaded_) {
       report("changed", "the program has changed");
       load_problem_.clear();

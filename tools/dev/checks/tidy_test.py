@@ -5,6 +5,7 @@ import unittest
 import batches
 import closures
 import commas
+import conditions
 import doc_names
 import error_texts
 import includes
@@ -36,6 +37,34 @@ class Rules(unittest.TestCase):
 
     def keeps(self, rule, path, text):
         self.assertEqual([], faults(rule, (path, text)))
+
+    def test_a_condition_contains_no_exchange(self):
+        def function(body):
+            return "void f() {\n" + body.replace("EXCHANGE", "std::exchange(a, {})") + "\n}\n"
+
+        for body in (
+            "if (EXCHANGE) return;",
+            "if (!g(b, EXCHANGE)) return;",
+            "if (auto b = EXCHANGE) b();",
+            "if (auto b = EXCHANGE; b > 0) g();",
+            "if (auto b = g(); EXCHANGE != b) g();",
+            "do g(); while (EXCHANGE);",
+            "for (int i = 0; EXCHANGE; ++i) g();",
+            "g(EXCHANGE ? b : c);",
+            "return b && g(EXCHANGE);",
+            "const bool b = !EXCHANGE || c;",
+        ):
+            self.breaks(conditions.no_exchange_in_conditions, "a.cpp", function(body))
+        for body in (
+            "return EXCHANGE;",
+            "if (b && c) g(EXCHANGE);",
+            "if (b || c) {\n}\nauto&& d = EXCHANGE;",
+            "for (auto& b : EXCHANGE) g(b && c);",
+            "return b && c ? d : EXCHANGE;",
+            "g(b || c, EXCHANGE);",
+            "if (g([&] { b = EXCHANGE; })) return;",
+        ):
+            self.keeps(conditions.no_exchange_in_conditions, "a.cpp", function(body))
 
     def test_standard_mutexes_are_refused_outside_their_header(self):
         rule = mutexes.only_annotated_types

@@ -94,7 +94,10 @@ Result<std::unique_ptr<OwnMachine>> OwnMachine::lock(ProgressCallback say) {
   bool said = false;
   SHOAL_TRY(retry(lock_patience, [&]() -> Status {
     if (flock(machine->lock_fd_.get(), LOCK_EX | LOCK_NB) == 0) return {};
-    if (!std::exchange(said, true)) machine->say_("waiting for another init, join or reset");
+    if (!said) {
+      said = true;
+      machine->say_("waiting for another init, join or reset");
+    }
     return {Code::unavailable, "another `shoal init`, `join` or `reset` is still running"};
   }));
   return machine;

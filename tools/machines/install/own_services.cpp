@@ -35,9 +35,11 @@ std::string recent_problems(const std::string& invocation) {
   remote::Finished problems;
   if (!log.ok()) return "";
   std::string_view last;
-  for (const auto line : split_at(*log, '\n'))
-    if (line.find("level=info") == line.npos && std::exchange(last, line) != line)
-      problems.err += std::string(line) + "\n";
+  for (const auto line : split_at(*log, '\n')) {
+    if (line.find("level=info") != line.npos || line == last) continue;
+    last = line;
+    problems.err += std::string(line) + "\n";
+  }
   return trim(problems.err).empty() ? "" : problems.complaint();
 }
 

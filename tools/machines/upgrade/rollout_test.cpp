@@ -131,8 +131,10 @@ struct World final : ClusterControl {
     SHOAL_TRY(state().status());
     Host& host = hosts.at(target.substr(target.size() - 1));
     SHOAL_TRY(change(host.planned, !body.ends_with("null}}}")));
-    if (host.planned && std::exchange(last_plan, body) != body)
+    if (host.planned && last_plan != body) {
+      last_plan = body;
       host.planned_until = time + 1s * std::stoi(body.substr(body.rfind(":\"") + 2));
+    }
     return json::Value();
   }
   Status hold_level(bool wanted) override {

@@ -181,7 +181,8 @@ Diagnosis with_pool(const objects::View& view, const std::string& namespace_, Di
                   diagnosis.cause == "NodeNotReady";
   for (const auto& claim : replicated_claims(view, namespace_, diagnosis)) {
     const ReplicatedCase each{view, *claim, pod.value.get(), pool, *space};
-    if (auto problem = each.problem(); problem && !std::exchange(is_final, true)) {
+    if (auto problem = each.problem(); problem && !is_final) {
+      is_final = true;
       problem->path = diagnosis.path;
       diagnosis = std::move(*problem);
     }

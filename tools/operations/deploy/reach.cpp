@@ -125,7 +125,10 @@ class UrlProbe {
     std::promise<Result<int>> head;
     bool started = false;
     const auto start = [&](int status, const http::Headers&) {
-      if (!std::exchange(started, true)) head.set_value(status);
+      if (!started) {
+        started = true;
+        head.set_value(status);
+      }
     };
     const auto end = [&](const Status& why) {
       if (!started) head.set_value(why.ok() ? Status(Code::unavailable, "no answer") : why);

@@ -91,13 +91,18 @@ Status await_rollout(const ClusterApi& api, const Rollout& rollout, MonoTime dea
     if (rollout.until_one_starts && progress.started) return {};
     const std::string count = fmt::format("{} of {} pods are ready", progress.ready,
                                           json::integer_at(deployment, {"spec", "replicas"}));
-    if (std::exchange(reported, progress.ready) != progress.ready) api.say("  " + count);
+    if (reported != progress.ready) {
+      reported = progress.ready;
+      api.say("  " + count);
+    }
     if (is_complete(deployment)) return {};
     const MonoTime now = api.clock->mono();
     if (progress.failure.empty()) healthy = now;
     if (!progress.silent || progress.ready > 0) listening = now;
-    if (now - listening > silence_hint_after && !std::exchange(hinted, true))
+    if (now - listening > silence_hint_after && !hinted) {
+      hinted = true;
       api.say("  The program runs, but " + hint);
+    }
     if (now - healthy <= failure_patience && now < deadline) continue;
     if (!progress.failure.empty()) return {Code::invalid, progress.failure};
     return {Code::timeout, "the time is over, and " + count + (progress.silent ? ": " + hint : "")};

@@ -64,7 +64,8 @@ std::string TracePrinter::lines(const live::ActorTraceStatus& answer) {
   const int64_t added = answer.leftOut - std::exchange(left_out_, answer.leftOut);
   unreported_ += added;
   if (added > 0 && answer.messages.empty()) return text;
-  if (const int64_t more = std::exchange(unreported_, 0); more > 0)
+  const int64_t more = std::exchange(unreported_, 0);
+  if (more > 0)
     text +=
         json_ ? fmt::format("{{\"leftOut\":{}}}\n", more)
               : fmt::format("-- {} left out; raise --rate, or choose messages with --type\n", more);

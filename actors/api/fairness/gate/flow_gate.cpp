@@ -154,7 +154,10 @@ void FlowGate::release(const Seats& seats, MonoTime now) {
 }
 
 void FlowGate::notify() {
-  if (!queued_.empty() && !std::exchange(notified_, true)) actor_.send_unbounded(Dispatch{});
+  if (!queued_.empty() && !notified_) {
+    notified_ = true;
+    actor_.send_unbounded(Dispatch{});
+  }
 }
 
 FlowGate::Queued FlowGate::take(uint64_t id) {

@@ -15,7 +15,8 @@ Status QueuesActor::start() {
 }
 
 void QueuesActor::on(const Dispatch&) {
-  if (!gate_->dispatch() || std::exchange(timer_set_, true)) return;
+  if (!gate_->dispatch() || timer_set_) return;
+  timer_set_ = true;
   const auto again = [this] {
     timer_set_ = false;
     on(Dispatch{});

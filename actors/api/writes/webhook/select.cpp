@@ -40,7 +40,8 @@ bool is_exempt(const schema::Kind& kind) {
 }
 
 const std::vector<schema::KindPtr>& Selection::other_versions() {
-  if (std::exchange(others_known_, true)) return others_;
+  if (others_known_) return others_;
+  others_known_ = true;
   const auto add = [&](const KindTable& table) {
     for (const auto& kind : table)
       if (kind.version != attributes_.kind.version || kind.group != attributes_.kind.group)

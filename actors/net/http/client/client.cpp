@@ -63,7 +63,8 @@ class LineEndRepair {
       const char c = bytes.front();
       if (c == '\n') {
         if (previous_ != '\r') out += '\r';
-        done_ = line_is_empty_ || (std::exchange(in_status_line_, false) && previous_ == '\r');
+        done_ = line_is_empty_ || (in_status_line_ && previous_ == '\r');
+        if (!line_is_empty_) in_status_line_ = false;
       }
       line_is_empty_ = c == '\n' || (line_is_empty_ && c == '\r');
       out += previous_ = c;
@@ -211,7 +212,8 @@ void Client::Impl::ActiveCall::upgrade() {
 }
 
 void Client::Impl::ActiveCall::on_sent() {
-  if (!std::exchange(sending_, false)) return;
+  if (!sending_) return;
+  sending_ = false;
   if (events_.on_sent) events_.on_sent();
   if (finishing_) cancel();
 }
@@ -271,8 +273,9 @@ void Client::Impl::ActiveCall::on_bytes(std::string_view bytes) {
       new_parser();  // status 100 or similar: the actual response follows
       continue;
     }
-    if (parser_->head_done() && !std::exchange(sent_head_, true) && events_.on_start) {
-      events_.on_start(parser_->head().status, parser_->head().headers);
+    if (parser_->head_done() && !sent_head_) {
+      sent_head_ = true;
+      if (events_.on_start) events_.on_start(parser_->head().status, parser_->head().headers);
     }
     if (*used == 0) return;
   }

@@ -113,7 +113,8 @@ void SocketClient::hold(bool held) {
 }
 
 void SocketClient::wait_readable() {
-  if (is_held() || std::exchange(waiting_, true)) return;
+  if (is_held() || waiting_) return;
+  waiting_ = true;
   socket_.async_wait(tcp::socket::wait_read, [self = shared_from_this()](error_code error) {
     self->waiting_ = false;
     if (self->closed_) return;
@@ -187,7 +188,8 @@ void SocketClient::end(Status status) {
 }
 
 void SocketClient::close() {
-  if (std::exchange(closed_, true)) return;
+  if (closed_) return;
+  closed_ = true;
   open_ = false;
   error_code ignored;
   lookup_.reset();

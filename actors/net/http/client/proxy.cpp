@@ -112,8 +112,9 @@ class ProxySession final : public std::enable_shared_from_this<ProxySession> {
   }
 
   void sent() {
-    if ((unsent_bytes_ -= std::exchange(written_bytes_, 0)) <= unsent_input_bytes_max)
-      client_->hold_input(false);
+    const size_t unsent = unsent_bytes_ -= written_bytes_;
+    written_bytes_ = 0;
+    if (unsent <= unsent_input_bytes_max) client_->hold_input(false);
   }
 
   void take(std::string_view piece) {
@@ -198,7 +199,10 @@ class Proxy::Impl {
     if (!(tenant ? forwarded_.take(*tenant, 1) : own_requests_ < own_requests_max))
       return {Code::too_many_requests, "this node forwards too many requests; try again"};
     if (!tenant) ++own_requests_;
-    if (!std::exchange(started_, true)) loop->run_in_thread("http-proxy");
+    if (!started_) {
+      started_ = true;
+      loop->run_in_thread("http-proxy");
+    }
     loop->post([this, tenant, options = std::move(options), job = std::move(job)]() mutable {
       Pooled& server = find(std::move(options));
       ++server.requests;
@@ -223,7 +227,9 @@ class Proxy::Impl {
   void close() {
     {
       Lock lock(mutex_);
-      if (std::exchange(closed_, true) || !started_) return;
+      if (closed_) return;
+      closed_ = true;
+      if (!started_) return;
     }
     loop->call([] {});  // the jobs that are still waiting post the start of their requests
     loop->call([this] {

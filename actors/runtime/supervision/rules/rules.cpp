@@ -195,7 +195,8 @@ void Machine::stop_unordered() {
     if (touched_ && runs(*touched_) && must_stop(*touched_)) stop(*touched_);
     return;
   }
-  if (std::exchange(state_.stops_asked, true)) return;
+  if (state_.stops_asked) return;
+  state_.stops_asked = true;
   for (auto at = state_.children.end(); at != state_.children.begin();) {
     Child& child = (--at)->second;
     if (runs(child)) stop(child);

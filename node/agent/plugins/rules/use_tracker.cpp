@@ -43,7 +43,8 @@ void UseTracker::start(const Use& use, bool leaving, MonoTime now) {
   entry.use = use;
   entry.busy = true;
   entry.started = now;
-  if (std::exchange(entry.leaving, leaving) == leaving) return;
+  if (entry.leaving == leaving) return;
+  entry.leaving = leaving;
   entry.ready = false;
   entry.backoff = {};
   entry.last.status = {};

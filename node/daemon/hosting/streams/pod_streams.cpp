@@ -29,7 +29,10 @@ struct LogStream : agent::LogSink {
   std::shared_ptr<http::Exchange> exchange;
   bool started = false;
   void start() {
-    if (!std::exchange(started, true)) exchange->start(200, {{"content-type", "text/plain"}});
+    if (!started) {
+      started = true;
+      exchange->start(200, {{"content-type", "text/plain"}});
+    }
   }
   bool ready() const override { return exchange->buffered() < 256 * 1024; }
   bool write(std::string text) override {

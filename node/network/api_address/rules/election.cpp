@@ -60,8 +60,9 @@ AddressElection::Tick AddressElection::tick_as_owner() {
       owned_ticks_ % announce_every == 0 && (quiet_ticks_ <= 1 || candidate_.alone);
   const bool reclaims = candidate_.leads && candidate_.serves && !candidate_.alone &&
                         quiet_ticks_ > 0 && quiet_ticks_ % leader_announce_every == 0;
-  if (std::exchange(announce_, false) || tick.rescue || reclaims || (regular && candidate_.serves))
+  if (announce_ || tick.rescue || reclaims || (regular && candidate_.serves))
     tick.send.push_back({ethernet_broadcast, {true, mac_, address_, {}, address_}});
+  announce_ = false;
   if (!is_confirmed() && owned_ticks_ % owner_probe_every == 0)
     tick.send.push_back(probe(ethernet_broadcast, ProbeSender::owner));
   return tick;

@@ -97,7 +97,9 @@ Counts Server::take_counts() {
 }
 
 void Server::serve(std::shared_ptr<const Zone> zone) {
-  if (std::exchange(zone_, std::move(zone))) return;
+  const bool was_serving = zone_ != nullptr;
+  zone_ = std::move(zone);
+  if (was_serving) return;
   asio::co_spawn(io_, receive_datagrams(), end_process_on_error);
   asio::co_spawn(io_, accept_connections(), end_process_on_error);
 }

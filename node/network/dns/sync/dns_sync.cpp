@@ -73,7 +73,8 @@ class DnsSync final : public node::Sync {
     // Admission refuses invalid settings. If it was off, the last valid ones stay in place.
     const auto settings = settings_of(view);
     const Domains before = domains();
-    const bool reconfigured = settings.ok() && std::exchange(settings_, *settings) != *settings;
+    const bool reconfigured = settings.ok() && settings_ != *settings;
+    if (settings.ok()) settings_ = *settings;
     const bool from_scratch = !was_current || is_new || before != domains();
     if (from_scratch || reconfigured || verify) SHOAL_TRY(send_resolver());
     SHOAL_TRY(from_scratch ? send_zone(view) : send_services(view, changed));

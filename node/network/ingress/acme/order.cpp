@@ -174,7 +174,9 @@ Status Order::read_authorization(const Value& authorization) {
     if (text_at(challenge, "type") != "http-01") continue;
     if (status != "pending") return failure("the challenge has failed", at(challenge, "error"));
     const auto url = text_at(challenge, "url");
-    if (std::exchange(challenge_url_, url) != url && text_at(challenge, "status") == "pending")
+    const bool is_new = challenge_url_ != url;
+    challenge_url_ = url;
+    if (is_new && text_at(challenge, "status") == "pending")
       step_ = Step::challenge;
     else
       pause_ = std::max(pause_, poll_every);

@@ -119,7 +119,8 @@ void FaultInjector::start() {
 
 void FaultInjector::stop() {
   Lock lock(mutex_);
-  if (!std::exchange(running_, false)) return;
+  if (!running_) return;
+  running_ = false;
   for (auto& [name, record] : ledger_) record.must_end(end_shutdown, setup_.node);
   std::vector<Lane*> lanes;
   for (const auto& lane : lanes_) lanes.push_back(lane.get());

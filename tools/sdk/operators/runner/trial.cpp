@@ -161,7 +161,8 @@ class Trial {
     operator_tick_ = discounted(operator_works || activity_.in_flight > 0);
     *setup_.cpu_demand = std::lerp(setup_.cpu_demand->load(), busy ? 1.0 : 0.0, demand_weight);
     const uint64_t progress = history_.progress();
-    const bool changed = std::exchange(progress_, progress) != progress;
+    const bool changed = progress_ != progress;
+    progress_ = progress;
     now_ = system_clock().mono();
     if (changed) {
       result_.longest_pause = std::max(result_.longest_pause, unchanged_);
@@ -226,7 +227,8 @@ class Trial {
       if (now_ - began > limit && unchanged_ == Duration()) return report({restless()});
       if (!rests_briefly()) continue;
       // An expectation can concern a kind or a field that the history leaves out.
-      if (std::exchange(checked, progress_) != progress_ || now_ >= next_check) {
+      if (checked != progress_ || now_ >= next_check) {
+        checked = progress_;
         SHOAL_ASSIGN(found, check(expectations, ends_stage));
         next_check = now_ + check_gap;
       }
