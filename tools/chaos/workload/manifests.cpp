@@ -79,14 +79,13 @@ done
 constexpr const char* pod_spec_text = R"({
   "automountServiceAccountToken": false, "enableServiceLinks": false,
   "terminationGracePeriodSeconds": 1, "volumes": [{"name": "pages", "emptyDir": {}}],
-  "securityContext": {"runAsNonRoot": true, "seccompProfile": {"type": "RuntimeDefault"}},
+  "securityContext": {"runAsNonRoot": true},
   "containers": [{
     "name": "main", "imagePullPolicy": "IfNotPresent",
     "terminationMessagePolicy": "FallbackToLogsOnError",
     "env": [{"name": "POD_IP", "valueFrom": {"fieldRef": {"fieldPath": "status.podIP"}}},
             {"name": "POD_UID", "valueFrom": {"fieldRef": {"fieldPath": "metadata.uid"}}}],
     "resources": {"requests": {"cpu": "10m", "memory": "16Mi"}, "limits": {"memory": "256Mi"}},
-    "securityContext": {"allowPrivilegeEscalation": false, "capabilities": {"drop": ["ALL"]}},
     "volumeMounts": [{"name": "pages", "mountPath": "/srv/chaos"}]}]})";
 
 json::Value& container_in(json::Value& spec) {
@@ -100,10 +99,18 @@ std::string literally(std::string_view text) {
   return out;
 }
 
+// Adds what the Pod Security level `restricted` demands besides a user other than root.
+void restrict_pod(json::Value& spec) {
+  container_in(spec).set("securityContext", json::parse_or_null(R"({
+    "allowPrivilegeEscalation": false, "capabilities": {"drop": ["ALL"]},
+    "seccompProfile": {"type": "RuntimeDefault"}})"));
+}
+
 json::Value pod_spec(const PodSettings& settings, const char* script,
                      const std::vector<std::string>& arguments = {}) {
   auto spec = json::parse_or_null(pod_spec_text);
   spec.find("securityContext")->set("runAsUser", settings.user);
+  if (settings.restricted) restrict_pod(spec);
   json::Array command{"busybox", "sh", "-c", literally(script), "sh"};
   for (const auto& argument : arguments) command.emplace_back(literally(argument));
   container_in(spec).set("image", settings.image);
@@ -165,10 +172,10 @@ PodPlacement choose_placement(const json::Value& nodes) {
   return simulated;
 }
 
-std::string namespace_manifest(const std::string& name) {
+std::string namespace_manifest(const std::string& name, const PodSettings& settings) {
   return fmt::format(R"({{"apiVersion": "v1", "kind": "Namespace", "metadata": {{"name": "{}",
-    "labels": {{"{}": "true", "pod-security.kubernetes.io/enforce": "restricted"}}}}}})",
-                     name, workload_label);
+    "labels": {{"{}": "true", "pod-security.kubernetes.io/enforce": "{}"}}}}}})",
+                     name, workload_label, settings.restricted ? "restricted" : "baseline");
 }
 
 std::string web_service_manifest() {
@@ -234,7 +241,7 @@ std::string singleton_manifest(const PodSettings& settings, const std::string& w
 }
 
 std::string tick_manifest(const PodSettings& settings) {
-  auto spec = pod_spec({settings.image, settings.user, {}}, "true");
+  auto spec = pod_spec({settings.image, settings.user, {}, settings.restricted}, "true");
   spec.set("nodeSelector", json::parse_or_null(R"({"shoal.dev/chaos-tick": "fits-no-node"})"));
   return owner_manifest("Deployment", "tick", spec, R"("replicas": 1,)");
 }

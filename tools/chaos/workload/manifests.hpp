@@ -1,6 +1,6 @@
 #pragma once
 // The objects of the workload, as JSON. Their pods need only busybox, and satisfy the Pod Security
-// level `restricted`. Pure.
+// level `restricted`, or `baseline` with the process runtime. Pure.
 //
 //   web        a Deployment behind the Service `web`
 //   caller     a DaemonSet. It calls Services, and receives the reports of the singleton on its
@@ -37,6 +37,7 @@ struct PodSettings {
   std::string image;
   int64_t user = 0;
   std::vector<std::string> hostnames;
+  bool restricted = true;  // the pods ask for isolation, which the process runtime refuses
 };
 
 // A URL that every caller requests again and again. Its index is the ID in the log.
@@ -49,7 +50,7 @@ struct CallerTarget {
 
 inline constexpr int web_port = 80;
 
-std::string namespace_manifest(const std::string& name);
+std::string namespace_manifest(const std::string& name, const PodSettings& settings);
 std::string web_service_manifest();
 // The Service through which the singleton reports to the caller on its own node.
 std::string witness_service_manifest();

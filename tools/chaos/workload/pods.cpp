@@ -58,11 +58,13 @@ void WorkloadPods::remove(const std::string& path, const std::stop_token& stop) 
 }
 
 Status WorkloadPods::create(const std::stop_token& interrupt) {
-  SHOAL_TRY(post("/api/v1/namespaces", namespace_manifest(namespace_), namespace_, interrupt));
   placement_ = choose_placement(get(member_nodes_path(connections_.members()), interrupt));
   // A node without root runs processes only as its own user, who has usually started this program.
   const int64_t user = placement_.processes && getuid() != 0 ? getuid() : nobody;
   settings_ = {options_.image.empty() ? default_image : options_.image, user, placement_.hostnames};
+  settings_.restricted = !placement_.processes;
+  SHOAL_TRY(
+      post("/api/v1/namespaces", namespace_manifest(namespace_, settings_), namespace_, interrupt));
   tick_refusal_ =
       post(apps_path(namespace_, "deployments"), tick_manifest(settings_), "tick", interrupt)
           .status()
