@@ -42,8 +42,26 @@ const char* name_of(Protection protection) {
       return "sysctls";
     case Protection::user_namespace:
       return "user namespaces";
+    case Protection::isolation:
+      return "isolation";
   }
   return "";
+}
+
+Status needs_containerd(const std::string& field) {
+  return invalid(field +
+                 " cannot be applied: the process runtime does not isolate pods; remove the "
+                 "field, or use containerd (--runtime cri)");
+}
+
+Status check_process_requirements(const std::vector<Requirement>& requirements) {
+  for (const auto& [protection, field] : requirements) {
+    // No image adds groups, and every read-only mount is recursive.
+    const bool always_holds =
+        protection == Protection::strict_groups || protection == Protection::recursive_read_only;
+    if (!always_holds) return needs_containerd(field);
+  }
+  return {};
 }
 
 }  // namespace
@@ -101,6 +119,20 @@ Status check_requirements(const std::vector<Requirement>& requirements, const Pr
               field + " cannot be applied: " + runtime + " does not support " +
                   name_of(protection) +
                   " on this node; remove the field, or choose a node that supports it"};
+  return {};
+}
+
+Status check_process_sandbox(const SandboxSpec& spec) {
+  SHOAL_TRY(check_sandbox(spec));
+  return check_process_requirements(spec.requirements);
+}
+
+Status check_process_container(const ContainerSpec& spec) {
+  SHOAL_TRY(check_container(spec));
+  SHOAL_TRY(check_process_requirements(spec.requirements));
+  // A shoald of 0.1.0, which may start this version's shim, sends no requirements for these.
+  if (spec.capabilities != ~0ull) return needs_containerd("securityContext.capabilities");
+  if (spec.no_new_privileges) return needs_containerd("securityContext.allowPrivilegeEscalation");
   return {};
 }
 

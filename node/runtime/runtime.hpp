@@ -60,7 +60,6 @@ struct Capabilities {
   std::string name;  // "process", "simulated", "containerd"
   std::string version;
   bool pod_network = false;  // pods have their own network namespaces and addresses
-  bool mounts = false;       // containers have their own view of the file system
   // Containers run from images. Such a runtime also assigns pod addresses, forwards host ports,
   // and supports PrepareStream and ResizeContainer.
   bool images = false;
@@ -84,5 +83,10 @@ using Protections = std::set<Protection>;
 // Code::invalid names the first field that cannot be applied. `runtime` is its name in the message.
 Status check_requirements(const std::vector<Requirement>& requirements, const Protections& offered,
                           const std::string& runtime);
+
+// Like check_sandbox and check_container, for the process runtime. It does not isolate pods, so
+// these also refuse every spec that asks for such a protection.
+Status check_process_sandbox(const SandboxSpec& spec);
+Status check_process_container(const ContainerSpec& spec);
 
 }  // namespace shoal::runtime

@@ -60,6 +60,7 @@ enum class Protection : uint8_t {
   strict_groups,
   sysctls,
   user_namespace,
+  isolation,  // from the node and from other containers; every runtime with images has it
 };
 
 // A runtime must not start the sandbox or container if it lacks the protection.
@@ -146,7 +147,7 @@ struct ContainerSpec {
   bool read_only_root = false;
   std::string image;               // the name in the pod's spec
   std::vector<uint32_t> groups;    // supplementary ones, besides the user's own
-  uint64_t capabilities = ~0ull;   // one bit for each capability that programs may have
+  uint64_t capabilities = ~0ull;   // only shims of 0.1.0 apply this mask; it must stay full
   bool no_new_privileges = false;  // setuid and file capabilities have no effect
   int32_t stop_signal = 15;        // asks the program to end
   // If the container fails without a termination message, the end of its log is used instead.

@@ -39,10 +39,9 @@ struct Capabilities $Mail.cpp("runtime::Capabilities") {
   name @0 :Text;  # For example containerd.
   version @1 :Text;  # Its version.
   podNetwork @2 :Bool;  # Pods have their own network namespaces and addresses.
-  mounts @3 :Bool;  # Containers have their own view of the file system.
-  images @4 :Bool;  # Containers run from images.
-  problem @5 :Text;  # Why the runtime cannot run pods at present. Empty: it can.
-  features @6 :Features $Mail.optional;  # Absent: they are not known yet.
+  images @3 :Bool;  # Containers run from images.
+  problem @4 :Text;  # Why the runtime cannot run pods at present. Empty: it can.
+  features @5 :Features $Mail.optional;  # Absent: they are not known yet.
 }
 
 struct Features $Mail.cpp("runtime::Features") {

@@ -71,6 +71,7 @@ enum Protection $Mail.cpp("runtime::Protection") {
   strictGroups @7;
   sysctls @8;
   userNamespace @9;
+  isolation @10;
 }
 
 struct ContainerSpec $Mail.cpp("runtime::ContainerSpec") {
@@ -89,7 +90,7 @@ struct ContainerSpec $Mail.cpp("runtime::ContainerSpec") {
   readOnlyRoot @12 :Bool;  # Its root file system is read-only.
   image @13 :Text;  # The image that the pod names.
   groups @14 :List(UInt32);  # Supplementary groups.
-  capabilities @15 :UInt64;  # A bit for each capability that its programs may have or gain.
+  capabilities @15 :UInt64;  # All bits are set. A shim of 0.1.0 drops the other capabilities.
   noNewPrivileges @16 :Bool;  # Set-uid programs and file capabilities have no effect.
   stopSignal @17 :Int32;  # The signal that asks it to end.
   messageFromLog @18 :Bool;  # After a failure, the end of the log replaces a missing message.

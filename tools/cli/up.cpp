@@ -15,7 +15,8 @@ namespace {
 
 std::string default_runtime() {
   const Status containers = local::check_container_programs();
-  if (!containers.ok()) say("pods will be programs of this machine: " + containers.message());
+  if (!containers.ok())
+    say("pods will be programs of this machine, without isolation: " + containers.message());
   return containers.ok() ? "cri" : "process";
 }
 

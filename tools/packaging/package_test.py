@@ -20,7 +20,6 @@ OLDEST = {
     "libmnl0": "1.0.4-3",
     "libnghttp2-14": "1.43.0",
     "libpcre2-8-0": "10.39",
-    "libseccomp2": "2.5.3",
     "libssl-dev": "3.0.2",
     "libssl3": "3.0.2",
     "libstdc++6": "12",

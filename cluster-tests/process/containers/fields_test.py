@@ -196,6 +196,14 @@ class Fields(ContainerTest):
             self.lines("restricted", script, {"securityContext": own}, securityContext=shared),
         )
 
+    def test_namespaces_of_the_node(self):
+        script = "for name in ipc net pid; do readlink /proc/self/ns/$name; done"
+        shared = {"hostIPC": True, "hostNetwork": True, "hostPID": True}
+        first, second = (self.lines(name, script, **shared) for name in ("first", "second"))
+        self.assertEqual(3, len(first))
+        self.assertEqual(first, second)
+        self.assertEqual(set(), set(first) & set(self.lines("alone", script)))
+
     def test_a_seccomp_profile_of_the_node(self):
         (self.data() / "seccomp").mkdir()
         (self.data() / "seccomp/p.json").write_text(

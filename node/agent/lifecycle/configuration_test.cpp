@@ -7,7 +7,9 @@
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/lifecycle/security.hpp"
 #include "node/agent/lifecycle/status.hpp"
+#include "node/runtime/runtime.hpp"
 #include "schema/codec/yaml/yaml.hpp"
+#include "schema/kinds/core/pod_fields.hpp"
 #include "schema/model/walk/json_decode.hpp"
 
 namespace shoal::agent {
@@ -425,12 +427,10 @@ TEST(Security, contexts_become_what_the_runtime_is_asked_for) {
   EXPECT_EQ(spec.groups, (std::vector<uint32_t>{8, 9, 7}));
   EXPECT_TRUE(spec.read_only_root);
   EXPECT_FALSE(spec.no_new_privileges);
-  EXPECT_EQ(spec.capabilities, ~0ull);
   EXPECT_TRUE(secured("", "allowPrivilegeEscalation: false").no_new_privileges);
-  constexpr uint64_t chown = 1 << 0, net_bind_service = 1 << 10;
-  EXPECT_EQ(secured("", "capabilities: {drop: [CHOWN]}").capabilities, ~chown);
-  EXPECT_EQ(secured("", "capabilities: {drop: [ALL], add: [NET_BIND_SERVICE]}").capabilities,
-            net_bind_service);
+  spec = secured("", "capabilities: {drop: [ALL], add: [cap_net_raw]}");
+  EXPECT_EQ(spec.capabilities_dropped, std::vector<std::string>{"ALL"});
+  EXPECT_EQ(spec.capabilities_added, std::vector<std::string>{"NET_RAW"});
   Status refused;
   secured("", "capabilities: {add: [FLY]}", &refused);
   EXPECT_EQ(refused.message(), "unknown capability \"FLY\"");
@@ -487,6 +487,58 @@ TEST(Security, fields_that_a_runtime_may_lack_become_requirements) {
                      "{name: w, recursiveReadOnly: IfPossible}]}]"),
             "securityContext.appArmorProfile of container \"a\";"
             "recursiveReadOnly of volume \"v\" of container \"a\";");
+}
+
+TEST(Security, the_process_runtime_refuses_every_field_that_asks_for_isolation) {
+  const auto of_pod = [](const std::string& fields) {
+    return "containers: [{name: a}], securityContext: {" + fields + "}";
+  };
+  const auto of_container = [](const std::string& fields) {
+    return "containers: [{name: a, securityContext: {" + fields + "}}]";
+  };
+  struct Case {
+    std::string spec;
+    std::string refused_field;  // empty: the pod runs
+  };
+  const Case cases[] = {
+      {"hostUsers: false", "spec.hostUsers"},
+      {"shareProcessNamespace: false", "spec.shareProcessNamespace"},
+      {"runtimeClassName: gvisor", "spec.runtimeClassName"},
+      {"hostUsers: true, shareProcessNamespace: true, hostPID: true, hostIPC: true", ""},
+      {of_pod("seccompProfile: {type: RuntimeDefault}"), "spec.securityContext.seccompProfile"},
+      {of_pod("appArmorProfile: {type: RuntimeDefault}"), "spec.securityContext.appArmorProfile"},
+      {of_pod("seLinuxOptions: {type: a_t}"), "spec.securityContext.seLinuxOptions"},
+      {of_pod("sysctls: [{name: a}]"), "spec.securityContext.sysctls"},
+      {of_pod("runAsUser: 1, runAsGroup: 2, runAsNonRoot: true, fsGroup: 3"), ""},
+      {of_pod("supplementalGroups: [4], supplementalGroupsPolicy: Strict"), ""},
+      {of_pod("seccompProfile: {type: Unconfined}, appArmorProfile: {type: Unconfined}"), ""},
+      {of_container("seccompProfile: {type: Localhost}"), "securityContext.seccompProfile"},
+      {of_container("appArmorProfile: {type: Localhost}"), "securityContext.appArmorProfile"},
+      {of_container("seLinuxOptions: {user: u}"), "securityContext.seLinuxOptions"},
+      {of_container("capabilities: {drop: [CHOWN]}"), "securityContext.capabilities.drop"},
+      {of_container("allowPrivilegeEscalation: false"), "securityContext.allowPrivilegeEscalation"},
+      {of_container("readOnlyRootFilesystem: true"), "securityContext.readOnlyRootFilesystem"},
+      {of_container("privileged: false"), "securityContext.privileged"},
+      {of_container("procMount: Default"), "securityContext.procMount"},
+      {of_container("privileged: true, allowPrivilegeEscalation: true, procMount: Unmasked"), ""},
+      {of_container("readOnlyRootFilesystem: false, capabilities: {add: [NET_ADMIN]}"), ""},
+      {"initContainers: [{securityContext: {privileged: false}}]", "securityContext.privileged"},
+      {"containers: [{volumeMounts: [{name: v, recursiveReadOnly: Enabled}]}]", ""},
+  };
+  for (const auto& [spec, refused_field] : cases) {
+    SCOPED_TRACE(spec);
+    const core::Pod pod = pod_of("spec: {" + spec + "}");
+    const Status status = runtime::check_process_sandbox(sandbox_spec(pod, {}));
+    EXPECT_EQ(status.message().substr(0, status.message().find(' ')), refused_field);
+    EXPECT_EQ(status.message().ends_with("use containerd (--runtime cri)"), !status.ok());
+
+    std::vector<std::string> warnings;
+    warn_of_pod_fields(PodRuntime::process, pod.spec, "spec", warnings);
+    const bool client_is_told = std::ranges::any_of(warnings, [](const std::string& warning) {
+      return warning.find("will not start") != warning.npos;
+    });
+    EXPECT_EQ(client_is_told, !status.ok());
+  }
 }
 
 TEST(Environment, variables_that_expand_exponentially_are_refused) {

@@ -11,48 +11,13 @@
 namespace shoal::agent {
 namespace {
 
-// The index of a capability is its number in the kernel.
-constexpr std::string_view capability_names[] = {"CHOWN",
-                                                 "DAC_OVERRIDE",
-                                                 "DAC_READ_SEARCH",
-                                                 "FOWNER",
-                                                 "FSETID",
-                                                 "KILL",
-                                                 "SETGID",
-                                                 "SETUID",
-                                                 "SETPCAP",
-                                                 "LINUX_IMMUTABLE",
-                                                 "NET_BIND_SERVICE",
-                                                 "NET_BROADCAST",
-                                                 "NET_ADMIN",
-                                                 "NET_RAW",
-                                                 "IPC_LOCK",
-                                                 "IPC_OWNER",
-                                                 "SYS_MODULE",
-                                                 "SYS_RAWIO",
-                                                 "SYS_CHROOT",
-                                                 "SYS_PTRACE",
-                                                 "SYS_PACCT",
-                                                 "SYS_ADMIN",
-                                                 "SYS_BOOT",
-                                                 "SYS_NICE",
-                                                 "SYS_RESOURCE",
-                                                 "SYS_TIME",
-                                                 "SYS_TTY_CONFIG",
-                                                 "MKNOD",
-                                                 "LEASE",
-                                                 "AUDIT_WRITE",
-                                                 "AUDIT_CONTROL",
-                                                 "SETFCAP",
-                                                 "MAC_OVERRIDE",
-                                                 "MAC_ADMIN",
-                                                 "SYSLOG",
-                                                 "WAKE_ALARM",
-                                                 "BLOCK_SUSPEND",
-                                                 "AUDIT_READ",
-                                                 "PERFMON",
-                                                 "BPF",
-                                                 "CHECKPOINT_RESTORE"};
+// Each name has a space on both sides.
+constexpr std::string_view capability_names =
+    " ALL AUDIT_CONTROL AUDIT_READ AUDIT_WRITE BLOCK_SUSPEND BPF CHECKPOINT_RESTORE CHOWN"
+    " DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID IPC_LOCK IPC_OWNER KILL LEASE LINUX_IMMUTABLE"
+    " MAC_ADMIN MAC_OVERRIDE MKNOD NET_ADMIN NET_BIND_SERVICE NET_BROADCAST NET_RAW PERFMON SETFCAP"
+    " SETGID SETPCAP SETUID SYSLOG SYS_ADMIN SYS_BOOT SYS_CHROOT SYS_MODULE SYS_NICE SYS_PACCT"
+    " SYS_PTRACE SYS_RAWIO SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG WAKE_ALARM ";
 
 // Sorted by the signal numbers of Linux on x86 and ARM, beginning with 1.
 constexpr std::string_view signal_names[] = {
@@ -64,26 +29,14 @@ constexpr std::pair<std::string_view, std::string_view> signal_aliases[] = {
 constexpr int first_realtime_signal = 34;  // SIGRTMIN in C libraries
 constexpr int last_realtime_signal = 64;
 
-// Returns the bit mask of capabilities, given without the prefix CAP_. ALL stands for all of them.
-Result<uint64_t> mask_of(const std::vector<std::string>& names) {
-  uint64_t mask = 0;
-  for (std::string_view name : names) {
-    const auto* found = std::find(std::begin(capability_names), std::end(capability_names), name);
-    if (name == "ALL")
-      mask = ~0ull;
-    else if (found == std::end(capability_names))
-      return Status(Code::invalid, fmt::format("unknown capability \"{}\"", name));
-    else
-      mask |= 1ull << (found - capability_names);
+// containerd ignores a misspelled name, so a container would keep a capability that it drops.
+Status check_capabilities(const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    const bool is_one_word = name.find(' ') == name.npos;
+    if (!is_one_word || capability_names.find(" " + name + " ") == capability_names.npos)
+      return {Code::invalid, fmt::format("unknown capability \"{}\"", name)};
   }
-  return mask;
-}
-
-// A dropped capability is removed, unless it is also added by name.
-Result<uint64_t> capabilities_of(const runtime::ContainerSpec& spec) {
-  SHOAL_ASSIGN(uint64_t dropped, mask_of(spec.capabilities_dropped));
-  SHOAL_ASSIGN(uint64_t added, mask_of(spec.capabilities_added));
-  return dropped == ~0ull ? added : ~dropped;
+  return {};
 }
 
 Status check_not_root(const core::Pod& pod, const core::Container& container,
@@ -181,7 +134,8 @@ Status set_security(const core::Pod& pod, const core::Container& container, uint
     if (own->capabilities) {
       spec.capabilities_added = without_prefix(own->capabilities->add);
       spec.capabilities_dropped = without_prefix(own->capabilities->drop);
-      SHOAL_ASSIGN(spec.capabilities, capabilities_of(spec));
+      SHOAL_TRY(check_capabilities(spec.capabilities_dropped));
+      SHOAL_TRY(check_capabilities(spec.capabilities_added));
     }
   }
   if (node_user != 0) {
@@ -219,6 +173,12 @@ std::vector<runtime::Requirement> requirements_of(const core::PodSpec& pod,
     require(Protection::strict_groups, false, "supplementalGroupsPolicy");
   if (own.readOnlyRootFilesystem == true)
     require(Protection::read_only_root, true, "readOnlyRootFilesystem");
+  if (own.allowPrivilegeEscalation == false)
+    require(Protection::isolation, true, "allowPrivilegeEscalation");
+  if (own.capabilities && !own.capabilities->drop.empty())
+    require(Protection::isolation, true, "capabilities.drop");
+  if (own.privileged == false) require(Protection::isolation, true, "privileged");
+  if (own.procMount == "Default") require(Protection::isolation, true, "procMount");
   for (const auto& mount : container.volumeMounts)
     if (mount.recursiveReadOnly == "Enabled")
       found.push_back({Protection::recursive_read_only,
@@ -229,6 +189,8 @@ std::vector<runtime::Requirement> requirements_of(const core::PodSpec& pod,
 std::vector<runtime::Requirement> requirements_of(const core::PodSpec& pod) {
   std::vector<runtime::Requirement> found;
   if (pod.hostUsers == false) found.push_back({Protection::user_namespace, "spec.hostUsers"});
+  if (pod.shareProcessNamespace == false)
+    found.push_back({Protection::isolation, "spec.shareProcessNamespace"});
   if (!pod.runtimeClassName.value_or("").empty())
     found.push_back({Protection::runtime_class, "spec.runtimeClassName"});
   if (pod.securityContext && !pod.securityContext->sysctls.empty())

@@ -83,11 +83,13 @@ Result<std::shared_ptr<runtime::Driver>> open_driver(const options::Options& opt
                                                      const agent::AgentSetup& setup) {
   // The kernel should kill any container before this process. This needs CAP_SYS_RESOURCE.
   shim::write_file("/proc/self/oom_score_adj", "-999");
-  if (options.runtime == options::RuntimeChoice::process)
+  if (options.runtime == options::RuntimeChoice::process) {
+    log_info("pods_are_not_isolated", {{"runtime", "process"}});
     return runtime::open_process_driver(
         {.pool = setup.pool,
          .pods_dir = setup.pods_dir,
          .hidden_paths = {options.data_dir, options.volumes_path()}});
+  }
   const options::ContainerOptions& containers = options.containers;
   return runtime::open_cri_driver(
       {.pool = setup.pool,
@@ -191,7 +193,8 @@ Status choose_runtime(options::Options& options) {
             "this node still has pods of its previous runtime. Start it without --runtime, and "
             "remove all its pods before you change the runtime"};
   if (options.runtime != options::RuntimeChoice::cri) return {};
-  const std::string instead = ", or pass --runtime process to run programs of this host as pods";
+  const std::string instead =
+      ", or pass --runtime process to run pods without isolation, as programs of this host";
   if (geteuid() != 0) return {Code::invalid, "containers need root. Run shoald as root" + instead};
   SHOAL_TRY(check_kubelet_folder(options));
   // A node that has run containers waits for containerd, because the cluster may need its replica.

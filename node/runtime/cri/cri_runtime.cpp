@@ -49,7 +49,6 @@ class CriDriver final : public Driver {
     return {.name = name,
             .version = version,
             .pod_network = true,
-            .mounts = true,
             .images = true,
             .problem = monitor_.problem(),
             .features = monitor_.features()};

@@ -17,9 +17,6 @@ class OddParent {
  public:
   OddParent() {
     umask_ = umask(077);
-    getrlimit(RLIMIT_NOFILE, &files_);
-    rlimit few{300, files_.rlim_max};
-    setrlimit(RLIMIT_NOFILE, &few);
     for (int number : ignored) signal(number, SIG_IGN);
     setenv("SHOAL_TEST_SECRET", "leaked", 1);
     open_file_ = dup(0);  // not closed by exec
@@ -28,7 +25,6 @@ class OddParent {
   }
   ~OddParent() {
     umask(umask_);
-    setrlimit(RLIMIT_NOFILE, &files_);
     for (int number : ignored) signal(number, SIG_DFL);
     unsetenv("SHOAL_TEST_SECRET");
     close(open_file_);
@@ -38,7 +34,6 @@ class OddParent {
  private:
   static constexpr int ignored[] = {SIGPIPE, SIGUSR1, 50};
   mode_t umask_;
-  rlimit files_;
   int open_file_;
   std::string oom_score_;
 };
@@ -64,22 +59,22 @@ class InheritedState : public RealShims {
 };
 
 TEST_F(InheritedState, a_container_sees_nothing_of_its_nodes_process) {
-  if (!is_root()) FAIL() << "without root a limit or priority cannot be raised again";
+  if (!is_root()) FAIL() << "without root a priority cannot be raised again";
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ContainerSpec spec = shell(
-      "umask; ulimit -Sn; nice; cat /proc/self/oom_score_adj; ls /proc/self/fd | wc -l;"
-      "grep -E '^(SigBlk|SigIgn|CapInh|CapAmb)' /proc/self/status | tr -d '\\t';"
-      "cat /proc/[0-9]*/environ | grep -ac SHOAL_TEST_SECRET; cut -d: -f3 /proc/self/cgroup | "
+      "umask; nice; cat /proc/self/oom_score_adj; ls /proc/self/fd | wc -l;"
+      "grep -E '^(SigBlk|SigIgn)' /proc/self/status | tr -d '\\t';"
+      "cat /proc/$$/environ /proc/$PPID/environ | grep -ac SHOAL_TEST_SECRET; cut -d: -f3 "
+      "/proc/self/cgroup | "
       "grep -c " +
       name_);
   ASSERT_EQ(start("u1", spec), Status());
   exit_of();
   std::string cgroups = reported().substr(reported().rfind('\n', reported().size() - 2) + 1);
   EXPECT_EQ(reported(),
-            "0022\n1024\n0\n0\n"
+            "0022\n0\n0\n"
             "4\n"  // standard input, output, error, and the folder that ls reads
             "SigBlk:0000000000000000\nSigIgn:0000000000000000\n"
-            "CapInh:0000000000000000\nCapAmb:0000000000000000\n"
             "0\n" +
                 cgroups);
   EXPECT_NE(cgroups, "0\n");

@@ -1,7 +1,6 @@
 #include "node/runtime/process/process_runtime.hpp"
 
 #include <fcntl.h>
-#include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -54,8 +53,7 @@ Status write_limits(const shim::CgroupLayout& layout, const Resources& limits,
 
 class ProcessDriver final : public Driver {
  public:
-  ProcessDriver(ProcessOptions options, std::string isolation)
-      : options_(std::move(options)), isolation_(std::move(isolation)) {
+  explicit ProcessDriver(ProcessOptions options) : options_(std::move(options)) {
     loop_->run_in_thread("shoal-shims");
   }
   ~ProcessDriver() override {
@@ -70,12 +68,10 @@ class ProcessDriver final : public Driver {
   void reset() override { shims_.reconnect(); }
 
   Capabilities capabilities() const override {
-    const bool root = isolation_ == "root";
     return {.name = runtime_name,
             .version = "1",
-            .pod_network = root,
-            .mounts = isolation_ != "plain",
-            .features = Features{{{.recursive_read_only = isolation_ != "plain"}}, true}};
+            .pod_network = geteuid() == 0,
+            .features = Features{{{.recursive_read_only = true}}, true}};
   }
 
   void serve(const RuntimeMail& mail) override {
@@ -86,8 +82,7 @@ class ProcessDriver final : public Driver {
   void on(const ReadCapabilities& m) { m.reply.answer(capabilities()); }
 
   void on(const RunSandbox& m) {
-    Status checked = check_sandbox(*m.spec);
-    if (checked.ok()) checked = check(m.spec->requirements);
+    const Status checked = check_process_sandbox(*m.spec);
     if (!checked.ok()) return m.reply.answer(checked);
     answer_with(calls_, changes_.run(m.spec->uid, shims_.run_sandbox(m.spec)), m.reply);
   }
@@ -109,8 +104,7 @@ class ProcessDriver final : public Driver {
   void on(const PrepareStream& m) { answer_without_images(m, runtime_name); }
 
   void on(const StartContainer& m) {
-    Status checked = check_container(*m.spec);
-    if (checked.ok()) checked = check(m.spec->requirements);
+    const Status checked = check_process_container(*m.spec);
     if (!checked.ok()) return m.reply.answer(checked);
     answer_with(calls_, start_container(m.pod_uid, m.spec), m.reply);
   }
@@ -160,37 +154,16 @@ class ProcessDriver final : public Driver {
     co_return answer.status();
   }
 
-  Status check(const std::vector<Requirement>& requirements) const {
-    using enum Protection;
-    Protections offered{default_seccomp, strict_groups};  // no image defines groups
-    if (isolation_ != "plain") offered.insert({read_only_root, recursive_read_only});
-    if (isolation_ == "root") offered.insert(sysctls);
-    return check_requirements(requirements, offered, "the process runtime");
-  }
-
   const ProcessOptions options_;
-  const std::string isolation_;
   const shim::CgroupLayout layout_ = shim::host_cgroups();
   const std::shared_ptr<IoLoop> loop_ = std::make_shared<IoLoop>();
   ExitQueue exits_;
-  Shims shims_{loop_, options_, isolation_, exits_};
+  Shims shims_{loop_, options_, exits_};
   // One change at a time for each pod. Pods do not wait for each other, because a shim may hang.
   // It only orders the changes of each pod. A pod whose shim hangs holds one place.
   TaskLimiter changes_{loop_, tasks_waiting_max};
   TaskGroup calls_{loop_};
 };
-
-// Runs the shim to find this out, so that the check uses the same code as a real start.
-Result<std::string> probe(const std::string& shim_path) {
-  FILE* reported = popen(("'" + shim_path + "' --probe").c_str(), "re");
-  if (reported == nullptr)
-    return Status(Code::internal, shim::with_errno("cannot run " + shim_path));
-  char word[16] = {};
-  bool read = fscanf(reported, "%15s", word) == 1;
-  pclose(reported);
-  if (!read) return Status(Code::internal, "cannot run " + shim_path);
-  return std::string(word);
-}
 
 }  // namespace
 
@@ -205,9 +178,9 @@ Result<std::shared_ptr<Driver>> open_process_driver(ProcessOptions options) {
     return Status(Code::invalid, "the folder for pods must be an absolute path");
   if (!shim::make_folders(options.pods_dir, 0700))
     return Status(Code::internal, shim::with_errno("cannot make " + options.pods_dir));
-  SHOAL_ASSIGN(std::string isolation, probe(options.shim_path));
-  return std::shared_ptr<Driver>(
-      std::make_shared<ProcessDriver>(std::move(options), std::move(isolation)));
+  if (access(options.shim_path.c_str(), X_OK) != 0)
+    return Status(Code::internal, shim::with_errno("cannot run " + options.shim_path));
+  return std::shared_ptr<Driver>(std::make_shared<ProcessDriver>(std::move(options)));
 }
 
 }  // namespace shoal::runtime

@@ -1,6 +1,6 @@
 #pragma once
-// The process runtime runs containers as processes of this machine, with one shoal-shim for each
-// pod. It has one I/O loop and a connection to each shim. It does not start containers itself and
+// The process runtime runs containers as processes of this machine, without isolating them
+// (docs/reference/process-runtime.md). There is one shoal-shim for each pod. The runtime has one I/O loop and a connection to each shim. It does not start containers itself and
 // holds none of their descriptors, so pods are not affected when this process dies. The shim's
 // files are in <pods_dir>/<uid>/shim/; the rest of <pods_dir>/<uid>/ belongs to the caller.
 //
@@ -21,12 +21,12 @@ struct ProcessOptions {
   BlockingPool* pool = nullptr;  // for files and for starting shims; must outlive the driver
   std::string shim_path;         // empty: "shoal-shim" beside this process's executable
   std::string pods_dir;          // absolute; created with mode 0700 if it is missing
-  // Folders that are hidden from containers, in addition to pods_dir.
+  // Folders besides pods_dir that contain the volumes of pods. Containers do not get their mounts.
   std::vector<std::string> hidden_paths;
   Duration request_timeout = 30s;  // for answers of a shim; exec adds the timeout of the command
 };
 
-// Checks what this machine supports (a few ms), finds running shims, and starts the loop.
+// Finds running shims, and starts the loop.
 // Destroying the driver ends the loop; all pods keep running.
 Result<std::shared_ptr<Driver>> open_process_driver(ProcessOptions options);
 

@@ -20,7 +20,6 @@ TEST_F(RealShims, an_exit_code_and_the_output_are_reported) {
   ContainerSpec spec =
       shell("echo hello $WHO; echo oops >&2; echo bye > /dev/termination-log; exit 7");
   spec.env = {{"WHO", "world"}};
-  if (!is_root()) spec = shell("echo hello world; echo oops >&2; exit 7");
   ASSERT_EQ(start("u1", spec), Status());
   Exit exit = exit_of();
   EXPECT_EQ(exit.code, 7);
@@ -28,7 +27,7 @@ TEST_F(RealShims, an_exit_code_and_the_output_are_reported) {
   EXPECT_LE(exit.started, exit.finished);
   EXPECT_NE(log().find(" stdout F hello world\n"), std::string::npos) << log();
   EXPECT_NE(log().find(" stderr F oops\n"), std::string::npos) << log();
-  EXPECT_EQ(exit.message, is_root() ? "bye\n" : "");
+  EXPECT_EQ(exit.message, "bye\n");
   ASSERT_EQ(list().size(), 1u);
   ASSERT_EQ(list()[0].containers.size(), 1u);
   EXPECT_EQ(list()[0].containers[0].state, ContainerState::exited);
@@ -98,8 +97,11 @@ TEST_F(RealShims, the_containers_of_a_killed_shim_die_and_are_reported_as_lost) 
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ASSERT_TRUE(start("u1", shell("exit 4", "done")).ok());
   EXPECT_EQ(exit_of("done").code, 4);
-  ASSERT_TRUE(start("u1", shell("sleep 60", "runs")).ok());
-  kill(atoi(shim::read_file(dir_ + "/pods/u1/shim/shim").c_str()), SIGKILL);
+  ASSERT_TRUE(start("u1", shell("setsid sleep 600 & echo $!; wait", "runs")).ok());
+  for (int i = 0; i < 2000 && log("runs").empty(); ++i) usleep(10'000);
+  kill(shim_of("u1"), SIGKILL);
+  for (int i = 0; i < 2000 && runs(reported("runs")); ++i) usleep(10'000);
+  EXPECT_FALSE(runs(reported("runs")));
   Exit exit = exit_of("runs");
   EXPECT_EQ(exit.code, 137);
   EXPECT_TRUE(exit.lost);
@@ -236,7 +238,6 @@ TEST_F(RealShims, exec_runs_commands_in_a_container_with_a_timeout) {
 }
 
 TEST_F(RealShims, volumes_work_without_root_where_user_namespaces_do) {
-  if (!runtime_->capabilities().mounts) FAIL() << "no namespaces here";
   std::ofstream(dir_ + "/volume/key") << "value\n";
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ContainerSpec spec = shell("cat /brand/new/key /etc/web/key; cat /etc/hosts | grep -c pod-u1");
@@ -263,15 +264,24 @@ TEST_F(RealShims, many_containers_at_once) {
   EXPECT_EQ(list().size(), size_t(pods));
 }
 
-TEST_F(RealShims, the_default_seccomp_profile_refuses_system_calls) {
-  ASSERT_TRUE(run(sandbox("u1")).ok());
-  ContainerSpec spec = shell("grep Seccomp: /proc/self/status; unshare --user true");
-  spec.seccomp.type = SecurityProfile::Type::runtime_default;
-  spec.requirements = {{Protection::default_seccomp, "seccompProfile"}};
-  ASSERT_EQ(start("u1", spec), Status());
-  EXPECT_EQ(exit_of().code, 1);
-  EXPECT_NE(log().find("Seccomp:\t2"), std::string::npos) << log();
-  EXPECT_NE(log().find("Operation not permitted"), std::string::npos) << log();
+TEST_F(RealShims, a_container_ends_with_all_its_processes_even_without_a_cgroup) {
+  SandboxSpec pod = sandbox("u1");
+  pod.cgroup_parent.clear();
+  ASSERT_TRUE(run(pod).ok());
+  const std::string daemon =
+      "setsid sh -c 'sleep 600 & echo $! > /tmp/pid; wait' & "
+      "until [ -s /tmp/pid ]; do sleep 0.01; done; cat /tmp/pid; ";
+  ASSERT_EQ(start("u1", shell(daemon + "wait", "killed")), Status());
+  for (int i = 0; i < 2000 && log("killed").empty(); ++i) usleep(10'000);
+
+  ASSERT_EQ(start("u1", shell(daemon + "exit 0", "exits")), Status());
+  EXPECT_EQ(exit_of("exits").code, 0);
+  EXPECT_FALSE(runs(reported("exits")));
+  EXPECT_TRUE(runs(reported("killed")));
+
+  EXPECT_TRUE(stop({"u1", "killed", 0}, 0s).ok());
+  EXPECT_EQ(exit_of("killed").code, 137);
+  EXPECT_FALSE(runs(reported("killed")));
 }
 
 TEST_F(RealShims, nothing_starts_without_a_protection_that_it_requires) {
@@ -282,6 +292,9 @@ TEST_F(RealShims, nothing_starts_without_a_protection_that_it_requires) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ContainerSpec spec = shell("true");
   spec.requirements = {{Protection::apparmor, "appArmorProfile"}};
+  EXPECT_EQ(start("u1", spec).code(), Code::invalid);
+  spec = shell("true");
+  spec.capabilities = 0;  // as a shoald of 0.1.0 asks for it
   EXPECT_EQ(start("u1", spec).code(), Code::invalid);
   EXPECT_TRUE(list().at(0).containers.empty());
 }

@@ -57,6 +57,13 @@ class RealShims : public testing::Test {
     })});
   }
   bool is_root() const { return runtime_->capabilities().pod_network; }
+  pid_t shim_of(const Uid& uid) const {
+    return atoi(shim::read_file(dir_ + "/pods/" + uid + "/shim/shim").c_str());
+  }
+  // `pid` is a number as a shell prints it. A zombie does not run.
+  static bool runs(const std::string& pid) {
+    return !shim::read_file("/proc/" + std::to_string(std::stoi(pid)) + "/cmdline").empty();
+  }
 
   // Sends a message to the runtime and waits for its answer.
   template <class Message>

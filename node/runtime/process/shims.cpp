@@ -13,6 +13,7 @@
 #include "node/runtime/runtime.hpp"
 #include "node/runtime/shim/host/cgroup.hpp"
 #include "node/runtime/shim/host/files.hpp"
+#include "node/runtime/shim/host/subfolders.hpp"
 #include "node/runtime/shim/protocol/protocol.hpp"
 
 namespace shoal::runtime {
@@ -44,14 +45,13 @@ std::optional<SandboxStatus> recorded_status(const std::string& folder, const Ui
 }
 
 // The program ends when the shim's socket is open or its start has failed. Returns what it printed.
-Result<std::string> start_shim(const ProcessOptions& options, const std::string& isolation,
-                               const std::string& folder, const Uid& uid) {
+Result<std::string> start_shim(const ProcessOptions& options, const std::string& folder,
+                               const Uid& uid) {
   if (recorded_status(folder, uid))
     return Status(Code::conflict, "the pod's shim is lost: remove the sandbox first");
   if (!shim::make_folders(folder, 0700))
     return Status(Code::internal, shim::with_errno("cannot make " + folder));
-  std::vector<std::string> words{options.shim_path, "--dir",  folder,          "--isolation",
-                                 isolation,         "--hide", options.pods_dir};
+  std::vector<std::string> words{options.shim_path, "--dir", folder, "--hide", options.pods_dir};
   for (const std::string& hidden : options.hidden_paths) {
     words.push_back("--hide");
     words.push_back(hidden);
@@ -76,8 +76,14 @@ Result<std::string> start_shim(const ProcessOptions& options, const std::string&
 
 Status clean_up(const std::string& folder, const Uid& uid) {
   SandboxSpec spec;
-  if (read_sandbox_spec(folder, uid, spec) && !spec.cgroup_parent.empty())
-    shim::remove_dying_cgroup(shim::host_cgroups(), shim::pod_cgroup(spec.cgroup_parent, uid));
+  if (read_sandbox_spec(folder, uid, spec) && !spec.cgroup_parent.empty()) {
+    const shim::CgroupLayout layout = shim::host_cgroups();
+    const std::string pod = shim::pod_cgroup(spec.cgroup_parent, uid);
+    // Processes are left if the shim was killed together with the first process of a container.
+    for (const std::string& container : shim::subfolders(layout.pids + pod))
+      shim::kill_cgroup(layout, pod + "/" + container);
+    shim::remove_dying_cgroup(layout, pod);
+  }
   remove_folder(folder);
   return {};
 }
@@ -120,9 +126,8 @@ void remove_folder(const std::string& path) {
   std::filesystem::remove_all(path, error);
 }
 
-Shims::Shims(std::shared_ptr<IoLoop> loop, const ProcessOptions& options, std::string isolation,
-             ExitQueue& exits)
-    : loop_(std::move(loop)), options_(options), isolation_(std::move(isolation)), exits_(exits) {
+Shims::Shims(std::shared_ptr<IoLoop> loop, const ProcessOptions& options, ExitQueue& exits)
+    : loop_(std::move(loop)), options_(options), exits_(exits) {
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(options_.pods_dir, error)) {
     const Uid uid = entry.path().filename();
@@ -217,7 +222,7 @@ Task<Shims::Answer> Shims::ask(Uid uid, shim::Call call, Duration extra) {
 Task<Result<NewSandbox>> Shims::run_sandbox(std::shared_ptr<const SandboxSpec> spec) {
   const Uid& uid = spec->uid;
   if (const Pod* pod = find(uid); !pod || !pod->link.connected()) {
-    auto starting = in_folder(uid, std::bind_front(start_shim, options_, isolation_));
+    auto starting = in_folder(uid, std::bind_front(start_shim, options_));
     SHOAL_CO_ASSIGN(const std::string errors, co_await starting);
     if (!connect(uid))
       co_return Status(Code::unavailable, "the pod's shim did not start: " + errors);

@@ -30,8 +30,7 @@ class Shims {
   using Answer = ShimLink::Answer;
 
   // Finds the shims that an earlier process of this node has started. Blocks.
-  Shims(std::shared_ptr<IoLoop> loop, const ProcessOptions& options, std::string isolation,
-        ExitQueue& exits);
+  Shims(std::shared_ptr<IoLoop> loop, const ProcessOptions& options, ExitQueue& exits);
   Shims(const Shims&) = delete;
 
   // Replaces the connections, and reports the exits that have happened meanwhile.
@@ -75,7 +74,6 @@ class Shims {
 
   const std::shared_ptr<IoLoop> loop_;
   const ProcessOptions& options_;
-  const std::string isolation_;
   ExitQueue& exits_;
   std::map<Uid, Pod> pods_;
   uint64_t serials_ = 0, reconnects_ = 0;

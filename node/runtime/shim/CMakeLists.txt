@@ -7,6 +7,6 @@ list(TRANSFORM tables REPLACE ".+" "${PROJECT_BINARY_DIR}/generated/node/runtime
 set(codec codec/mail/encode.cpp codec/mail/decode.cpp base/bytes.cpp base/check.cpp base/status.cpp)
 list(TRANSFORM codec PREPEND ${PROJECT_SOURCE_DIR}/schema/)
 shoal_program(shoal-shim SMALL SOURCES ${shim_sources} ../log_format.cpp ../runtime.cpp ${tables} ${codec}
-              EXTERNAL capnp seccomp)
+              EXTERNAL capnp)
 add_dependencies(shoal-shim generated_files)
 shoal_subfolders()

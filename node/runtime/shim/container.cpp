@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -66,19 +65,24 @@ bool Container::open_log(std::string& error) {
   return bool(log_);
 }
 
-bool Container::make_message_file() {
-  if (spec_.termination_message_path.empty()) return false;
-  std::string file = pod_.folder + "/" + record_file(spec_.name, spec_.attempt, "message");
-  Fd made(open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666));
-  if (made) fchmod(made.get(), 0666);
-  return bool(made);
+RootFsSpec Container::prepare_root_fs() const {
+  RootFsSpec root_fs{pod_.folder + "/fs", pod_.hidden, {}, spec_.working_dir};
+  std::vector<runtime::Mount>& mounts = root_fs.mounts;
+  if (!pod_.sandbox.host_network || !pod_.sandbox.host_aliases.empty())
+    mounts.push_back({pod_.folder + "/hosts", "/etc/hosts"});
+  if (!pod_.sandbox.resolver.servers.empty())
+    mounts.push_back({pod_.folder + "/resolv.conf", "/etc/resolv.conf"});
+  mounts.insert(mounts.end(), spec_.mounts.begin(), spec_.mounts.end());
+  if (spec_.termination_message_path.empty()) return root_fs;
+
+  const std::string file = pod_.folder + "/" + record_file(spec_.name, spec_.attempt, "message");
+  const Fd made(open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666));
+  if (made && fchmod(made.get(), 0666) == 0)
+    mounts.push_back({file, spec_.termination_message_path});
+  return root_fs;
 }
 
 bool Container::start(std::string& error) {
-  if (pod_.isolation == Isolation::plain && !spec_.mounts.empty()) {
-    error = "volume mounts need root or unprivileged user namespaces on the node";
-    return false;
-  }
   if (!open_log(error)) return false;
   if (!cgroup().empty()) {
     if (!make_cgroup(pod_.layout, cgroup(), spec_.resources, error)) return false;
@@ -86,26 +90,14 @@ bool Container::start(std::string& error) {
          container_cgroup_files(pod_.layout, pod_.sandbox.cgroup_parent))
       write_file(pod_.layout.memory + cgroup() + "/" + file, value);
   }
-  InitSpec init{spec_, pod_.namespaces};
-  init.root_fs.folder = pod_.folder;
-  init.root_fs.hidden = pod_.hidden;
-  if (make_message_file())
-    init.root_fs.message_file =
-        pod_.folder + "/" + record_file(spec_.name, spec_.attempt, "message");
-  if (!pod_.sandbox.host_network || !pod_.sandbox.host_aliases.empty())
-    init.root_fs.etc_files.push_back("hosts");
-  if (!pod_.sandbox.resolver.servers.empty()) init.root_fs.etc_files.push_back("resolv.conf");
-  init.root_fs.user_namespace = pod_.isolation == Isolation::user;
-  init.root_fs.host_pid = pod_.sandbox.host_pid;
-  init.isolation = pod_.isolation;
-  init.hostname = pod_.sandbox.hostname.empty() ? pod_.sandbox.name : pod_.sandbox.hostname;
+  const InitSpec init{spec_, pod_.network, prepare_root_fs(), getpid()};
   InitPipes far;
   Fd go;
   bool piped = make_pipe(go, far.go, false) && make_pipe(out_, far.out, true) &&
                make_pipe(err_, far.err, true) && make_pipe(error_, far.error, true) &&
                make_pipe(exit_, far.status, true);
   if (piped) fcntl(out_.get(), F_SETPIPE_SZ, pipe_bytes);
-  if (piped) init_ = pid_t(syscall(SYS_clone, init_clone_flags(init), 0, 0, 0, 0));
+  if (piped) init_ = fork();
   if (piped && init_ == 0) {
     go.reset();
     run_init(init, std::move(far));
@@ -116,7 +108,6 @@ bool Container::start(std::string& error) {
     return false;
   }
   if (!cgroup().empty()) enter_cgroup(pod_.layout, cgroup(), init_);
-  if (pod_.isolation == Isolation::user) map_own_ids(init_);
   return write(go.get(), "g", 1) == 1;
 }
 
@@ -197,7 +188,15 @@ void Container::write_record(const char* suffix, bool synced) {
                      synced);
 }
 
-void Container::ended(int init_status) {
+void Container::init_ended(int wait_status) {
+  init_ = 0;
+  init_status_ = wait_status;
+  kill_now();
+}
+
+void Container::ended() {
+  const int init_status = *init_status_;
+  init_status_.reset();
   // All processes of the container have ended, so no more output will be written to the pipes. The
   // number of rounds is limited, because a process outside of the container may hold one of the
   // descriptors.
@@ -224,16 +223,12 @@ void Container::ended(int init_status) {
     exit.message = runtime::end_of_log(read_end(spec_.log_path, log_end_bytes));
   status_.state = runtime::ContainerState::exited;
   status_.pid = 0;
-  init_ = 0;
   kill_at_ = 0;
   out_.reset();
   err_.reset();
   exit_.reset();
   log_.reset();
-  if (!cgroup().empty()) {
-    kill_cgroup(pod_.layout, cgroup());
-    remove_cgroup(pod_.layout, cgroup());
-  }
+  if (!cgroup().empty()) remove_cgroup(pod_.layout, cgroup());
   if (start_error_.empty()) write_record("exit", true);
 }
 

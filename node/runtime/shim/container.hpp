@@ -16,11 +16,10 @@ namespace shoal::shim {
 // The resources that all containers of a pod share.
 struct PodContext {
   std::string folder;  // the shim's folder
-  Isolation isolation = Isolation::plain;
   CgroupLayout layout;
-  std::vector<std::string> hidden;
+  std::vector<std::string> hidden;  // see RootFsSpec
   runtime::SandboxSpec sandbox;
-  Sandbox namespaces;
+  Sandbox network;
 };
 
 class Container {
@@ -40,15 +39,18 @@ class Container {
   int64_t kill_at() const { return kill_at_; }
   // Copies new output of the container to its log.
   void read_output();
-  // Call this after the container's init process was reaped. Reads the remaining output, determines
+  // Call this after the container's init process was reaped. The container is then dying.
+  void init_ended(int wait_status);
+  // Call this when no process of a dying container is left. Reads the remaining output, determines
   // how the container ended, and writes its record.
-  void ended(int init_status);
+  void ended();
   void forget();  // deletes the container's records
 
   const runtime::ContainerSpec& spec() const { return spec_; }
   const runtime::ContainerStatus& status() const { return status_; }
   pid_t init() const { return init_; }
   bool starting() const { return bool(error_); }
+  bool dying() const { return init_status_.has_value(); }
   std::string cgroup() const;
   int out() const { return out_.get(); }
   int err() const { return err_.get(); }
@@ -56,7 +58,7 @@ class Container {
 
  private:
   bool open_log(std::string& error);
-  bool make_message_file();
+  RootFsSpec prepare_root_fs() const;
   void pump(Fd& fd, runtime::LogSplitter& splitter);
   void write_log(std::string_view text);
   void write_record(const char* suffix, bool synced);
@@ -64,7 +66,8 @@ class Container {
   PodContext& pod_;
   const runtime::ContainerSpec spec_;
   runtime::ContainerStatus status_;
-  pid_t init_ = 0;
+  pid_t init_ = 0;                  // 0 before the start, and after the process was reaped
+  std::optional<int> init_status_;  // its wait status; only set while the container is dying
   Fd out_, err_, error_, exit_, log_;
   runtime::LogSplitter out_lines_{runtime::LogStream::out}, err_lines_{runtime::LogStream::err};
   std::string start_error_;

@@ -24,7 +24,7 @@ bool same_namespace(const std::string& a, const std::string& b) {
 bool enter_namespaces(pid_t init) {
   std::string base = "/proc/" + std::to_string(init) + "/ns/";
   std::vector<Fd> entered;
-  for (const char* name : {"user", "pid", "net", "uts", "ipc", "mnt"}) {
+  for (const char* name : {"user", "net", "mnt"}) {
     if (same_namespace(base + name, std::string("/proc/self/ns/") + name)) continue;
     entered.emplace_back(open((base + name).c_str(), O_RDONLY | O_CLOEXEC));
   }
@@ -64,7 +64,7 @@ ExecStatus wait_at_most(pid_t command, int64_t timeout_ns) {
   sigprocmask(SIG_BLOCK, &ended, nullptr);
   set_oom_score(spec.resources.oom_score_adj);
   if (!target.cgroup.empty()) enter_cgroup(target.layout, target.cgroup, getpid());
-  if (target.namespaces && !enter_namespaces(target.init)) _exit(1);
+  if (!enter_namespaces(target.init)) _exit(1);
   pid_t child = fork();
   if (child == 0) {
     setsid();

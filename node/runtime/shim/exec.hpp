@@ -25,7 +25,6 @@ struct ExecStatus {
 
 struct ExecTarget {
   pid_t init = 0;
-  bool namespaces = false;  // false: the command runs outside of any container namespace
   const CgroupLayout& layout;
   std::string cgroup;
 };

@@ -3,89 +3,21 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
-#include <linux/capability.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
-#include <string.h>
-#include <sys/personality.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
-#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <tuple>
 
 #include "node/runtime/shim/host/files.hpp"
-#include "node/runtime/shim/seccomp.hpp"
 
 namespace shoal::shim {
 namespace {
-
-struct Limit {
-  decltype(RLIMIT_CORE) resource;
-  rlim_t soft, hard;
-};
-
-// The same limits as systemd sets for a service, except the number of processes, which the pids
-// cgroup limits.
-constexpr Limit limits[] = {
-    {RLIMIT_CPU, RLIM_INFINITY, RLIM_INFINITY},
-    {RLIMIT_FSIZE, RLIM_INFINITY, RLIM_INFINITY},
-    {RLIMIT_DATA, RLIM_INFINITY, RLIM_INFINITY},
-    {RLIMIT_STACK, 8 << 20, RLIM_INFINITY},
-    {RLIMIT_CORE, 0, RLIM_INFINITY},
-    {RLIMIT_RSS, RLIM_INFINITY, RLIM_INFINITY},
-    {RLIMIT_NPROC, RLIM_INFINITY, RLIM_INFINITY},
-    {RLIMIT_NOFILE, 1024, 512 << 10},
-    {RLIMIT_MEMLOCK, 8 << 20, 8 << 20},
-    {RLIMIT_AS, RLIM_INFINITY, RLIM_INFINITY},
-    {RLIMIT_LOCKS, RLIM_INFINITY, RLIM_INFINITY},
-    {RLIMIT_SIGPENDING, RLIM_INFINITY, RLIM_INFINITY},
-    {RLIMIT_MSGQUEUE, 819'200, 819'200},
-    {RLIMIT_NICE, 0, 0},
-    {RLIMIT_RTPRIO, 0, 0},
-    {RLIMIT_RTTIME, RLIM_INFINITY, RLIM_INFINITY},
-};
-
-void reset_limits() {
-  for (const Limit& limit : limits) {
-    rlimit wanted{limit.soft, limit.hard};
-    if (setrlimit(limit.resource, &wanted) == 0) continue;
-    rlimit inherited;
-    if (getrlimit(limit.resource, &inherited) != 0) continue;
-    wanted.rlim_max = std::min(limit.hard, inherited.rlim_max);
-    wanted.rlim_cur = std::min(limit.soft, wanted.rlim_max);
-    setrlimit(limit.resource, &wanted);
-  }
-}
-
-void reset_scheduling() {
-  sched_param none{};
-  sched_setscheduler(0, SCHED_OTHER, &none);
-  setpriority(PRIO_PROCESS, 0, 0);
-  constexpr int io_of_process = 1;  // IOPRIO_WHO_PROCESS; class 0 follows the nice value
-  syscall(SYS_ioprio_set, io_of_process, 0, 0);
-  cpu_set_t all;
-  memset(&all, 0xff, sizeof all);  // the kernel ignores processors that the cpuset does not allow
-  sched_setaffinity(0, sizeof all, &all);
-}
-
-// Clears the capabilities that a program would keep after changing its user. This does not restrict
-// root.
-void clear_capabilities() {
-  prctl(PR_SET_SECUREBITS, 0, 0, 0, 0);
-  prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0);
-  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
-  __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3]{};
-  if (syscall(SYS_capget, &header, sets) != 0) return;
-  for (auto& set : sets) set.inheritable = 0;
-  syscall(SYS_capset, &header, sets);
-}
 
 // The kernel's own structure. The C library does not allow access to the two signals that its
 // threads use, and posix_spawn may leave them ignored.
@@ -111,11 +43,12 @@ int keep_only(int fd) {
   return kept;
 }
 
-// Forwards signals to the program until it ends. Returns its wait status.
-int follow(pid_t program) {
+// Forwards signals to the program until it ends, and returns its wait status. If the shim dies
+// first, kills the whole container, because shoald then reports it as lost.
+int follow(pid_t program, pid_t shim) {
   sigset_t all;
   sigfillset(&all);
-  for (;;) {
+  while (getppid() == shim) {
     siginfo_t got;
     if (sigwaitinfo(&all, &got) < 0) continue;
     if (got.si_signo != SIGCHLD) {
@@ -126,6 +59,8 @@ int follow(pid_t program) {
     for (pid_t ended; (ended = waitpid(-1, &status, WNOHANG)) > 0;)
       if (ended == program) return status;
   }
+  while (kill_children_except({}) > 0) wait(nullptr);
+  _exit(125);
 }
 
 void start_program(const InitSpec& spec, InitPipes& pipes) {
@@ -140,63 +75,43 @@ void start_program(const InitSpec& spec, InitPipes& pipes) {
   exec_program(spec.container, words, pipes.error.get());
 }
 
-void isolate(const InitSpec& spec, int error) {
-  std::string why;
-  if (spec.isolation == Isolation::root && !join(spec.sandbox))
-    give_up(error, with_errno("cannot enter the pod's namespaces"));
-  // If the kernel refuses this in a user namespace, the container keeps the name of its node.
-  if (spec.isolation == Isolation::user)
-    std::ignore = sethostname(spec.hostname.data(), std::min<size_t>(spec.hostname.size(), 64));
-  if (spec.isolation != Isolation::plain && !enter_root_fs(spec.root_fs, spec.container, why))
-    give_up(error, why);
+// Without root, only a user namespace allows mounts. The process keeps its user and group in it.
+bool make_mount_namespace() {
+  if (geteuid() == 0) return unshare(CLONE_NEWNS) == 0;
+  const std::string user = std::to_string(geteuid()), group = std::to_string(getegid());
+  return unshare(CLONE_NEWUSER | CLONE_NEWNS) == 0 && write_file("/proc/self/setgroups", "deny") &&
+         write_file("/proc/self/uid_map", user + " " + user + " 1") &&
+         write_file("/proc/self/gid_map", group + " " + group + " 1");
 }
 
-// The user, the groups and the rights that the program will have.
-void set_identity(const runtime::ContainerSpec& spec, int error) {
-  constexpr int capabilities = 64;  // more than any kernel knows
-  bool no_new_privileges = spec.no_new_privileges;
-  for (int each = 0; each < capabilities; ++each) {
-    if (spec.capabilities >> each & 1 || prctl(PR_CAPBSET_READ, each, 0, 0, 0) != 1) continue;
-    if (prctl(PR_CAPBSET_DROP, each, 0, 0, 0) == 0) continue;
-    if (geteuid() == 0) give_up(error, with_errno("cannot drop a capability"));
-    // Other users have no capabilities. This keeps them from gaining any.
-    no_new_privileges = true;
-  }
-  // This needs the capabilities that the change of the user takes away.
-  if (spec.seccomp.type == runtime::SecurityProfile::Type::runtime_default &&
-      !apply_default_seccomp())
-    give_up(error, with_errno("cannot apply the seccomp profile"));
-  if (spec.run_as_user || spec.run_as_group || !spec.groups.empty()) {
-    gid_t group = spec.run_as_group.value_or(0);
-    std::vector<gid_t> groups{group};
-    groups.insert(groups.end(), spec.groups.begin(), spec.groups.end());
-    if (setgroups(groups.size(), groups.data()) != 0 || setresgid(group, group, group) != 0)
-      give_up(error, with_errno("cannot run as group " + std::to_string(group)));
-    uid_t user = spec.run_as_user.value_or(geteuid());
-    // Programs may open /dev/stdout and /dev/stderr again, which requires that their user owns the
-    // pipe.
-    for (int output : {1, 2})
-      if (fchown(output, user, group) != 0)
-        give_up(error, with_errno("cannot give the output to user " + std::to_string(user)));
-    if (setresuid(user, user, user) != 0)
-      give_up(error, with_errno("cannot run as user " + std::to_string(user)));
-  }
-  if (no_new_privileges && prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0)
-    give_up(error, with_errno("cannot forbid privilege escalation"));
+void enter_pod(const InitSpec& spec, int error) {
+  if (spec.sandbox.network && setns(spec.sandbox.network.get(), CLONE_NEWNET) != 0)
+    give_up(error, with_errno("cannot enter the pod's network"));
+  if (!make_mount_namespace())
+    give_up(error, with_errno("pods need root or unprivileged user namespaces on the node"));
+  std::string why;
+  if (!enter_root_fs(spec.root_fs, why)) give_up(error, why);
+}
+
+void set_user_and_groups(const runtime::ContainerSpec& spec, int error) {
+  if (!spec.run_as_user && !spec.run_as_group && spec.groups.empty()) return;
+  const gid_t group = spec.run_as_group.value_or(0);
+  std::vector<gid_t> groups{group};
+  groups.insert(groups.end(), spec.groups.begin(), spec.groups.end());
+  if (setgroups(groups.size(), groups.data()) != 0 || setresgid(group, group, group) != 0)
+    give_up(error, with_errno("cannot run as group " + std::to_string(group)));
+
+  const uid_t user = spec.run_as_user.value_or(geteuid());
+  // Programs may open /dev/stdout and /dev/stderr again, which requires that their user owns the
+  // pipe.
+  for (int output : {1, 2})
+    if (fchown(output, user, group) != 0)
+      give_up(error, with_errno("cannot give the output to user " + std::to_string(user)));
+  if (setresuid(user, user, user) != 0)
+    give_up(error, with_errno("cannot run as user " + std::to_string(user)));
 }
 
 }  // namespace
-
-void reset_process_state() {
-  umask(022);
-  reset_scheduling();  // first, because it may depend on the inherited RLIMIT_NICE
-  reset_limits();
-  clear_capabilities();
-  personality(PER_LINUX);
-  prctl(PR_SET_THP_DISABLE, 0, 0, 0, 0);
-  constexpr int join_session_keyring = 1;
-  syscall(SYS_keyctl, join_session_keyring, nullptr);
-}
 
 void default_signals() {
   constexpr int signals = 64;
@@ -211,34 +126,24 @@ void set_oom_score(int score) {
   write_file("/proc/self/oom_score_adj", std::to_string(score));
 }
 
-int init_clone_flags(const InitSpec& spec) {
-  int flags = SIGCHLD;
-  if (spec.isolation == Isolation::plain) return flags;
-  flags |= CLONE_NEWNS;
-  if (!spec.root_fs.host_pid) flags |= CLONE_NEWPID;
-  if (spec.isolation == Isolation::user) flags |= CLONE_NEWUSER | CLONE_NEWUTS | CLONE_NEWIPC;
-  return flags;
-}
-
 void run_init(const InitSpec& spec, InitPipes pipes) {
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   prctl(PR_SET_NAME, "shoal-init");
   setsid();
   char go = 0;
   if (read(pipes.go.get(), &go, 1) != 1) _exit(125);
-  // Signals are blocked and not ignored, because process 1 of a PID namespace only receives signals
-  // that it blocks or handles.
+  // follow() receives the blocked signals.
   sigset_t all;
   sigfillset(&all);
   sigprocmask(SIG_SETMASK, &all, nullptr);
-  isolate(spec, pipes.error.get());
+  enter_pod(spec, pipes.error.get());
+  prctl(PR_SET_PDEATHSIG, SIGCHLD);  // wakes follow() when the shim dies
+
   pid_t program = fork();
   if (program == 0) start_program(spec, pipes);
   if (program < 0) give_up(pipes.error.get(), with_errno("fork"));
   int status_fd = keep_only(pipes.status.release());
-  int status = follow(program);
-  if (!(init_clone_flags(spec) & CLONE_NEWPID)) kill_children_except({});
+  int status = follow(program, spec.shim);
   [[maybe_unused]] ssize_t reported = write(status_fd, &status, sizeof status);
   _exit(0);
 }
@@ -261,7 +166,7 @@ void exec_program(const runtime::ContainerSpec& spec, const std::vector<std::str
 
   if (!spec.working_dir.empty() && chdir(spec.working_dir.c_str()) != 0)
     give_up(error, with_errno("cannot enter workingDir " + spec.working_dir));
-  set_identity(spec, error);
+  set_user_and_groups(spec, error);
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   default_signals();
   environ = envp.data();
@@ -269,24 +174,15 @@ void exec_program(const runtime::ContainerSpec& spec, const std::vector<std::str
   give_up(error, with_errno("cannot run \"" + words[0] + "\""));
 }
 
-void kill_children_except(const std::vector<int>& spare) {
-  constexpr int rounds_max = 64;  // each round reaches one more generation of processes
-  std::string list = "/proc/self/task/" + std::to_string(syscall(SYS_gettid)) + "/children";
-  for (int round = 0; round < rounds_max; ++round) {
-    std::string pids = read_file(list);
-    int killed = 0;
-    for (const char* at = pids.c_str(); *at != 0;) {
-      char* end;
-      int pid = int(strtol(at, &end, 10));
-      if (end == at) break;
-      at = end + strspn(end, " ");
-      if (std::find(spare.begin(), spare.end(), pid) != spare.end()) continue;
-      kill(pid, SIGKILL);
-      ++killed;
-      waitpid(pid, nullptr, 0);
-    }
-    if (killed == 0) return;
+int kill_children_except(const std::vector<pid_t>& spare) {
+  // The list has a space after each number.
+  const std::string pids = read_file("/proc/thread-self/children");
+  int killed = 0;
+  for (size_t at = 0; pids.find(' ', at) != pids.npos; at = pids.find(' ', at) + 1) {
+    const pid_t pid = atoi(pids.c_str() + at);
+    if (std::ranges::count(spare, pid) == 0 && kill(pid, SIGKILL) == 0) ++killed;
   }
+  return killed;
 }
 
 }  // namespace shoal::shim

@@ -1,8 +1,7 @@
 #pragma once
-// Process 1 of a container. It is forked from the shim and runs the shim's code in the container's
-// namespaces. It sets up the file system, starts the program, forwards signals to it, and reaps
-// orphaned processes. When the program ends, process 1 exits, which ends all other processes in its
-// PID namespace. It also ends when the shim dies.
+// The first process of a container, which is forked from the shim. It sets up the file system,
+// starts the program, forwards signals to it, and adopts its orphans. It exits when the program
+// ends, and the shim kills the processes that remain. If the shim dies, it kills them itself.
 
 #include <string>
 #include <vector>
@@ -14,15 +13,6 @@
 
 namespace shoal::shim {
 
-// A new process inherits its umask, limits, signal dispositions and priority from its parent.
-// Containers must not depend on how shoald was started. The shim therefore sets all of these to
-// fixed values once, and all processes it starts inherit them.
-
-// Resets umask, resource limits, nice value, scheduling policy, I/O priority, CPU affinity,
-// personality, session keyring, and ambient and inheritable capabilities. Values that this process
-// is not allowed to raise keep their inherited value.
-void reset_process_state();
-
 // Resets all signals, including real-time signals, so that none is blocked, ignored or handled.
 void default_signals();
 
@@ -32,7 +22,7 @@ void set_oom_score(int score);
 
 // The container's ends of the pipes to the shim.
 struct InitPipes {
-  Fd go;      // receives a byte when cgroups and id mappings are set up
+  Fd go;      // receives a byte when the process is in its cgroup
   Fd out;     // the program's standard output
   Fd err;     // the program's standard error
   Fd error;   // text that says why the program could not be started; closed when it starts
@@ -43,12 +33,9 @@ struct InitSpec {
   const runtime::ContainerSpec& container;
   const Sandbox& sandbox;
   RootFsSpec root_fs;
-  Isolation isolation = Isolation::plain;
-  std::string hostname;
+  pid_t shim = 0;
 };
 
-// Flags of clone(2) for the namespaces of a single container.
-int init_clone_flags(const InitSpec& spec);
 [[noreturn]] void run_init(const InitSpec& spec, InitPipes pipes);
 
 // Replaces this process with a program that has the container's environment, user and working
@@ -56,8 +43,8 @@ int init_clone_flags(const InitSpec& spec);
 [[noreturn]] void exec_program(const runtime::ContainerSpec& spec,
                                const std::vector<std::string>& words, int error);
 
-// Sends SIGKILL to all children of this process except `spare`, and to their children when this
-// process adopts them.
-void kill_children_except(const std::vector<int>& spare);
+// Sends SIGKILL to all children of this process except `spare`, and returns their number. It does
+// not wait. The caller adopts their children, so it must repeat the call until the number is 0.
+int kill_children_except(const std::vector<pid_t>& spare);
 
 }  // namespace shoal::shim

@@ -63,7 +63,7 @@ int Netlink::ask(void* message) {
   }
 }
 
-int Netlink::make_veth(const std::string& name, pid_t peer, uint32_t mtu) {
+int Netlink::make_veth(const std::string& name, const Fd& peer, uint32_t mtu) {
   NetlinkRequest r;
   r.begin<ifinfomsg>(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
   r.put(IFLA_IFNAME, name);
@@ -78,7 +78,7 @@ int Netlink::make_veth(const std::string& name, pid_t peer, uint32_t mtu) {
   r.append<ifinfomsg>();
   r.put(IFLA_IFNAME, std::string("eth0"));
   r.put(IFLA_MTU, mtu);
-  r.put(IFLA_NET_NS_PID, uint32_t(peer));
+  r.put(IFLA_NET_NS_FD, uint32_t(peer.get()));
   r.end(other);
   r.end(options);
   r.end(info);

@@ -2,8 +2,6 @@
 // The four rtnetlink requests that a pod's network needs. Running ip(8) for each step would take
 // longer than starting the pod. Only IPv4. All functions return 0 or the kernel's errno.
 
-#include <sys/types.h>
-
 #include <cstdint>
 #include <string>
 
@@ -14,8 +12,8 @@ namespace shoal::shim {
 class Netlink {
  public:
   Netlink();
-  // Creates a veth pair: `name` in this network namespace, and eth0 in that of process `peer`.
-  int make_veth(const std::string& name, pid_t peer, uint32_t mtu);
+  // Creates a veth pair: `name` in this network namespace, and eth0 in the namespace `peer`.
+  int make_veth(const std::string& name, const Fd& peer, uint32_t mtu);
   int remove_link(const std::string& name);
   int set_up(const std::string& name);
   int add_address(const std::string& name, uint32_t address, uint8_t prefix);

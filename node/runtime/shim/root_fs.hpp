@@ -1,8 +1,8 @@
 #pragma once
-// The root file system of a container: the host's file system below an overlay whose upper layer is
-// a small tmpfs. Any mountPath can be created in it, and nothing that the container writes outside
-// its volumes reaches the host. No cleanup is needed, because everything disappears with the
-// container's mount namespace. Must be called in the container's mount and PID namespaces.
+// The files that a container sees. Volumes must appear at any path without changing the node, so
+// the root is a tmpfs into which the node's files are mounted. They are read-only, because a
+// manifest that was written for an image would otherwise overwrite them by accident. That is no
+// isolation: root can mount them again. Everything ends with the container's mount namespace.
 
 #include <string>
 #include <vector>
@@ -11,23 +11,17 @@
 
 namespace shoal::shim {
 
-// Limit for files that a container writes outside its volumes. They use memory of the container.
-inline constexpr int64_t writable_layer_bytes_max = 256 << 20;
-
 struct RootFsSpec {
-  std::string folder;  // the shim's folder; the container's root is mounted at <folder>/fs
-  // Paths that appear as empty folders in the container (the node's own data).
+  std::string folder;  // the root is built here before the process enters it
+  // The node's folders that contain the volumes of pods. They are left out, because a copy of a
+  // volume's mount would keep that volume in use after its pod has ended.
   std::vector<std::string> hidden;
-  std::string message_file;  // mounted at the termination message path; empty: none
-  // Names of files in `folder`. Each is mounted in /etc, unless a volume is mounted at its path.
-  std::vector<std::string> etc_files;
-  bool user_namespace = false;
-  bool host_pid = false;
+  std::vector<runtime::Mount> mounts;  // a later one may lie inside an earlier one
+  std::string working_dir;             // created if it is missing; may be empty
 };
 
-// Builds the file system and makes it the root of this process. On failure sets `error` and returns
-// false.
-bool enter_root_fs(const RootFsSpec& root_fs, const runtime::ContainerSpec& spec,
-                   std::string& error);
+// Builds the file system and makes it the root of this process, which must have a mount namespace
+// of its own. On failure, sets `error` and returns false.
+bool enter_root_fs(const RootFsSpec& spec, std::string& error);
 
 }  // namespace shoal::shim

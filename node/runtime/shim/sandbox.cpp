@@ -6,12 +6,8 @@
 #include <net/if.h>
 #include <netinet/in.h>
 #include <sched.h>
-#include <signal.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <sys/mount.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -22,18 +18,6 @@
 
 namespace shoal::shim {
 namespace {
-
-bool child_can(int flags) {
-  pid_t child = fork();
-  if (child == 0) {
-    bool able = unshare(flags) == 0 &&
-                mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) == 0 &&
-                mount("probe", "/tmp", "tmpfs", 0, nullptr) == 0;
-    _exit(able ? 0 : 1);
-  }
-  int status = 1;
-  return child > 0 && waitpid(child, &status, 0) == child && status == 0;
-}
 
 constexpr const char* gateway_text = "169.254.1.1";  // the same for all pods; see make_host_side
 
@@ -94,161 +78,53 @@ int make_host_side(const std::string& veth, const std::string& ip, const std::st
   return error;
 }
 
-// The kernel settings of this process's own namespaces.
-bool set_sysctls(const runtime::Pairs& sysctls) {
-  for (const auto& [name, value] : sysctls) {
-    std::string path = "/proc/sys/" + name;
-    std::replace(path.begin(), path.end(), '.', '/');
-    if (!write_file(path, value)) return false;
-  }
-  return true;
+Fd open_own_network() {
+  return Fd(open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC));
 }
 
-struct Pipe {
-  Fd in, out;
-  Pipe() {
-    int ends[2];
-    if (pipe2(ends, O_CLOEXEC) == 0) {
-      in.reset(ends[0]);
-      out.reset(ends[1]);
-    }
-  }
-};
-
-bool send_byte(const Fd& fd, char byte) {
-  return write(fd.get(), &byte, 1) == 1;
-}
-bool receive_byte(const Fd& fd, char& byte) {
-  return read(fd.get(), &byte, 1) == 1;
+// Moves the shim into a network namespace. It must not go on in the wrong one.
+void enter(const Fd& network) {
+  if (setns(network.get(), CLONE_NEWNET) != 0) _exit(1);
 }
 
-[[noreturn]] void live_as_child(const runtime::SandboxSpec& spec, int flags, Pipe& up, Pipe& down) {
-  up.in.reset();
-  down.out.reset();
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
-  char go = 0;
-  const std::string& host = spec.hostname.empty() ? spec.name : spec.hostname;
-  if (unshare(flags) != 0)
-    send_byte(up.out, char(errno));
-  else if ((flags & CLONE_NEWUTS) &&
-           sethostname(host.data(), std::min<size_t>(host.size(), 64)) != 0)
-    send_byte(up.out, char(errno));
-  else if (!set_sysctls(spec.sysctls))
-    send_byte(up.out, char(errno));
-  else
-    send_byte(up.out, 0);
-  if (!receive_byte(down.in, go)) _exit(1);
-  send_byte(up.out, flags & CLONE_NEWNET ? char(make_pod_side(spec.ip)) : 0);
-  _exit(0);
-}
-
-bool failed(std::string& error, const char* what, int number) {
-  error = std::string(what) + ": " + strerror(number);
-  return false;
-}
-
-// The parent's part, while the child waits in the new namespaces.
-bool connect_child(const runtime::SandboxSpec& spec, int flags, pid_t child, Pipe& up, Pipe& down,
-                   Sandbox& sandbox, std::string& error) {
-  char reported = 0;
-  if (!receive_byte(up.in, reported)) return failed(error, "namespaces", ECHILD);
-  if (reported != 0)
-    return failed(error, spec.sysctls.empty() ? "namespaces" : "namespaces or sysctls", reported);
-  std::string base = "/proc/" + std::to_string(child) + "/ns/";
-  auto keep = [&](Fd& fd, const char* name, int flag) {
-    if (flags & flag) fd.reset(open((base + name).c_str(), O_RDONLY | O_CLOEXEC));
-  };
-  keep(sandbox.network, "net", CLONE_NEWNET);
-  keep(sandbox.uts, "uts", CLONE_NEWUTS);
-  keep(sandbox.ipc, "ipc", CLONE_NEWIPC);
-  bool address = (flags & CLONE_NEWNET) && !spec.ip.empty();
-  if (address) {
-    Netlink netlink;
-    std::string veth = veth_name(spec.uid);
-    const uint32_t mtu = mtu_for_pods(spec.node_ip);
-    int made = netlink.make_veth(veth, child, mtu);
-    if (made == EEXIST && netlink.remove_link(veth) == 0)
-      made = netlink.make_veth(veth, child, mtu);
-    if (made != 0) return failed(error, "veth pair", made);
-    sandbox.veth = veth;
-  }
-  if (!send_byte(down.out, 1) || !receive_byte(up.in, reported))
-    return failed(error, "pod network", ECHILD);
-  if (reported != 0) return failed(error, "pod network", reported);
-  if (!address) return true;
-  int routed = make_host_side(sandbox.veth, spec.ip, spec.node_ip);
-  return routed == 0 || failed(error, "route to the pod", routed);
+int make_link(const runtime::SandboxSpec& spec, Sandbox& sandbox) {
+  Netlink netlink;
+  sandbox.veth = veth_name(spec.uid);
+  netlink.remove_link(sandbox.veth);  // an earlier shim of the pod may have left it
+  return netlink.make_veth(sandbox.veth, sandbox.network, mtu_for_pods(spec.node_ip));
 }
 
 }  // namespace
 
-Isolation probe_isolation() {
-  constexpr int common = CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWUTS | CLONE_NEWIPC;
-  if (geteuid() == 0 && child_can(common | CLONE_NEWNET)) return Isolation::root;
-  if (child_can(common | CLONE_NEWUSER)) return Isolation::user;
-  return Isolation::plain;
-}
-
-const char* isolation_name(Isolation isolation) {
-  switch (isolation) {
-    case Isolation::root:
-      return "root";
-    case Isolation::user:
-      return "user";
-    case Isolation::plain:
-      return "plain";
-  }
-  return "plain";
-}
-
-bool parse_isolation(const std::string& name, Isolation& isolation) {
-  for (Isolation each : {Isolation::root, Isolation::user, Isolation::plain})
-    if (name == isolation_name(each)) {
-      isolation = each;
-      return true;
-    }
-  return false;
-}
-
-bool map_own_ids(int pid) {
-  std::string proc = "/proc/" + std::to_string(pid);
-  std::string uid = std::to_string(geteuid()), gid = std::to_string(getegid());
-  write_file(proc + "/setgroups", "deny");
-  return write_file(proc + "/uid_map", uid + " " + uid + " 1") &&
-         write_file(proc + "/gid_map", gid + " " + gid + " 1");
-}
-
 bool make_sandbox(const runtime::SandboxSpec& spec, Sandbox& sandbox, std::string& error) {
-  if (!spec.ip.empty() && parse_ipv4(spec.ip) == 0) {
-    error = "not an IPv4 address: " + spec.ip;
-    return false;
-  }
-  int flags = spec.host_network ? 0 : CLONE_NEWNET | CLONE_NEWUTS;
-  if (!spec.host_ipc) flags |= CLONE_NEWIPC;
-  Pipe up, down;
-  pid_t child = fork();
-  if (child == 0) live_as_child(spec, flags, up, down);
-  if (child < 0) return failed(error, "fork", errno);
-  up.out.reset();
-  down.in.reset();
-  bool made = connect_child(spec, flags, child, up, down, sandbox, error);
-  down.out.reset();
-  waitpid(child, nullptr, 0);
-  if (!made) {
+  const auto failed = [&](const std::string& step, int number) {
+    error = step + ": " + strerror(number);
     remove_veth(sandbox);
     sandbox = Sandbox();
-  }
-  return made;
+    return false;
+  };
+  const bool has_address = !spec.ip.empty();
+  if (has_address && parse_ipv4(spec.ip) == 0) return failed("address " + spec.ip, EINVAL);
+
+  const Fd node = open_own_network();
+  if (!node || unshare(CLONE_NEWNET) != 0) return failed("network namespace", errno);
+  sandbox.network = open_own_network();
+  enter(node);
+
+  const int link_error = has_address ? make_link(spec, sandbox) : 0;
+  if (link_error != 0) return failed("veth pair", link_error);
+
+  enter(sandbox.network);
+  const int pod_error = make_pod_side(spec.ip);
+  enter(node);
+  if (pod_error != 0) return failed("pod network", pod_error);
+
+  const int route_error = has_address ? make_host_side(sandbox.veth, spec.ip, spec.node_ip) : 0;
+  return route_error == 0 || failed("route to the pod", route_error);
 }
 
 void remove_veth(const Sandbox& sandbox) {
   if (!sandbox.veth.empty()) Netlink().remove_link(sandbox.veth);
-}
-
-bool join(const Sandbox& sandbox) {
-  for (const Fd* fd : {&sandbox.network, &sandbox.uts, &sandbox.ipc})
-    if (*fd && setns(fd->get(), 0) != 0) return false;
-  return true;
 }
 
 }  // namespace shoal::shim

@@ -111,33 +111,43 @@ void Shim::reap() {
     terminated_ |= drained.ssi_signo == SIGTERM;
   int status = 0;
   for (pid_t pid; (pid = waitpid(-1, &status, WNOHANG)) > 0;)
-    for (auto at = containers_.begin(); at != containers_.end(); ++at)
-      if (at->second.container->init() == pid) {
-        container_ended(at->second, status);
-        bool never_ran = at->second.container->status().started == WallTime();
-        bool removed = !at->second.removers.empty();
-        if (removed) at->second.container->forget();
-        for (const Waiter& remover : at->second.removers) answer(remover, AnswerCode::ok);
-        if (ending_ || never_ran || removed) containers_.erase(at);
-        break;
-      }
-  if (pod_.isolation != Isolation::root) sweep_orphans();
+    for (auto& [key, entry] : containers_)
+      if (entry.container->init() == pid) entry.container->init_ended(status);
+
+  // A container has ended only when all its processes have, because its successor may use the same
+  // ports and files. The end of each orphan leads to another call of this function.
+  const auto is_dying = [](const auto& each) { return each.second.container->dying(); };
+  if (std::ranges::none_of(containers_, is_dying)) return;
+  if (kill_orphans() > 0) return;
+
+  for (auto at = containers_.begin(); at != containers_.end();) {
+    auto& [container, waiting, removers] = at->second;
+    if (!container->dying()) {
+      ++at;
+      continue;
+    }
+    container_ended(at->second);
+    const bool never_ran = container->status().started == WallTime();
+    const bool removed = !removers.empty();
+    if (removed) container->forget();
+    for (const Waiter& remover : removers) answer(remover, AnswerCode::ok);
+    at = ending_ || never_ran || removed ? containers_.erase(at) : std::next(at);
+  }
 }
 
-// Without PID namespaces, processes that a container leaves behind become children of the shim and
-// must be killed here.
-void Shim::sweep_orphans() {
-  std::vector<int> ours;
-  for (const auto& [key, entry] : containers_)
-    if (entry.container->init() > 0) ours.push_back(entry.container->init());
-  for (const Exec& exec : execs_) ours.push_back(exec.run.pid);
-  kill_children_except(ours);
+// The processes that a container leaves behind become children of the shim. Returns their number.
+int Shim::kill_orphans() {
+  std::vector<pid_t> spare;
+  for (const auto& [key, entry] : containers_) spare.push_back(entry.container->init());
+  for (const Exec& exec : execs_)
+    if (std::ranges::count(spare, exec.init) > 0) spare.push_back(exec.run.pid);
+  return kill_children_except(spare);
 }
 
-void Shim::container_ended(ContainerEntry& entry, int status) {
+void Shim::container_ended(ContainerEntry& entry) {
   Container& container = *entry.container;
   if (container.starting()) check_containers();
-  container.ended(status);
+  container.ended();
   for (const Waiter& waiter : entry.waiting)
     answer(waiter, AnswerCode::internal, "the container ended while it started");
   entry.waiting.clear();
@@ -170,17 +180,19 @@ void Shim::on(const Waiter& from, End&) {
   end_askers_.push_back(from);
   for (auto at = containers_.begin(); at != containers_.end();) {
     at->second.container->kill_now();
-    at = at->second.container->init() == 0 ? containers_.erase(at) : std::next(at);
+    const bool exited = at->second.container->status().state == runtime::ContainerState::exited;
+    at = exited ? containers_.erase(at) : std::next(at);
   }
   for (const Exec& exec : execs_) kill(exec.run.pid, SIGKILL);
 }
 
 void Shim::on(const Waiter& from, CreateSandbox& call) {
   runtime::SandboxSpec& spec = call.spec;
-  if (!accepts(from, call.spec_version, check_sandbox(spec))) return;
+  if (!accepts(from, call.spec_version, check_process_sandbox(spec))) return;
   if (!has_sandbox_) {
     std::string error;
-    if (pod_.isolation == Isolation::root && !make_sandbox(spec, pod_.namespaces, error))
+    const bool own_network = geteuid() == 0 && !spec.host_network;
+    if (own_network && !make_sandbox(spec, pod_.network, error))
       return answer(from, AnswerCode::internal, "cannot make the pod's sandbox: " + error);
     if (pod_.layout.version == CgroupVersion::none) spec.cgroup_parent.clear();
     // The guard can keep containers from starting only if the pod's cgroup exists before them.
@@ -197,11 +209,13 @@ void Shim::on(const Waiter& from, CreateSandbox& call) {
   answer(from, AnswerCode::ok, {}, pod_.sandbox.ip);
 }
 
-// The file has the format of the kubelet. If it lacked the pod's name, a program that looks up its
-// own address would wait for a DNS server.
+// The file has the format of the kubelet. A pod has the host name of its node. If the file lacked
+// that name, a program that looks up its own address would wait for a DNS server.
 void Shim::write_hosts() const {
   const runtime::SandboxSpec& pod = pod_.sandbox;
-  const auto text = runtime::hosts_file(pod, pod.host_network ? read_file("/etc/hosts") : "");
+  std::string text = runtime::hosts_file(pod, pod.host_network ? read_file("/etc/hosts") : "");
+  if (!pod.host_network)
+    text += (pod.ip.empty() ? "127.0.0.1" : pod.ip) + "\t" + read_file("/proc/sys/kernel/hostname");
   write_record(pod_.folder, "hosts", text, false);
   chmod((pod_.folder + "/hosts").c_str(), 0644);
 }
@@ -224,7 +238,7 @@ void Shim::write_resolver() const {
 
 void Shim::on(const Waiter& from, Start& call) {
   runtime::ContainerSpec& spec = call.spec;
-  if (!accepts(from, call.spec_version, check_container(spec))) return;
+  if (!accepts(from, call.spec_version, check_process_container(spec))) return;
   if (spec.command.empty() && spec.args.empty())
     return answer(from, AnswerCode::invalid,
                   "containers.command: Required value: this runtime runs programs of the node");
@@ -276,10 +290,10 @@ void Shim::on(const Waiter& from, Execute& request) {
   if (execs_.size() >= execs_max)
     return answer(from, AnswerCode::internal, "too many commands run in this pod");
   const Container& container = *at->second.container;
-  ExecTarget target{container.init(), pod_.isolation != Isolation::plain, pod_.layout,
-                    container.cgroup()};
+  ExecTarget target{container.init(), pod_.layout, container.cgroup()};
   Exec& exec = execs_.emplace_back();
   exec.waiter = from;
+  exec.init = container.init();
   int64_t timeout = std::clamp<int64_t>(request.timeout.count(), 1'000'000, 3'600'000'000'000);
   if (start_exec(target, container.spec(), request.command, timeout, exec.run)) return;
   execs_.pop_back();
@@ -300,7 +314,7 @@ runtime::SandboxStatus Shim::status() const {
 }
 
 void Shim::end_pod() {
-  remove_veth(pod_.namespaces);
+  remove_veth(pod_.network);
   if (!pod_.sandbox.cgroup_parent.empty())
     remove_dying_cgroup(pod_.layout, pod_cgroup(pod_.sandbox.cgroup_parent, pod_.sandbox.uid));
   for (const Waiter& waiter : end_askers_) answer(waiter, AnswerCode::ok);

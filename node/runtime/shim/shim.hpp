@@ -1,5 +1,5 @@
 #pragma once
-// The shim of a pod: one thread with one poll loop. It owns the pod's namespaces, cgroups,
+// The shim of a pod: one thread with one poll loop. It owns the pod's network, cgroups,
 // containers, logs and records, and answers requests (schema/messages/shim.capnp) on its socket. It
 // works without shoald. After a restart, shoald gets the current state with the request `list`, or
 // from the shim's folder if the shim has died, too.
@@ -47,6 +47,7 @@ class Shim {
   };
   struct Exec {
     Waiter waiter;
+    pid_t init = 0;  // of the container in which the command runs
     ExecRun run;
     runtime::ExecResult result;
   };
@@ -75,10 +76,10 @@ class Shim {
   void write_resolver() const;
 
   void reap();
-  void container_ended(ContainerEntry& entry, int status);
+  int kill_orphans();
+  void container_ended(ContainerEntry& entry);
   void check_containers();
   void check_execs();
-  void sweep_orphans();
   void end_pod();
 
   PodContext pod_;

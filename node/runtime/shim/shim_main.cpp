@@ -1,14 +1,13 @@
-// shoal-shim --dir FOLDER --isolation root|user|plain [--hide PATH]...
+// shoal-shim --dir FOLDER [--hide PATH]...
 //   Runs one pod. FOLDER must exist and belong only to this pod. The command returns 0 as soon as
 //   the shim's socket is open.
-// shoal-shim --probe
-//   Prints how well containers can be isolated on this machine: root, user or plain.
 
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -16,7 +15,6 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "node/runtime/shim/init.hpp"
 #include "node/runtime/shim/shim.hpp"
 
 namespace shoal::shim {
@@ -71,6 +69,13 @@ Fd child_signals() {
   return Fd(signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK));
 }
 
+// Containers inherit these settings, and must not get those that shoald has chosen for itself.
+void reset_inherited_settings() {
+  umask(022);
+  setpriority(PRIO_PROCESS, 0, 0);
+  prctl(PR_SET_THP_DISABLE, 0, 0, 0, 0);
+}
+
 int keep_pod(PodContext pod) {
   syscall(SYS_close_range, 3u, ~0u, 0u);
   Fd listener;
@@ -79,7 +84,7 @@ int keep_pod(PodContext pod) {
   if (child < 0) return fail("fork");
   if (child > 0) _exit(0);
   setsid();
-  reset_process_state();
+  reset_inherited_settings();
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   int null = open("/dev/null", O_RDWR | O_CLOEXEC);
   dup2(null, 0);
@@ -98,18 +103,14 @@ int keep_pod(PodContext pod) {
 int main(int argc, char** argv) {
   using namespace shoal::shim;
   PodContext pod;
-  bool isolated = false;
-  for (int i = 1; i < argc; ++i) {
-    std::string flag = argv[i];
-    if (flag == "--probe") return puts(isolation_name(probe_isolation())) < 0;
-    if (i + 1 >= argc) break;
-    std::string value = argv[++i];
+  // Unknown flags are ignored, because a shoald of 0.1.0 passes --isolation during an upgrade.
+  for (int i = 1; i + 1 < argc; i += 2) {
+    const std::string flag = argv[i], value = argv[i + 1];
     if (flag == "--dir") pod.folder = value;
     if (flag == "--hide") pod.hidden.push_back(value);
-    if (flag == "--isolation") isolated = parse_isolation(value, pod.isolation);
   }
-  if (pod.folder.empty() || pod.folder[0] != '/' || !isolated) {
-    fputs("usage: shoal-shim --dir FOLDER --isolation root|user|plain [--hide PATH]...\n", stderr);
+  if (pod.folder.empty() || pod.folder[0] != '/') {
+    fputs("usage: shoal-shim --dir FOLDER [--hide PATH]...\n", stderr);
     return 2;
   }
   return keep_pod(std::move(pod));

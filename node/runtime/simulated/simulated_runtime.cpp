@@ -64,8 +64,7 @@ Exit killed_by(int signal) {
 }
 
 Capabilities simulated_capabilities() {
-  return {
-      .name = SimulatedRuntime::runtime_name, .version = "1", .pod_network = true, .mounts = true};
+  return {.name = SimulatedRuntime::runtime_name, .version = "1", .pod_network = true};
 }
 
 class SimulatedActor final : public Actor<SimulatedActor, RuntimeMail> {

@@ -106,7 +106,7 @@ TEST(PodFields, a_client_is_told_of_each_without_effect) {
 dnsPolicy: ClusterFirst
 volumes: [{name: a, emptyDir: {}}, {name: b, emptyDir: {medium: Memory}}, {name: c, nfs: {path: /}}]
 containers:
-- {name: app, image: any, securityContext: {privileged: false, seccompProfile: {type: Unconfined}}}
+- {name: app, image: any, securityContext: {privileged: true, seccompProfile: {type: Unconfined}}}
 - {name: tty, image: any, tty: true, securityContext: {appArmorProfile: {type: RuntimeDefault}}}
 )"),
             (std::vector<std::string>{

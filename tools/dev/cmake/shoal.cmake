@@ -84,7 +84,6 @@ shoal_external(xxhash LIBS xxhash)
 shoal_external(re2 LIBS re2)
 shoal_external(cctz LIBS cctz)
 shoal_external(mnl LIBS mnl)
-shoal_external(seccomp LIBS seccomp)
 shoal_external(systemd LIBS systemd)
 # In place of the C library's malloc, in the program that links it. Not beside a sanitizer's own.
 if(CMAKE_BUILD_TYPE MATCHES "^[AT]san$")

@@ -175,7 +175,7 @@ class ThreeTiers(Demonstration):
 def choose_runtime():
     if os.geteuid() == 0 and shutil.which("containerd"):
         return "cri"
-    say("containers need root and containerd; using --runtime process")
+    say("containers need root and containerd; using --runtime process, without isolation")
     return "process"
 
 

@@ -88,6 +88,12 @@ Status check_pod(AdmissionRequest& request) {
     return refuse(request,
                   "violates PodSecurity \"" + policy.enforce.text() + "\": " + text_of(found));
   warn(request, policy.warn, pod.metadata, pod.spec);
+  const bool is_confined = policy.enforce.level != pod_security::Level::privileged;
+  if (is_confined && request.context.pod_runtime == PodRuntime::process)
+    request.planned.warnings.push_back(
+        "PodSecurity \"" + policy.enforce.text() +
+        "\" does not protect nodes with the process runtime, which does not isolate pods; use "
+        "containerd (--runtime cri)");
   return {};
 }
 

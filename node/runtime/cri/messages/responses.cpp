@@ -221,7 +221,8 @@ Protections read_protections(const v1::StatusResponse& verbose_status, std::stri
                              SecurityModules kernel) {
   using enum Protection;
   // Every version of CRI has these, and runtimes report an error if they cannot apply them.
-  Protections offered{default_seccomp, localhost_seccomp, read_only_root, runtime_class, sysctls};
+  Protections offered{default_seccomp, isolation,     localhost_seccomp,
+                      read_only_root,  runtime_class, sysctls};
   if (kernel.apparmor &&
       verbose_value(verbose_status.info, "config", "disableApparmor") != json::Value(true))
     offered.insert(apparmor);

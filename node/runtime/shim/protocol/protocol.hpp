@@ -5,7 +5,7 @@
 // shoald are such messages without the size.
 //
 // Pure. Decoding accepts any input. Neither side trusts what it has decoded: the shim checks specs
-// with check_sandbox() and check_container(), and shoald checks states with is_plausible().
+// with the functions of runtime.hpp, and shoald checks states with is_plausible().
 
 #include <string>
 #include <string_view>

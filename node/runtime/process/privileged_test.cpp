@@ -1,4 +1,4 @@
-// Tests features that require root: private file systems, addresses and limits.
+// Tests features that require root: users, addresses and limits.
 
 #include <sched.h>
 #include <sys/mount.h>
@@ -14,13 +14,12 @@ namespace {
 
 // The runtime needs its own network namespace, like that of a node. The test's thread therefore
 // enters a new one before it starts the driver's thread.
-class Isolated : public RealShims {
+class AsRoot : public RealShims {
  protected:
   void SetUp() override {
     if (geteuid() != 0 || unshare(CLONE_NEWNET) != 0) FAIL() << "needs root";
     shim::write_file("/proc/sys/net/ipv4/ip_forward", "1");
     RealShims::SetUp();
-    if (!is_root()) FAIL() << "needs namespaces";
   }
   void TearDown() override {
     if (runtime_) RealShims::TearDown();
@@ -38,29 +37,26 @@ class Isolated : public RealShims {
   }
 };
 
-TEST_F(Isolated, volumes_appear_where_they_are_asked_for_and_the_host_does_not_change) {
+TEST_F(AsRoot, volumes_appear_where_they_are_asked_for_and_the_host_does_not_change) {
   std::ofstream(dir_ + "/volume/index.html") << "from a ConfigMap";
   SandboxSpec pod = sandbox("u1");
   ASSERT_TRUE(run(pod).ok());
   std::string mine = "/etc/" + name_;
-  ContainerSpec spec = shell("cat /brand/new/place/index.html; echo; cat " + mine +
-                             "/x/index.html; "
-                             "echo; echo no > /brand/new/place/w && echo wrote; echo 1 > /etc/" +
-                             name_ +
-                             ".file; ls -d /etc/passwd /dev/null; hostname; echo $$; ls /tmp | wc "
-                             "-l; ls /var/lib | wc -l; ");
+  ContainerSpec spec =
+      shell("cat /brand/new/place/index.html; echo; cat " + mine + "/x/index.html; echo; " +
+            "for file in /brand/new/place/w " + mine + ".file /usr/" + name_ + " /tmp/w; do " +
+            "touch $file 2>/dev/null && echo $file; done; ls -d /etc/passwd /var/lib 2>/dev/null");
   spec.mounts = {{dir_ + "/volume", "/brand/new/place", true}, {dir_ + "/volume", mine + "/x"}};
   ASSERT_EQ(start("u1", spec), Status());
-  EXPECT_EQ(exit_of().code, 0);
-  EXPECT_TRUE(reported().starts_with("from a ConfigMap\nfrom a ConfigMap\n")) << reported();
-  EXPECT_EQ(reported().find("wrote\n"), std::string::npos) << "the mount is read-only";
-  EXPECT_NE(reported().find("\npod-u1\n2\n0\n0\n"), std::string::npos) << reported();
+  exit_of();
+  EXPECT_EQ(reported(),
+            "from a ConfigMap\nfrom a ConfigMap\n" + mine + ".file\n/tmp/w\n/etc/passwd\n");
   EXPECT_FALSE(std::filesystem::exists("/brand"));
   EXPECT_FALSE(std::filesystem::exists(mine));
   EXPECT_FALSE(std::filesystem::exists("/etc/" + name_ + ".file"));
 }
 
-TEST_F(Isolated, sees_all_file_systems_of_the_host) {
+TEST_F(AsRoot, sees_all_file_systems_of_the_host) {
   const std::string top = "/var/tmp/" + name_;
   std::string last = top;
   for (int i = 0; i < 70; ++i) {
@@ -77,7 +73,7 @@ TEST_F(Isolated, sees_all_file_systems_of_the_host) {
   rmdir(top.c_str());
 }
 
-TEST_F(Isolated, pods_have_addresses_and_reach_each_other) {
+TEST_F(AsRoot, pods_have_addresses_and_reach_each_other) {
   std::ofstream(dir_ + "/volume/index.html") << "served";
   SandboxSpec first = sandbox("u1"), second = sandbox("u2");
   first.ip = "10.244.7.2";
@@ -101,64 +97,59 @@ TEST_F(Isolated, pods_have_addresses_and_reach_each_other) {
   EXPECT_EQ(ask("client", "http://10.244.7.3:8080/"), "b'served'\n");
 }
 
-TEST_F(Isolated, a_program_has_the_groups_and_rights_it_is_given) {
+TEST_F(AsRoot, a_program_has_the_groups_it_is_given) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
-  ContainerSpec spec = shell("id -G; grep -E 'CapBnd|CapEff|NoNewPrivs' /proc/self/status");
+  ContainerSpec spec = shell("id -G");
   spec.groups = {2001, 2002};
-  spec.capabilities = 1 << 10 | 1 << 0;
-  spec.no_new_privileges = true;
   ASSERT_EQ(start("u1", spec), Status());
   EXPECT_EQ(exit_of().code, 0);
-  EXPECT_EQ(reported(),
-            "0 2001 2002\nCapEff:\t0000000000000401\nCapBnd:\t0000000000000401\nNoNewPrivs:\t1\n");
+  EXPECT_EQ(reported(), "0 2001 2002\n");
 }
 
-TEST_F(Isolated, a_pod_has_its_own_names_and_settings) {
+TEST_F(AsRoot, a_pod_has_its_own_hosts_and_resolver) {
   SandboxSpec pod = sandbox("u1");
   pod.hostname = "front";
   pod.domain = "shop.default.svc.cluster.local";
   pod.host_aliases = {{"192.0.2.9", "one\ttwo"}};
   pod.resolver = {{"192.0.2.53"}, {"a.test", "b.test"}};
-  pod.sysctls = {{"net.ipv4.ip_unprivileged_port_start", "77"}};
   ASSERT_TRUE(run(pod).ok());
-  ASSERT_EQ(start("u1", shell("grep -E 'front|one' /etc/hosts; cat /etc/resolv.conf "
-                              "/proc/sys/net/ipv4/ip_unprivileged_port_start")),
+  ASSERT_EQ(start("u1", shell("grep -E 'front|two' /etc/hosts; cat /etc/resolv.conf; "
+                              "grep -c \"^127.0.0.1.$(hostname)$\" /etc/hosts")),
             Status());
   EXPECT_EQ(exit_of().code, 0);
   EXPECT_EQ(reported(),
             "127.0.0.1\tfront.shop.default.svc.cluster.local\tfront\n192.0.2.9\tone\ttwo\n"
-            "search a.test b.test\nnameserver 192.0.2.53\n77\n");
-  EXPECT_NE(shim::read_file("/proc/sys/net/ipv4/ip_unprivileged_port_start"), "77\n");
+            "search a.test b.test\nnameserver 192.0.2.53\n1\n");
+}
+
+TEST_F(AsRoot, a_sandbox_that_cannot_be_made_leaves_no_shim) {
+  ASSERT_TRUE(run(sandbox("u1")).ok());
   SandboxSpec odd = sandbox("u2");
-  odd.sysctls = {{"net.ipv4.no_such_setting", "1"}};
-  EXPECT_NE(run(odd).status().message().find("sysctls: No such file"), std::string::npos);
+  odd.ip = "10.244.7";
+  EXPECT_NE(run(odd).status().message().find("address 10.244.7"), std::string::npos);
   EXPECT_TRUE(std::filesystem::exists(dir_ + "/pods/u1/shim"));
   EXPECT_FALSE(std::filesystem::exists(dir_ + "/pods/u2/shim")) << "its shim must be removed";
 }
 
-TEST_F(Isolated, namespaces_of_the_host_are_shared_on_request) {
-  const std::string show = "readlink /proc/self/ns/net /proc/self/ns/ipc; ls -d /proc/" +
-                           std::to_string(getpid()) + " 2>&1 | wc -c";
-  auto own = [](const char* name) {
-    return std::filesystem::read_symlink(std::string("/proc/thread-self/ns/") + name).string();
+TEST_F(AsRoot, a_pod_shares_all_namespaces_of_the_node_except_the_network) {
+  const std::string show = "cd /proc/self/ns; readlink net ipc pid";
+  auto own = [](const std::string& name) {
+    return std::filesystem::read_symlink("/proc/thread-self/ns/" + name).string() + "\n";
   };
   SandboxSpec shares = sandbox("u1");
-  shares.host_network = shares.host_ipc = shares.host_pid = true;
+  shares.host_network = true;
   ASSERT_TRUE(run(shares).ok());
   ASSERT_TRUE(run(sandbox("u2")).ok());
   ASSERT_EQ(start("u1", shell(show, "shares")), Status());
   ASSERT_EQ(start("u2", shell(show, "alone")), Status());
   exit_of("shares");
   exit_of("alone");
-  std::string process = "/proc/" + std::to_string(getpid()) + "\n";
-  EXPECT_EQ(reported("shares"),
-            own("net") + "\n" + own("ipc") + "\n" + std::to_string(process.size()) + "\n");
-  EXPECT_EQ(reported("alone").find(own("net")), std::string::npos);
-  EXPECT_EQ(reported("alone").find(own("ipc")), std::string::npos);
-  EXPECT_FALSE(reported("alone").ends_with("\n" + std::to_string(process.size()) + "\n"));
+  EXPECT_EQ(reported("shares"), own("net") + own("ipc") + own("pid"));
+  EXPECT_FALSE(reported("alone").starts_with(own("net")));
+  EXPECT_TRUE(reported("alone").ends_with(own("ipc") + own("pid")));
 }
 
-TEST_F(Isolated, a_container_beyond_its_memory_is_reported_oom_killed) {
+TEST_F(AsRoot, a_container_beyond_its_memory_is_reported_oom_killed) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ContainerSpec hog = shell("exec python3 -c \"x = bytearray(200<<20)\"");
   hog.resources.memory_limit_bytes = 32 << 20;
@@ -168,7 +159,7 @@ TEST_F(Isolated, a_container_beyond_its_memory_is_reported_oom_killed) {
   EXPECT_TRUE(exit.oom_killed);
 }
 
-TEST_F(Isolated, the_number_of_processes_is_limited) {
+TEST_F(AsRoot, the_number_of_processes_is_limited) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ContainerSpec forks = shell("for i in 1 2 3 4 5 6 7 8 9; do sleep 5 & done; echo all; exit 0");
   forks.resources.pids_limit = 6;
@@ -177,7 +168,7 @@ TEST_F(Isolated, the_number_of_processes_is_limited) {
   EXPECT_EQ(reported().find("all\n"), std::string::npos);
 }
 
-TEST_F(Isolated, statistics_come_from_the_cgroups) {
+TEST_F(AsRoot, statistics_come_from_the_cgroups) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ASSERT_EQ(
       start("u1",
@@ -193,12 +184,18 @@ TEST_F(Isolated, statistics_come_from_the_cgroups) {
   EXPECT_EQ(stats->at(0).pids, 3u) << "init, sh and sleep";
 }
 
-TEST_F(Isolated, the_end_of_a_container_ends_all_its_processes) {
+TEST_F(AsRoot, a_removal_kills_what_has_survived_the_shim_and_the_first_process) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
-  ASSERT_EQ(start("u1", shell("setsid sleep 61.61 & setsid sleep 61.61 & echo up; exit 0")),
-            Status());
-  EXPECT_EQ(exit_of().code, 0);
-  EXPECT_NE(system("grep -lsa '^sleep.61.61' /proc/[0-9]*/cmdline > /dev/null"), 0);
+  ASSERT_EQ(start("u1", shell("sleep 600 & echo $!; wait")), Status());
+  ASSERT_EQ(wait_until_reported("\n"), Status());
+  const pid_t init = pid_t(list().at(0).containers.at(0).pid);
+  kill(init, SIGSTOP);
+  kill(shim_of("u1"), SIGKILL);
+  EXPECT_TRUE(exit_of().lost);
+  kill(init, SIGKILL);
+  EXPECT_TRUE(runs(reported()));
+  ASSERT_TRUE(remove("u1").ok());
+  EXPECT_FALSE(runs(reported()));
 }
 
 }  // namespace
