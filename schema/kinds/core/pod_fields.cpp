@@ -16,7 +16,8 @@ constexpr std::string_view host_name_row = "The host name of a pod, with the pro
 constexpr PodField fields[] = {
     {"AppArmorProfile.localhostProfile", Support::refused, "AppArmor needs --runtime cri"},
     {"AppArmorProfile.type", Support::refused, "AppArmor needs --runtime cri", "Unconfined"},
-    {"Capabilities.add", Support::warned, "programs have the capabilities of their user"},
+    {"Capabilities.add", Support::applied,
+     "Security.contexts_become_what_the_runtime_is_asked_for"},
     {"Capabilities.drop", Support::refused, needs_isolation},
     {"ConfigMapProjection.items", Support::parts},
     {"ConfigMapProjection.name", Support::applied, "VolumeContents.files_of_every_source"},
@@ -296,7 +297,6 @@ constexpr PodField cri_fields[] = {
      "Security.profiles_of_a_container_replace_those_of_the_pod"},
     {"AppArmorProfile.type", Support::applied,
      "Security.profiles_of_a_container_replace_those_of_the_pod"},
-    {"Capabilities.add", Support::applied, "Fields.test_a_restricted_container"},
     {"Capabilities.drop", Support::applied, "Fields.test_a_restricted_container"},
     {"Container.image", Support::applied, "Images.test_pull_policies"},
     {"Container.imagePullPolicy", Support::applied, "Images.test_pull_policies"},
