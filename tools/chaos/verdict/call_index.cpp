@@ -1,6 +1,8 @@
 #include "tools/chaos/verdict/call_index.hpp"
 
 #include <algorithm>
+#include <ranges>
+#include <tuple>
 
 namespace shoal::chaos {
 namespace {
@@ -12,10 +14,12 @@ bool is_success(const ApiAnswer& answer) {
 // Returns the revision of the object that the call has written, or 0.
 Revision written_by(const Call& call) {
   if (!is_acknowledged_write(call) || !call.answer.object) return {};
-  const auto writer = call.answer.object->data.find(writer_field);
-  const bool own =
-      writer != call.answer.object->data.end() && writer->second == std::to_string(call.id);
-  return own ? call.answer.object->revision : Revision{};
+
+  // An update that changes nothing returns the version of an earlier writer.
+  const ApiObject& object = *call.answer.object;
+  const auto writer = object.data.find(writer_field);
+  const bool is_own = writer != object.data.end() && writer->second == std::to_string(call.id);
+  return is_own ? object.revision : Revision{};
 }
 
 }  // namespace
@@ -31,18 +35,27 @@ bool is_acknowledged_write(const Call& call) {
 
 CallIndex::CallIndex(const PackedList<Call>& calls) {
   entries_.reserve(calls.size());
-  for (uint32_t place = 0; place < calls.size(); ++place) {
-    const Call call = calls[place];
-    entries_.push_back({call.asked, std::max(call.asked, call.answered), written_by(call), place,
-                        has_failed(call), is_acknowledged_write(call),
-                        call.request.verb == ApiVerb::remove && !call.request.dry_run});
+  for (uint32_t index = 0; index < calls.size(); ++index) {
+    const Call call = calls[index];
+    entries_.push_back({
+        .asked = call.asked,
+        .answered = std::max(call.asked, call.answered),
+        .next_written = written_by(call),
+        .index = index,
+        .failed = has_failed(call),
+        .wrote = is_acknowledged_write(call),
+        .asks_deletion = call.request.verb == ApiVerb::remove && !call.request.dry_run,
+    });
   }
-  std::ranges::sort(entries_, {}, [](const Entry& e) { return std::pair(e.asked, e.place); });
+  std::ranges::sort(entries_, {},
+                    [](const Entry& entry) { return std::tie(entry.asked, entry.index); });
+
+  // So far, next_written is only the revision of each call itself.
   Revision oldest;
-  for (auto entry = entries_.rbegin(); entry != entries_.rend(); ++entry) {
-    if (entry->next_written && (!oldest || entry->next_written < oldest))
-      oldest = entry->next_written;
-    entry->next_written = oldest;
+  for (Entry& entry : entries_ | std::views::reverse) {
+    const Revision written = entry.next_written;
+    if (written && (!oldest || written < oldest)) oldest = written;
+    entry.next_written = oldest;
   }
 }
 

@@ -17,25 +17,30 @@ bool is_acknowledged_write(const Call& call);
 
 class CallIndex {
  public:
+  // What the verdicts need to know about a call without decoding it.
   struct Entry {
     Duration asked{0};
-    Duration answered{0};
-    // The oldest revision that this call or a later one has written; 0 if there is none.
+    Duration answered{0};  // never before `asked`
+    // The oldest revision that this call or a later one has written. It never decreases from one
+    // entry to the next, except that it is 0 after the last call that has written an object.
     Revision next_written;
-    uint32_t place = 0;  // in Run::calls
-    bool failed = false;
-    bool wrote = false;
-    bool deletes = false;
+    uint32_t index = 0;          // in Run::calls
+    bool failed = false;         // has_failed()
+    bool wrote = false;          // is_acknowledged_write()
+    bool asks_deletion = false;  // it is a delete and no dry run, whatever its answer
   };
 
   explicit CallIndex(const PackedList<Call>& calls);
 
+  // One entry for each call, by ascending `asked`.
   const std::vector<Entry>& entries() const { return entries_; }
-  // Returns the first entry that was sent after this time.
+  // Returns the first entry that was sent after this time, or the end of entries().
   std::vector<Entry>::const_iterator sent_after(Duration time) const;
-  // Returns a revision that is at least as new as all that existed at this time.
+  // Returns an upper bound for the revisions that existed at this time. There is none if no later
+  // call has written an object.
   std::optional<Revision> newest_at(Duration time) const;
-  // Returns a time at which the revision did not exist yet.
+  // Returns a time at which the revision did not exist yet: when the last call was sent that is
+  // known to precede it, or else the start of the run.
   Duration time_before(Revision revision) const;
 
  private:

@@ -11,10 +11,19 @@
 namespace shoal::chaos {
 namespace {
 
+// A command may fail or hang for this long after the end of a fault.
 constexpr Duration hang_excused_after_fault = 10s;
 constexpr int unexplained_failures_max = 3;  // in a row
 
+// The calls of one key, sorted by the time of their answers.
 using KeyCalls = std::vector<const DatabaseCall*>;
+
+// A client's reads and its writes may fail independently.
+struct CommandSender {
+  uint64_t client = 0;
+  DatabaseVerb verb = DatabaseVerb::write;
+  auto operator<=>(const CommandSender&) const = default;
+};
 
 std::string database_call_text(const Run& run, const DatabaseCall& call) {
   const std::string key = run.database.key_prefix + std::to_string(call.key);
@@ -36,25 +45,31 @@ Finding contradiction(const Run& run, std::string_view what, const DatabaseCall&
            {second.asked, database_call_text(run, second)}}};
 }
 
-// `calls` are sorted by the time of their answers.
 void check_reads_of_key(const Run& run, const KeyCalls& calls, Verdict& verdict) {
   KeyCalls proofs;  // each is the first answer that shows a newer value
-  std::map<uint64_t, const DatabaseCall*> writes;
+  std::map<uint64_t, const DatabaseCall*> writes;  // by value
   for (const DatabaseCall* call : calls)
     if (call->verb == DatabaseVerb::write) writes[call->value] = call;
+
+  const auto was_written = [&](const DatabaseCall& read) {
+    const auto write = writes.find(read.value);
+    if (write != writes.end()) return write->second->asked <= read.answered;
+    // While the run lasts, the write may not be recorded yet.
+    return read.value == 0 || run.end == RunEnd::running;
+  };
+
   for (const DatabaseCall* call : calls) {
     if (call->end != CommandEnd::ok) continue;
-    if (call->value > (proofs.empty() ? 0 : proofs.back()->value)) proofs.push_back(call);
+    const uint64_t newest_value = proofs.empty() ? 0 : proofs.back()->value;
+    if (call->value > newest_value) proofs.push_back(call);
     if (call->verb == DatabaseVerb::write) continue;
+
     ++verdict.checks;
     const auto newer = std::ranges::upper_bound(proofs, call->value, {}, &DatabaseCall::value);
-    const auto write = writes.find(call->value);
-    // While the run lasts, the write may not be recorded yet.
-    const bool unwritten = write == writes.end() ? call->value != 0 && run.end != RunEnd::running
-                                                 : write->second->asked > call->answered;
-    if (newer != proofs.end() && (*newer)->answered < call->asked)
+    const bool stale = newer != proofs.end() && (*newer)->answered < call->asked;
+    if (stale)
       add_finding(verdict, contradiction(run, "a stale read", **newer, *call));
-    else if (unwritten)
+    else if (!was_written(*call))
       add_finding(verdict, {call->asked,
                             "a read returned a value that had not been written",
                             {{call->asked, database_call_text(run, *call)}}});
@@ -62,14 +77,17 @@ void check_reads_of_key(const Run& run, const KeyCalls& calls, Verdict& verdict)
 }
 
 void check_writes_of_key(const Run& run, const KeyCalls& calls, Verdict& verdict) {
-  const auto last = std::ranges::find_if(calls, [](const DatabaseCall* call) {
+  const auto final_read = std::ranges::find_if(calls, [](const DatabaseCall* call) {
     return call->verb == DatabaseVerb::final_read && call->end == CommandEnd::ok;
   });
+  const bool was_read_back = final_read != calls.end();
+
   for (const DatabaseCall* call : calls) {
     if (call->verb != DatabaseVerb::write || call->end != CommandEnd::ok) continue;
-    ++(last == calls.end() ? verdict.unchecked : verdict.checks);
-    if (last == calls.end() || (*last)->value >= call->value) continue;
-    Finding lost = contradiction(run, "a lost write", *call, **last);
+    count_record(verdict, was_read_back);
+    if (!was_read_back || (*final_read)->value >= call->value) continue;
+
+    Finding lost = contradiction(run, "a lost write", *call, **final_read);
     lost.at = call->answered;
     add_finding(verdict, std::move(lost));
   }
@@ -77,8 +95,8 @@ void check_writes_of_key(const Run& run, const KeyCalls& calls, Verdict& verdict
 
 // Returns why the history cannot show that a property holds, or an empty string.
 std::string doubt_about_commands(const Run& run) {
-  // For each writer and reader that has succeeded since a fault last made it fail.
-  std::map<std::pair<uint64_t, DatabaseVerb>, int> failures;
+  // The failures in a row of each sender that has succeeded since a fault last made it fail.
+  std::map<CommandSender, int> failures;
   for (const DatabaseCall& call : run.database.calls) {
     const auto explains = [&](const FaultRecord& fault) {
       return fault.requested <= call.answered &&
@@ -88,17 +106,22 @@ std::string doubt_about_commands(const Run& run) {
       return "a command does not work: " + database_call_text(run, call);
     if (call.end == CommandEnd::unanswered && std::ranges::none_of(run.faults, explains))
       return "no fault explains why a command gave no answer: " + database_call_text(run, call);
-    const std::pair sender(call.client, call.verb);
-    if (call.end == CommandEnd::ok)
+
+    const CommandSender sender{call.client, call.verb};
+    if (call.end == CommandEnd::ok) {
       failures[sender] = 0;
-    else if (std::ranges::any_of(run.faults, explains))
+    } else if (std::ranges::any_of(run.faults, explains)) {
       failures.erase(sender);
-    else if (failures.contains(sender) && ++failures[sender] == unexplained_failures_max)
-      return "no fault explains why a command keeps failing: " + database_call_text(run, call);
+    } else if (failures.contains(sender)) {
+      ++failures[sender];
+      if (failures[sender] == unexplained_failures_max)
+        return "no fault explains why a command keeps failing: " + database_call_text(run, call);
+    }
   }
   return run.database.problem;
 }
 
+// Returns why the run may have missed a lost write, or an empty string.
 std::string doubt_about_durability(const Run& run, const Verdict& kept) {
   for (const FaultRecord& fault : run.faults) {
     if (fault.type != "PowerOff" || !fault.began) continue;
@@ -120,12 +143,13 @@ std::vector<Verdict> judge_database(const Run& run) {
   if (run.database.key_prefix.empty()) return {};
   Verdict kept{property::database_writes_kept, "The database loses no acknowledged write"};
   Verdict fresh{property::database_linearizable, "The database is linearizable"};
+
   std::map<uint64_t, KeyCalls> keys;
   uint64_t failed = 0;
   Moment last_read;
   for (const DatabaseCall& call : run.database.calls) {
     keys[call.key].push_back(&call);
-    failed += call.end != CommandEnd::ok;
+    if (call.end != CommandEnd::ok) ++failed;
     if (call.end == CommandEnd::ok && call.verb != DatabaseVerb::write)
       last_read = std::max<Moment>(last_read, call.asked);
   }
@@ -134,16 +158,18 @@ std::vector<Verdict> judge_database(const Run& run) {
     check_writes_of_key(run, calls, kept);
     check_reads_of_key(run, calls, fresh);
   }
-  std::vector<Verdict> verdicts{
-      concluded(kept, count_of(kept.checks, "write"), "writes are read back at the end"),
-      concluded(fresh,
-                count_of(fresh.checks, "read") + "; " + count_of(failed, "command") + " failed",
-                "no read succeeded")};
-  verdicts.front() = with_doubt(verdicts.front(), doubt_about_durability(run, kept));
+
+  kept = concluded(kept, count_of(kept.checks, "write"), "writes are read back at the end");
+  kept = with_doubt(kept, doubt_about_durability(run, kept));
+  const std::string reads =
+      count_of(fresh.checks, "read") + "; " + count_of(failed, "command") + " failed";
+  fresh = concluded(fresh, reads, "no read succeeded");
+
+  std::vector<Verdict> verdicts{kept, fresh};
   for (Verdict& verdict : verdicts) {
     verdict.of_application = true;
-    verdict = if_seen_after_faults(with_doubt(verdict, doubt_about_commands(run)), run, last_read,
-                                   "no read succeeded");
+    verdict = with_doubt(verdict, doubt_about_commands(run));
+    verdict = if_seen_after_faults(verdict, run, last_read, "no read succeeded");
   }
   return verdicts;
 }

@@ -1,3 +1,4 @@
+// The report as the JSON document that report.html and `shoal ui` render.
 
 #include <algorithm>
 
@@ -76,9 +77,9 @@ json::Value row_json(const RecoveryRow& row) {
 }  // namespace
 
 json::Value json_ms(std::optional<Duration> time) {
-  json::Value ms;
-  if (time) ms = static_cast<double>(*time / 1us) / 1000;
-  return ms;
+  if (!time) return {};
+  const int64_t microseconds = *time / 1us;
+  return static_cast<double>(microseconds) / 1000;
 }
 
 json::Value json_count(uint64_t count) {
@@ -95,6 +96,7 @@ std::string report_json(const Run& run, const Report& report) {
                                            {"unobservedMs", json_ms(row.unobserved)}});
   for (const Verdict& verdict : report.verdicts) verdicts.push_back(verdict_json(verdict));
   for (const RecoveryRow& row : report.recovery) recovery.push_back(row_json(row));
+
   const auto& depths = report.application.depths;
   const json::Value document =
       json::Members{{"version", document_version},

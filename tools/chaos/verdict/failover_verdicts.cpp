@@ -12,6 +12,8 @@ namespace {
 constexpr FailoverLimits real_limits{.dead_noticed = 4s, .return_noticed = 15s, .progress = 6s};
 // A fault excuses a verdict for this long after its end, because links need time to reconnect.
 constexpr Duration verdict_excused_for = 5s;
+// A run must have checked the reaction to a dead node if one was dead for this long.
+constexpr Duration death_observable_after = 6s;
 
 // The only voter keeps its quorum while it is cut off, so it is the others that look dead.
 bool cuts_off_only_voter(const FaultRecord& fault, const Run& run) {
@@ -22,106 +24,107 @@ bool cuts_off_only_voter(const FaultRecord& fault, const Run& run) {
 
 // Returns whether the leader may have had a reason not to hear the node in this period.
 bool may_have_been_silent(const Run& run, const std::string& node, Duration from, Duration to) {
-  std::vector<std::string_view> absent;
+  std::vector<std::string_view> faulty;  // nodes whose silence has a known cause
   for (const FaultRecord& fault : run.faults) {
     if (!may_be_active(fault, from, to)) continue;
     const Impact impact = impact_of(fault, run);
     // A hung disk does not make its node look dead.
     if (impact == Impact::unknown || (impact == Impact::dead && fault.node == node)) return true;
     if (cuts_off_only_voter(fault, run)) return true;
-    if (impact != Impact::pod) absent.push_back(fault.node);
+    if (impact != Impact::pod) faulty.push_back(fault.node);
   }
-  for (const Sample& sample : run.samples) {
-    if (sample.answered < from || sample.asked > to) continue;
-    for (const NodeState& state : sample.nodes)
-      if (!state.responds && (state.name == node || !std::ranges::count(absent, state.name)))
-        return true;
-  }
-  return false;
+
+  // Any node that is silent without a fault shows that the machines were overloaded.
+  const auto excuses = [&](const NodeState& state) {
+    return !state.responds && (state.name == node || std::ranges::count(faulty, state.name) == 0);
+  };
+  return std::ranges::any_of(run.samples, [&](const Sample& sample) {
+    return periods_overlap({sample.asked, sample.answered}, {from, to}) &&
+           std::ranges::any_of(sample.nodes, excuses);
+  });
 }
 
-std::vector<WitnessLine> faults_between(const Run& run, Duration from, Duration to) {
-  std::vector<WitnessLine> lines;
-  for (const FaultRecord& fault : run.faults)
-    if (may_be_active(fault, from, to))
-      lines.push_back({fault.began.value_or(fault.requested), "fault: " + fault_label(fault)});
-  return lines;
-}
-
-// The event of a verdict may arrive late, so its revision tells when it was made at the earliest.
+// Checks that each node had a reason to be tainted as unreachable. The event of a taint may arrive
+// long after the leader's decision, so the search begins before its revision was written.
 void check_verdicts(const Run& run, const CallIndex& calls, Verdict& verdict) {
-  for (const NodeVerdict& made : run.verdicts) {
-    if (!made.dead || !std::ranges::count(run.nodes, made.node, &RunNode::name)) continue;
-    const Duration from = calls.time_before(made.revision) - verdict_excused_for;
+  for (const NodeVerdict& taint : run.verdicts) {
+    const bool is_member = std::ranges::count(run.nodes, taint.node, &RunNode::name) > 0;
+    if (!taint.dead || !is_member) continue;
+
     ++verdict.checks;
-    if (may_have_been_silent(run, made.node, from, made.seen)) continue;
-    auto witness = faults_between(run, from, made.seen);
-    witness.push_back({from, made.node + " has no fault from now on, and answers all requests"});
-    witness.push_back({made.seen, "revision " + std::to_string(made.revision.value) + ": " +
-                                      made.node + " is tainted as unreachable"});
+    const Duration from = calls.time_before(taint.revision) - verdict_excused_for;
+    if (may_have_been_silent(run, taint.node, from, taint.seen)) continue;
+
+    auto witness = active_fault_lines(run, from, taint.seen);
+    witness.push_back({from, taint.node + " has no fault from now on, and answers all requests"});
+    witness.push_back({taint.seen, "revision " + std::to_string(taint.revision.value) + ": " +
+                                       taint.node + " is tainted as unreachable"});
     std::ranges::stable_sort(witness, {}, &WitnessLine::at);
     add_finding(verdict,
-                {made.seen, made.node + " was declared dead although it was running", witness});
+                {taint.seen, taint.node + " was declared dead although it was running", witness});
   }
 }
 
 // Begins each witness with the faults that were active at the time of the violation.
 void add_faults(const Run& run, Verdict& verdict) {
   for (Finding& finding : verdict.findings) {
-    for (auto& line : faults_between(run, *finding.at, *finding.at))
+    for (auto& line : active_fault_lines(run, *finding.at, *finding.at))
       finding.witness.push_back(std::move(line));
     std::ranges::stable_sort(finding.witness, {}, &WitnessLine::at);
   }
 }
 
-// Returns whether a cluster with a quorum has had the time to notice a dead node.
-bool had_long_death(const Run& run) {
-  if (std::ranges::count(run.nodes, true, &RunNode::voter) < 3) return false;
-  return std::ranges::any_of(run.faults, [&](const FaultRecord& fault) {
-    return impact_of(fault, run) == Impact::dead && fault.type != "StopProcess" && fault.began &&
-           fault.had_effect && certainly_active_until(fault) - *fault.began >= 6s &&
-           was_alone(fault, run);
+Verdict judge_dead_nodes(const Run& run, const Violations& violations) {
+  Verdict verdict{property::dead_nodes_leave, "Dead nodes leave the endpoints"};
+  add_results(verdict, violations, "dead_node_is_noticed");
+  add_faults(run, verdict);
+  verdict.expected = std::ranges::any_of(run.faults, [&](const FaultRecord& fault) {
+    return forces_failover(fault, run, death_observable_after);
   });
+  return concluded(verdict, count_of(verdict.checks, "dead node"),
+                   verdict.expected ? "no dead node could be observed"
+                                    : "no node was dead for long enough while a quorum remained");
+}
+
+Verdict judge_living_nodes(const Run& run, const CallIndex& calls, const Violations& violations) {
+  Verdict verdict{property::living_nodes_stay, "No living node is declared dead"};
+  check_verdicts(run, calls, verdict);
+  add_results(verdict, violations, "living_node_is_alive");
+
+  verdict = concluded(verdict, count_of(verdict.checks, "observation"),
+                      "the nodes could not be observed without a fault");
+  verdict = with_doubt(verdict, doubt_about_samples(run));
+  return if_sampled_after_faults(verdict, run);
+}
+
+Verdict judge_progress(const Run& run, const Violations& violations) {
+  Verdict verdict{property::controllers_progress, "Controllers make progress"};
+  add_results(verdict, violations, "controllers_progress");
+  add_faults(run, verdict);
+
+  Moment last_work;
+  for (const Sample& sample : run.samples) {
+    if (sample.work_done <= verdict.checks) continue;
+    verdict.checks = sample.work_done;
+    last_work = sample.asked;
+  }
+
+  verdict = concluded(verdict, count_of(verdict.checks, "piece of work", "pieces of work"),
+                      "no work of a controller was observed");
+  verdict = with_doubt(verdict, doubt_about_samples(run));
+  return if_seen_after_faults(verdict, run, last_work, "no work was finished",
+                              sparse_evidence_slack);
 }
 
 }  // namespace
 
 FailoverVerdicts judge_failover(const Run& run, const CallIndex& calls,
-                                const std::vector<AnnotatedSample>& samples) {
+                                const std::vector<ClusterSample>& samples) {
   Violations violations;
   FailoverChecker checker(violations, real_limits);
-  for (const AnnotatedSample& annotated : samples) checker.sample(annotated.cluster);
-
-  Verdict dead{property::dead_nodes_leave, "Dead nodes leave the endpoints"};
-  add_results(dead, violations, "dead_node_is_noticed");
-  add_faults(run, dead);
-  dead.expected = had_long_death(run);
-
-  Verdict living{property::living_nodes_stay, "No living node is declared dead"};
-  check_verdicts(run, calls, living);
-  add_results(living, violations, "living_node_is_alive");
-
-  Verdict progress{property::controllers_progress, "Controllers make progress"};
-  add_results(progress, violations, "controllers_progress");
-  add_faults(run, progress);
-  Moment worked;
-  for (const Sample& sample : run.samples)
-    if (sample.work_done > progress.checks) {
-      progress.checks = sample.work_done;
-      worked = sample.asked;
-    }
-
-  dead = concluded(dead, count_of(dead.checks, "dead node"),
-                   dead.expected ? "no dead node could be observed"
-                                 : "no node was dead for long enough while a quorum remained");
-  living = concluded(living, count_of(living.checks, "observation"),
-                     "the nodes could not be observed without a fault");
-  progress = concluded(progress, count_of(progress.checks, "piece of work", "pieces of work"),
-                       "no work of a controller was observed");
-  const std::string doubt = doubt_about_samples(run);
-  return {dead, if_sampled_after_faults(with_doubt(living, doubt), run),
-          if_seen_after_faults(with_doubt(progress, doubt), run, worked, "no work was finished",
-                               sparse_evidence_slack)};
+  for (const ClusterSample& sample : samples) checker.sample(sample);
+  return {judge_dead_nodes(run, violations), judge_living_nodes(run, calls, violations),
+          judge_progress(run, violations)};
 }
 
 }  // namespace shoal::chaos

@@ -17,8 +17,10 @@ constexpr Duration runner_silence_max = 10s;
 
 // A violation is dated at the beginning or the end of its time limit.
 constexpr Duration overload_margin = 5s;
+// Fewer failed samples between the faults raise no doubt, even if they are the majority.
 constexpr int64_t failed_samples_min = 12;
 
+// A fault belongs to the first family whose `type_part` occurs in its type.
 struct FaultFamilyRow {
   std::string_view type_part;
   std::string_view family;
@@ -29,77 +31,119 @@ constexpr FaultFamilyRow fault_family_rows[] = {
     {"Pod", "pods"},     {"Stress", "pods"},     {"DNS", "pods"},
     {"Volume", "pods"},  {"Drain", "pods"},      {"RollingRestart", "pods"}};
 
+using ActiveFaults = std::vector<const FaultRecord*>;
+
+// Returns whether the fault cuts its node off from all others, completely.
 bool isolates(const FaultRecord& fault, const Run& run) {
   if (fault.type != "CutLink" || fault.partial) return false;
-  return fault.peers.empty() || std::ranges::all_of(run.nodes, [&](const RunNode& node) {
-           return node.name == fault.node || std::ranges::count(fault.peers, node.name) > 0;
-         });
+  if (fault.peers.empty()) return true;
+  return std::ranges::all_of(run.nodes, [&](const RunNode& node) {
+    return node.name == fault.node || std::ranges::count(fault.peers, node.name) > 0;
+  });
 }
 
-bool is_certain(const FaultRecord& fault, const Sample& sample) {
+// Returns whether no other fault may have been active at the same time.
+bool was_alone(const FaultRecord& fault, const Run& run) {
+  return std::ranges::none_of(run.faults, [&](const FaultRecord& other) {
+    return &other != &fault &&
+           may_be_active(other, fault.requested, fault.ended.value_or(run.elapsed));
+  });
+}
+
+bool is_certainly_active(const FaultRecord& fault, const Sample& sample) {
   // The evidence of an active fault may be incomplete.
   return fault.had_effect && fault.began && *fault.began <= sample.asked &&
          sample.answered <= certainly_active_until(fault);
 }
 
-// Sets the node's health from its faults. Returns false if that health is not certain.
-bool find_health(const NodeState& state, const Sample& sample, const Run& run,
-                 const std::vector<const FaultRecord*>& active, Health& health) {
-  bool certain = true;
+// The health of a node during a sample, according to its faults.
+struct TrueHealth {
+  Health health = Health::healthy;
+  bool certain = true;  // otherwise the node may be in a worse state than `health`
+};
+
+TrueHealth true_health(const NodeState& state, const Sample& sample, const Run& run,
+                       const ActiveFaults& active) {
+  TrueHealth truth;
   for (const FaultRecord* fault : active) {
     if (fault->node != state.name) continue;
+
     const Impact impact = impact_of(*fault, run);
     // The guard replaces a shoald that is stopped for long.
     const bool replaced = fault->type == "StopProcess" && state.responds;
-    if (!is_certain(*fault, sample) || replaced)
-      certain = false;
+    if (!is_certainly_active(*fault, sample) || replaced)
+      truth.certain = false;
     else if (impact == Impact::dead)
-      health = Health::dead;
+      truth.health = Health::dead;
     else if (impact == Impact::hung_disk)
-      health = std::max(health, Health::impaired);
+      truth.health = std::max(truth.health, Health::impaired);
   }
+
   // A node that is silent without a fault is overloaded, or the runner has lost it.
-  return certain && (state.responds || health != Health::healthy);
+  if (!state.responds && truth.health == Health::healthy) truth.certain = false;
+  return truth;
 }
 
-AnnotatedSample annotate_sample(const Sample& sample, const Run& run,
-                                const std::vector<const FaultRecord*>& active) {
-  AnnotatedSample annotated{&sample, {sample.asked, true, {}, sample.waiting}};
-  ClusterSample& cluster = annotated.cluster;
+bool is_voter_of_run(const std::string& node, const Run& run) {
+  const auto member = std::ranges::find(run.nodes, node, &RunNode::name);
+  return member != run.nodes.end() && member->voter;
+}
+
+ClusterSample annotate_sample(const Sample& sample, const Run& run, const ActiveFaults& active) {
+  ClusterSample cluster{.now = sample.asked, .waiting = sample.waiting};
   cluster.calm = std::ranges::all_of(active, [&](const FaultRecord* fault) {
     const Impact impact = impact_of(*fault, run);
     return impact == Impact::dead || impact == Impact::hung_disk;
   });
+
   size_t healthy_voters = 0;
   for (const NodeState& state : sample.nodes) {
-    NodeSample node{state.name, Health::healthy, state.ready, state.health == "Dead", state.serves};
-    cluster.calm &= find_health(state, sample, run, active, node.health);
-    if (node.health == Health::impaired && state.shards > 0)
+    const TrueHealth truth = true_health(state, sample, run, active);
+    cluster.nodes.push_back({.name = state.name,
+                             .health = truth.health,
+                             .ready = state.ready,
+                             .declared_dead = state.health == "Dead",
+                             .serves = state.serves});
+    if (!truth.certain) cluster.calm = false;
+    if (truth.health == Health::impaired && state.shards > 0)
       cluster.waiting.push_back(state.name + " hosts controller shards although its disk hangs");
-    const auto member = std::ranges::find(run.nodes, state.name, &RunNode::name);
-    healthy_voters += node.health == Health::healthy && member != run.nodes.end() && member->voter;
-    cluster.nodes.push_back(std::move(node));
+    if (truth.health == Health::healthy && is_voter_of_run(state.name, run)) ++healthy_voters;
   }
-  const size_t voters = std::ranges::count(run.nodes, true, &RunNode::voter);
-  cluster.calm &= 2 * healthy_voters > voters;
-  return annotated;
+
+  const bool has_quorum = 2 * healthy_voters > count_voters(run);
+  if (!has_quorum) cluster.calm = false;
+  return cluster;
 }
 
+// Returns a sign of overload in two consecutive samples, or an empty string.
 std::string unrest_between(const Sample& before, const Sample& after) {
   if (before.current != after.current) return "reads succeeded only at times";
   if (before.term != after.term) return "the nodes held an election";
-  if (!std::ranges::equal(before.nodes, after.nodes, {}, &NodeState::responds,
-                          &NodeState::responds))
-    return "a node answered only at times";
-  const auto responding = std::ranges::count(after.nodes, true, &NodeState::responds);
-  if (responding == 0) return "no node answered in time";
-  if (responding == std::ssize(after.nodes) && after.current &&
-      after.answered - after.asked > slow_sample)
-    return "a few reads took more than a second";
+
+  const bool same_nodes_respond =
+      std::ranges::equal(before.nodes, after.nodes, {}, &NodeState::responds, &NodeState::responds);
+  if (!same_nodes_respond) return "a node answered only at times";
+  if (std::ranges::none_of(after.nodes, &NodeState::responds)) return "no node answered in time";
+
+  const bool all_respond = std::ranges::all_of(after.nodes, &NodeState::responds);
+  const bool slow = after.answered - after.asked > slow_sample;
+  if (all_respond && after.current && slow) return "a few reads took more than a second";
   return "";
 }
 
 }  // namespace
+
+size_t count_voters(const Run& run) {
+  return std::ranges::count_if(run.nodes, &RunNode::voter);
+}
+
+size_t count_effective_faults(const Run& run) {
+  return std::ranges::count_if(run.faults, &FaultRecord::had_effect);
+}
+
+bool is_own_pod(std::string_view pod, const Run& run) {
+  return pod.starts_with(run.history.namespace_ + "/");
+}
 
 std::string_view lane_family(const FaultRecord& fault) {
   for (const auto& [type_part, family] : fault_family_rows)
@@ -116,9 +160,10 @@ Impact impact_of(const FaultRecord& fault, const Run& run) {
       fault.type == "StopProcess" && (fault.target.empty() || fault.target == "shoald");
   if (stops_pods(fault) || stops_shoald || isolates(fault, run)) return Impact::dead;
   if (fault.type == "HangDisk") return Impact::hung_disk;
-  // Stress also slows down the pod's neighbours.
-  return lane_family(fault) == "pods" && !fault.type.starts_with("Stress") ? Impact::pod
-                                                                           : Impact::unknown;
+
+  const bool slows_neighbours = fault.type.starts_with("Stress");
+  if (lane_family(fault) == "pods" && !slows_neighbours) return Impact::pod;
+  return Impact::unknown;
 }
 
 bool may_be_active(const FaultRecord& fault, Duration from, Duration to) {
@@ -128,17 +173,20 @@ bool may_be_active(const FaultRecord& fault, Duration from, Duration to) {
 Duration certainly_active_until(const FaultRecord& fault) {
   const Duration deadline = fault.requested + fault.duration;
   if (!fault.ended) return deadline;
+
   Duration until = *fault.ended - end_noticed_max;
   // A restarted process answers shortly before it completes the fault that killed it.
   if (fault.seen_active && !fault.restarted) until = std::max(until, *fault.seen_active);
   return std::min(deadline, until);
 }
 
-bool was_alone(const FaultRecord& fault, const Run& run) {
-  return std::ranges::none_of(run.faults, [&](const FaultRecord& other) {
-    return &other != &fault &&
-           may_be_active(other, fault.requested, fault.ended.value_or(run.elapsed));
-  });
+bool forces_failover(const FaultRecord& fault, const Run& run, Duration length) {
+  if (count_voters(run) < 3 || !fault.began || !fault.had_effect) return false;
+
+  // The guard replaces a shoald that is stopped for long.
+  const bool stays_dead = impact_of(fault, run) == Impact::dead && fault.type != "StopProcess";
+  return stays_dead && certainly_active_until(fault) - *fault.began >= length &&
+         was_alone(fault, run);
 }
 
 bool node_had_fault(const Run& run, const std::string& node, Duration from, Duration to,
@@ -151,39 +199,47 @@ bool node_had_fault(const Run& run, const std::string& node, Duration from, Dura
 
 // The first half of the wait does not count, because the state changes often early in any recovery.
 std::string sign_of_overload(const Run& run, const Convergence& wait) {
-  Duration seen = wait.began + (wait.ended - wait.began) / 2;
-  if (was_overloaded(run, {seen, wait.ended})) return "the runner was short of CPU time";
-  const Sample* before = nullptr;
-  for (auto sample = std::ranges::lower_bound(run.samples, seen, {}, &Sample::asked);
-       sample != run.samples.end() && sample->asked <= wait.ended &&
-       sample->asked - seen <= runner_silence_max;
-       ++sample) {
-    if (auto sign = unrest_between(before ? *before : *sample, *sample); !sign.empty()) return sign;
-    before = &*sample;
-    seen = sample->asked;
+  const Duration middle = wait.began + (wait.ended - wait.began) / 2;
+  if (was_overloaded(run, {middle, wait.ended})) return "the runner was short of CPU time";
+
+  const auto first = std::ranges::lower_bound(run.samples, middle, {}, &Sample::asked);
+  Duration last_sampled = middle;
+  for (auto sample = first; sample != run.samples.end(); ++sample) {
+    if (sample->asked > wait.ended || sample->asked - last_sampled > runner_silence_max) break;
+
+    const Sample& before = sample == first ? *sample : *std::prev(sample);
+    const std::string sign = unrest_between(before, *sample);
+    if (!sign.empty()) return sign;
+    last_sampled = sample->asked;
   }
-  return wait.ended - seen > runner_silence_max ? "the runner itself stood still" : "";
+  return wait.ended - last_sampled > runner_silence_max ? "the runner itself stood still" : "";
 }
 
 bool was_overloaded(const Run& run, Period period) {
   return std::ranges::any_of(run.overloads, [&](Period overload) {
-    return overload.from - overload_margin <= period.to &&
-           period.from <= overload.to + overload_margin;
+    return periods_overlap({overload.from - overload_margin, overload.to + overload_margin},
+                           period);
   });
 }
 
 std::string doubt_about_samples(const Run& run) {
   std::vector<Period> disturbed;
   for (const FaultRecord& fault : run.faults) disturbed.push_back(until_recovery(fault, run));
-  int64_t calm = 0, failed = 0;
+
+  int64_t undisturbed = 0;
+  int64_t failed = 0;  // of the undisturbed samples
   for (const Sample& sample : run.samples) {
-    const auto covers = [&](Period p) { return p.from <= sample.answered && sample.asked <= p.to; };
-    if (sample.asked < run.baseline.from || std::ranges::any_of(disturbed, covers)) continue;
-    ++calm;
-    failed += !sample.current;
+    const auto disturbs = [&](Period period) {
+      return periods_overlap(period, {sample.asked, sample.answered});
+    };
+    if (sample.asked < run.baseline.from || std::ranges::any_of(disturbed, disturbs)) continue;
+    ++undisturbed;
+    if (!sample.current) ++failed;
   }
-  if (failed < failed_samples_min || 2 * failed <= calm) return "";
-  return std::to_string(100 * failed / calm) + "% of the reads between the faults failed";
+
+  const bool most_failed = failed >= failed_samples_min && 2 * failed > undisturbed;
+  if (!most_failed) return "";
+  return std::to_string(100 * failed / undisturbed) + "% of the reads between the faults failed";
 }
 
 const Convergence* wait_after(const FaultRecord& fault, const Run& run) {
@@ -199,20 +255,22 @@ Period until_recovery(const FaultRecord& fault, const Run& run) {
   return {fault.requested, wait ? wait->ended : run.elapsed};
 }
 
-std::vector<AnnotatedSample> annotate_samples(const Run& run) {
-  std::vector<AnnotatedSample> samples;
-  std::vector<const FaultRecord*> active;
+std::vector<ClusterSample> annotate_samples(const Run& run) {
+  std::vector<ClusterSample> annotated;
   for (const Sample& sample : run.samples) {
     if (!sample.current) continue;
-    const Duration previous = samples.empty() ? sample.asked : samples.back().cluster.now;
+
     // A short fault between two samples counts for the second one.
-    active.clear();
+    const Duration previous = annotated.empty() ? sample.asked : annotated.back().now;
+    ActiveFaults active;
     for (const FaultRecord& fault : run.faults)
       if (may_be_active(fault, previous, sample.answered)) active.push_back(&fault);
-    samples.push_back(annotate_sample(sample, run, active));
-    samples.back().cluster.calm &= sample.asked - previous <= sample_gap_max;
+
+    ClusterSample cluster = annotate_sample(sample, run, active);
+    if (sample.asked - previous > sample_gap_max) cluster.calm = false;
+    annotated.push_back(std::move(cluster));
   }
-  return samples;
+  return annotated;
 }
 
 }  // namespace shoal::chaos

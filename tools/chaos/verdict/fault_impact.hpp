@@ -13,6 +13,19 @@
 
 namespace shoal::chaos {
 
+inline Duration period_length(Period period) {
+  return period.to - period.from;
+}
+// Both periods include their ends.
+inline bool periods_overlap(Period a, Period b) {
+  return a.from <= b.to && b.from <= a.to;
+}
+
+size_t count_voters(const Run& run);
+size_t count_effective_faults(const Run& run);
+// Returns whether a pod, given as NAMESPACE/NAME, belongs to the run's own workload.
+bool is_own_pod(std::string_view pod, const Run& run);
+
 // Classifies the effect of a fault on its node.
 enum class Impact : uint8_t {
   pod,        // it affects one pod
@@ -23,14 +36,18 @@ enum class Impact : uint8_t {
 Impact impact_of(const FaultRecord& fault, const Run& run);
 // Returns whether nothing runs on the node while the fault is active.
 bool stops_pods(const FaultRecord& fault);
-// Returns actors, processes, network, disk, clock or pods.
+// Returns the family under which the timeline shows the fault: actors, processes, network, disk,
+// clock or pods.
 std::string_view lane_family(const FaultRecord& fault);
 
+// Returns whether the fault may have been active at any time from `from` to `to`. That is possible
+// from its request until its end is known, unless it was refused.
 bool may_be_active(const FaultRecord& fault, Duration from, Duration to);
 // Returns the time until which the fault was certainly active, since it began.
 Duration certainly_active_until(const FaultRecord& fault);
-// Returns whether no other fault may have been active at the same time.
-bool was_alone(const FaultRecord& fault, const Run& run);
+// Returns whether the cluster had to fail over: the fault's node was certainly dead for at least
+// `length`, no other fault was active, and the other voters were a quorum.
+bool forces_failover(const FaultRecord& fault, const Run& run, Duration length);
 // Returns whether a fault other than `except` may have affected the node itself in this period.
 bool node_had_fault(const Run& run, const std::string& node, Duration from, Duration to,
                     const FaultRecord* except = nullptr);
@@ -48,15 +65,12 @@ std::string doubt_about_samples(const Run& run);
 
 // Returns the wait for recovery that followed the fault, or null if none has ended yet.
 const Convergence* wait_after(const FaultRecord& fault, const Run& run);
-// From the request of the fault to the end of that wait.
+// Returns the period from the request of the fault to the end of that wait, or else to the end of
+// the run. For a fault that was refused, the period has no length.
 Period until_recovery(const FaultRecord& fault, const Run& run);
 
-// A current sample, with the true health of each node beside the health that the cluster reported.
-struct AnnotatedSample {
-  const Sample* sample = nullptr;
-  ClusterSample cluster;  // its nodes are in the order of the sample's
-};
-// Annotates each current sample. The results point into the run.
-std::vector<AnnotatedSample> annotate_samples(const Run& run);
+// Returns each current sample in the form that FailoverChecker takes: with the true health of each
+// node beside the health that the cluster reported.
+std::vector<ClusterSample> annotate_samples(const Run& run);
 
 }  // namespace shoal::chaos

@@ -18,14 +18,15 @@ constexpr Duration failures_remembered_for = 60s;
 constexpr Duration overrun_max = 2s;
 // A lease-bound pod is replaced about 8 s after its node has died.
 constexpr Duration replacement_expected_after = 14s;
+// A pod ran when a fault began if its last report is at most this much older.
+constexpr Duration last_report_lag = 1s;
+// A caller was heard at some time if it made an attempt this close to it.
 constexpr Duration caller_heard_within = 3s;
+// The end of a fault may be noticed this long after the wait for recovery has begun.
+constexpr Duration fault_end_lag = 1s;
 
 bool is_kill(const FaultRecord& fault) {
   return fault.type == "KillActor" || fault.type == "CrashProcess" || fault.type == "KillProcess";
-}
-
-WitnessLine beginning_of(const FaultRecord& fault) {
-  return {fault.began.value_or(fault.requested), "fault: " + fault_label(fault)};
 }
 
 Duration return_limit(const FaultRecord& fault, const Run& run) {
@@ -43,7 +44,10 @@ bool ended_with_restart(const FaultRecord& fault, const Run& run) {
                            fault.type == "SpinActor" || fault.type == "CrashProcess" ||
                            fault.type == "KillProcess";
   if (!ends_shoald || !fault.ended) return false;
-  const Duration from = *fault.ended - fault.overrun, to = *fault.ended - overrun_max;
+
+  // The node must have been silent in every sample from the deadline until shortly before the end.
+  const Duration from = *fault.ended - fault.overrun;
+  const Duration to = *fault.ended - overrun_max;
   bool sampled = false;
   for (const Sample& sample : run.samples) {
     if (sample.asked < from || sample.asked > to) continue;
@@ -55,13 +59,10 @@ bool ended_with_restart(const FaultRecord& fault, const Run& run) {
 }
 
 bool should_have_been_replaced(const PodLifetime& pod, const Run& run) {
-  if (std::ranges::count(run.nodes, true, &RunNode::voter) < 3) return false;
   return std::ranges::any_of(run.faults, [&](const FaultRecord& fault) {
-    return fault.node == pod.node && fault.began && fault.had_effect &&
-           impact_of(fault, run) == Impact::dead && fault.type != "StopProcess" &&
-           pod.first <= *fault.began && *fault.began <= pod.last + 1s &&
-           certainly_active_until(fault) - *fault.began >= replacement_expected_after &&
-           was_alone(fault, run);
+    if (fault.node != pod.node || !fault.began) return false;
+    const bool pod_ran = pod.first <= *fault.began && *fault.began <= pod.last + last_report_lag;
+    return pod_ran && forces_failover(fault, run, replacement_expected_after);
   });
 }
 
@@ -70,12 +71,12 @@ bool could_have_reported(const PodLifetime& pod, Duration at, const Run& run) {
   const auto heard = [&](const ProbeResult& attempt) {
     return attempt.node == pod.node && std::chrono::abs(attempt.asked - at) < caller_heard_within;
   };
-  return std::ranges::any_of(
-             run.probes,
-             [&](const ProbeRecord& probe) { return std::ranges::any_of(probe.results, heard); }) ||
-         std::ranges::any_of(run.faults, [&](const FaultRecord& fault) {
-           return fault.node == pod.node && stops_pods(fault) && may_be_active(fault, pod.last, at);
-         });
+  for (const ProbeRecord& probe : run.probes)
+    if (std::ranges::any_of(probe.results, heard)) return true;
+
+  return std::ranges::any_of(run.faults, [&](const FaultRecord& fault) {
+    return fault.node == pod.node && stops_pods(fault) && may_be_active(fault, pod.last, at);
+  });
 }
 
 Finding overlap_of(const PodLifetime& old_pod, const PodLifetime& new_pod) {
@@ -90,6 +91,48 @@ Finding overlap_of(const PodLifetime& old_pod, const PodLifetime& new_pod) {
            {old_pod.last, runs(old_pod, "still runs")}}};
 }
 
+// Returns a sign of overload if the wait has missed its limit, or else an empty string.
+std::string excuse_for_wait(const Run& run, const Convergence& wait) {
+  if (!wait.remaining.empty()) return sign_of_overload(run, wait);
+  // A wait that overload has extended has missed its limit, too.
+  return wait.cluster_was_late ? wait.overload : "";
+}
+
+Finding failed_convergence(const Convergence& wait) {
+  Finding finding{wait.ended,
+                  fmt::format("{} after the last fault: {}",
+                              short_duration(wait.ended - wait.began), wait.remaining.front()),
+                  {{wait.began, "no fault is active from now on"}}};
+  for (const std::string& remaining : wait.remaining)
+    finding.witness.push_back({wait.ended, remaining});
+  return finding;
+}
+
+// The fault must have begun.
+void check_fault_end(const FaultRecord& fault, const Run& run, Verdict& verdict) {
+  const Duration deadline = *fault.began + fault.duration;  // at the latest
+  const Duration last_active = fault.ended.value_or(fault.seen_active.value_or(deadline));
+  const Duration overrun = fault.ended ? fault.overrun : last_active - deadline;
+  if (overrun <= overrun_max) {
+    count_record(verdict, fault.ended.has_value());
+    return;
+  }
+
+  // A node that is not running cannot end a fault, or cannot report that it has ended.
+  const Duration due = last_active - overrun;
+  const bool excused = node_had_fault(run, fault.node, due - overrun_max, last_active, &fault) ||
+                       ended_with_restart(fault, run);
+  count_record(verdict, !excused);
+  if (excused) return;
+
+  add_finding(verdict, {last_active,
+                        fmt::format("the fault {} on {} was still active {} after its deadline",
+                                    fault.name, fault.node, short_duration(overrun)),
+                        {fault_beginning_line(fault),
+                         {due, "its deadline passes"},
+                         {last_active, fault.ended ? "it ends" : "it is still active"}}});
+}
+
 }  // namespace
 
 Verdict judge_lease_bound_pods(const Run& run) {
@@ -97,15 +140,18 @@ Verdict judge_lease_bound_pods(const Run& run) {
   std::vector<PodLifetime> pods = run.lifetimes;
   std::ranges::sort(pods, {},
                     [](const PodLifetime& p) { return std::tie(p.pod, p.first, p.last); });
-  const PodLifetime* longest = nullptr;  // of the earlier ones with the same name
+
+  // Of the earlier lifetimes with the same name, the one that ends last.
+  const PodLifetime* longest = nullptr;
   for (const PodLifetime& pod : pods) {
     if (longest && longest->pod != pod.pod) longest = nullptr;
     if (longest && longest->uid != pod.uid) {
-      ++(could_have_reported(*longest, pod.first, run) ? verdict.checks : verdict.unchecked);
+      count_record(verdict, could_have_reported(*longest, pod.first, run));
       if (pod.first < longest->last) add_finding(verdict, overlap_of(*longest, pod));
     }
     if (!longest || pod.last > longest->last) longest = &pod;
   }
+
   verdict.expected = std::ranges::any_of(
       pods, [&](const PodLifetime& pod) { return should_have_been_replaced(pod, run); });
   return concluded(verdict, count_of(verdict.checks, "replacement"),
@@ -116,7 +162,9 @@ Verdict judge_lease_bound_pods(const Run& run) {
 Verdict judge_deposed_controllers(const Run& run) {
   Verdict verdict{property::deposed_controllers, "No deposed controller commits a write"};
   verdict.expected = false;
-  // All replicas apply the same writes, but one that restarts forgets its refusals.
+
+  // All replicas apply the same writes, but one that restarts forgets its refusals. So the counts
+  // of the verdict are the highest totals of any node.
   std::map<std::string, LateWrites> totals;
   for (const LateWrites& late : run.late_writes) {
     LateWrites& total = totals[late.node];
@@ -124,11 +172,10 @@ Verdict judge_deposed_controllers(const Run& run) {
     total.committed += late.committed;
     verdict.checks = std::max(verdict.checks, total.refused + total.committed);
     if (total.committed <= verdict.violations) continue;
+
     Finding finding{late.within.to, fmt::format("{} has applied {} with an outdated epoch",
                                                 late.node, count_of(late.committed, "write"))};
-    for (const FaultRecord& fault : run.faults)
-      if (may_be_active(fault, late.within.from, late.within.to))
-        finding.witness.push_back(beginning_of(fault));
+    finding.witness = active_fault_lines(run, late.within.from, late.within.to);
     finding.witness.push_back({late.within.to, "the metric shoal_late_commits has risen"});
     add_finding(verdict, std::move(finding));
     verdict.violations = total.committed;
@@ -144,15 +191,18 @@ Verdict judge_actors_return(const Run& run) {
   for (const FaultRecord& fault : run.faults) {
     if (!is_kill(fault) || !fault.began || !fault.had_effect) continue;
     verdict.expected = true;
+
+    // The last time at which the target is known to have been down.
     const Duration down = fault.restarted.value_or(fault.seen_down.value_or(*fault.began));
     const bool overdue = down - *fault.began >= return_limit(fault, run) &&
                          !node_had_fault(run, fault.node, *fault.began, down, &fault);
-    ++(fault.restarted || overdue ? verdict.checks : verdict.unchecked);
+    count_record(verdict, fault.restarted || overdue);
     if (!overdue) continue;
-    add_finding(verdict, {fault.began,
-                          fmt::format("{} on {} had not returned after {}", fault.target,
-                                      fault.node, short_duration(down - *fault.began)),
-                          {beginning_of(fault), {down, fault.target + " has not run until now"}}});
+    add_finding(verdict,
+                {fault.began,
+                 fmt::format("{} on {} had not returned after {}", fault.target, fault.node,
+                             short_duration(down - *fault.began)),
+                 {fault_beginning_line(fault), {down, fault.target + " has not run until now"}}});
   }
   return concluded(verdict, count_of(verdict.checks, "kill"),
                    verdict.expected ? "no restart could be observed" : "no actor was killed");
@@ -165,13 +215,10 @@ Verdict judge_convergence(const Run& run) {
   std::string doubt;
   for (const Convergence& wait : run.convergences) {
     const bool disturbed = std::ranges::any_of(run.faults, [&](const FaultRecord& fault) {
-      return may_be_active(fault, wait.began + 1s, wait.ended);
+      return may_be_active(fault, wait.began + fault_end_lag, wait.ended);
     });
     waited = wait.ended;
-    // A wait that overload has extended has missed its limit, too.
-    const std::string sign = !wait.remaining.empty() ? sign_of_overload(run, wait)
-                             : wait.cluster_was_late ? wait.overload
-                                                     : "";
+    const std::string sign = excuse_for_wait(run, wait);
     if (!sign.empty())
       doubt = "a recovery exceeded its limit, but the machines may have been overloaded: " + sign +
               "; repeat the run on idle machines, or raise limits.recovery";
@@ -179,17 +226,12 @@ Verdict judge_convergence(const Run& run) {
       ++verdict.unchecked;
       continue;
     }
+
     ++verdict.checks;
     if (wait.application.empty()) longest = std::max(longest, wait.ended - wait.began);
-    if (wait.remaining.empty()) continue;
-    Finding finding{wait.ended,
-                    fmt::format("{} after the last fault: {}",
-                                short_duration(wait.ended - wait.began), wait.remaining.front()),
-                    {{wait.began, "no fault is active from now on"}}};
-    for (const std::string& remaining : wait.remaining)
-      finding.witness.push_back({wait.ended, remaining});
-    add_finding(verdict, std::move(finding));
+    if (!wait.remaining.empty()) add_finding(verdict, failed_convergence(wait));
   }
+
   verdict = concluded(verdict,
                       count_of(verdict.checks, "wait") + ", the longest " + short_duration(longest),
                       "the run did not wait for the cluster to recover");
@@ -202,23 +244,7 @@ Verdict judge_fault_ends(const Run& run) {
   for (const FaultRecord& fault : run.faults) {
     if (!fault.refusal.empty() || !fault.began) continue;
     verdict.expected = true;
-    const Duration deadline = *fault.began + fault.duration;  // at the latest
-    const Duration last = fault.ended.value_or(fault.seen_active.value_or(deadline));
-    const Duration late = fault.ended ? fault.overrun : last - deadline;
-    // A node that is not running cannot end a fault, or cannot report that it has ended.
-    const bool excused =
-        late > overrun_max &&
-        (node_had_fault(run, fault.node, last - late - overrun_max, last, &fault) ||
-         ended_with_restart(fault, run));
-    const bool known = !excused && (fault.ended || late > overrun_max);
-    ++(known ? verdict.checks : verdict.unchecked);
-    if (!known || late <= overrun_max) continue;
-    add_finding(verdict, {last,
-                          fmt::format("the fault {} on {} was still active {} after its deadline",
-                                      fault.name, fault.node, short_duration(late)),
-                          {beginning_of(fault),
-                           {last - late, "its deadline passes"},
-                           {last, fault.ended ? "it ends" : "it is still active"}}});
+    check_fault_end(fault, run, verdict);
   }
   return concluded(verdict, count_of(verdict.checks, "fault"), "no fault has ended");
 }

@@ -10,15 +10,16 @@
 
 namespace shoal::chaos {
 
-// Both are numbers of changes. Larger windows are slower, because they exceed the CPU's caches.
+// Both sizes are numbers of changes. Larger windows are slower, because they exceed the CPU's
+// caches.
 struct WindowSize {
-  size_t step = 12'000;
-  size_t margin = 2'000;
+  size_t step = 12'000;   // the core of a window, for which it is responsible; above 0
+  size_t margin = 2'000;  // how far a window reaches beyond its core, on each side
 };
 
 struct HistoryWindow {
   ApiHistory history;
-  // All states from `from` to `through` are known.
+  // `history` has all states from the revision `from` up to and including `through`.
   Revision from;
   Revision through;
   // The next window checks the calls from this revision on. Empty for the last window.
@@ -33,23 +34,30 @@ class HistoryWindows {
 
   // Builds the first or the next window. Returns false after the last one.
   bool advance();
+  // Its content is valid from one call of advance() to the next.
   const HistoryWindow& window() const { return window_; }
 
  private:
-  struct Recorded {
+  struct ChangeEntry {
     Revision revision;
-    size_t place = 0;  // in History::changes
+    size_t index = 0;  // in History::changes
   };
+
+  // The plan for one window.
   struct Bounds {
-    const HistorySpan* begins = nullptr;  // the span that begins with this window, if any
-    size_t first = 0, end = 0;            // in changes_
-    Revision from, through, responsible_from;
+    // Set for the first window of a span, whose list is then the initial state. The other windows
+    // take their initial state from the window before them.
+    const HistorySpan* new_span = nullptr;
+    size_t first = 0, end = 0;  // the window has the entries [first, end) of changes_
+    Revision from, through;     // as in HistoryWindow
+    Revision core_from;         // the window checks the calls from this revision on
   };
+
   struct Deletion {
-    Revision revision;
-    Revision before;  // of the deleted version
+    Revision revision;         // at which the object was deleted
+    Revision deleted_version;  // the last revision at which it was written
     std::string name;
-    uint64_t by = 0;
+    uint64_t by = 0;         // the ID of the acknowledged call that deleted it; 0 if there is none
     bool explained = false;  // a call that may have taken effect asked for it
   };
 
@@ -60,11 +68,12 @@ class HistoryWindows {
   void add_change(Change change);
 
   const Run& run_;
-  std::vector<Recorded> changes_;
-  std::map<Uid, Deletion> deletions_;
-  std::vector<Bounds> bounds_;
-  size_t built_ = 0;
-  HistoryWindow window_;
+  // By strictly ascending revision. Changes that were recorded out of order are left out.
+  std::vector<ChangeEntry> changes_;
+  std::map<Uid, Deletion> deletions_;  // of every object that changes_ deletes
+  std::vector<Bounds> bounds_;         // of all windows, in order; at least one for each span
+  size_t built_ = 0;                   // how many of these windows advance() has built
+  HistoryWindow window_;               // the last of them
 };
 
 }  // namespace shoal::chaos

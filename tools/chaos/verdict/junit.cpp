@@ -5,17 +5,20 @@
 #include <algorithm>
 
 #include "schema/model/api/time.hpp"
+#include "tools/chaos/verdict/fault_impact.hpp"
 #include "tools/chaos/verdict/wording.hpp"
 
 namespace shoal::chaos {
 namespace {
 
 std::string xml_text(std::string_view text) {
-  std::string clean = printable_text(text), out;
+  std::string clean = printable_text(text);
   // XML forbids U+FFFE and U+FFFF.
-  for (const char* forbidden : {"\xef\xbf\xbe", "\xef\xbf\xbf"})
-    for (size_t at = 0; (at = clean.find(forbidden, at)) != std::string::npos;)
-      clean.replace(at, 3, "???");
+  for (const std::string_view forbidden : {"\xef\xbf\xbe", "\xef\xbf\xbf"})
+    for (size_t at = clean.find(forbidden); at != clean.npos; at = clean.find(forbidden, at))
+      clean.replace(at, forbidden.size(), "???");
+
+  std::string out;
   for (const char c : clean) {
     if (c == '<' || c == '>' || c == '&' || c == '"')
       out += fmt::format("&#{};", static_cast<int>(c));
@@ -25,12 +28,13 @@ std::string xml_text(std::string_view text) {
   return out;
 }
 
-std::string junit_case(std::string_view name, const std::string& content,
-                       bool of_application = false) {
+// `subject` is "shoal" or "application".
+std::string junit_case(std::string_view subject, std::string_view name,
+                       const std::string& content) {
   return fmt::format(
       "    <testcase classname=\"{}.chaos\" name=\"{}\">\n      {}\n"
       "    </testcase>\n",
-      of_application ? "application" : "shoal", xml_text(name), content);
+      subject, xml_text(name), content);
 }
 
 std::string junit_result(const Verdict& verdict) {
@@ -40,6 +44,7 @@ std::string junit_result(const Verdict& verdict) {
     return "<skipped message=\"never exercised: " + detail + "\"/>";
   if (verdict.outcome == Outcome::inconclusive)
     return "<skipped message=\"inconclusive: " + detail + "\"/>";
+
   std::string text;
   for (const Finding& finding : verdict.findings) {
     text += finding.summary + "\n";
@@ -49,21 +54,27 @@ std::string junit_result(const Verdict& verdict) {
                      count_of(verdict.violations, "violation"), xml_text(text));
 }
 
+// Returns the content of the test case "The run is conclusive". `reasons` say why it is not.
+std::string junit_evidence(const Run& run, const std::string& reasons) {
+  if (!reasons.empty())
+    return "<error type=\"inconclusive\" message=\"inconclusive\">" + xml_text(reasons) +
+           "</error>";
+  return fmt::format("<system-out>{} of {} had evidence of an effect</system-out>",
+                     count_effective_faults(run), count_of(run.faults.size(), "fault"));
+}
+
 }  // namespace
 
 std::string report_junit(const Run& run, const Report& report) {
-  std::string cases, reasons = run.end == RunEnd::running ? "The run has not ended.\n" : "";
-  for (const Verdict& verdict : report.verdicts)
-    cases += junit_case(verdict.title, junit_result(verdict), verdict.of_application);
+  std::string reasons = run.end == RunEnd::running ? "The run has not ended.\n" : "";
   for (const std::string& reason : report.reasons) reasons += reason + "\n";
-  const std::string evidence =
-      fmt::format("{} of {} had evidence of an effect",
-                  std::ranges::count(run.faults, true, &FaultRecord::had_effect),
-                  count_of(run.faults.size(), "fault"));
-  cases += junit_case("The run is conclusive",
-                      reasons.empty() ? "<system-out>" + evidence + "</system-out>"
-                                      : "<error type=\"inconclusive\" message=\"inconclusive\">" +
-                                            xml_text(reasons) + "</error>");
+
+  std::string cases;
+  for (const Verdict& verdict : report.verdicts)
+    cases += junit_case(verdict.of_application ? "application" : "shoal", verdict.title,
+                        junit_result(verdict));
+  cases += junit_case("shoal", "The run is conclusive", junit_evidence(run, reasons));
+
   const auto count = [&](Outcome outcome) {
     return std::ranges::count(report.verdicts, outcome, &Verdict::outcome);
   };

@@ -12,6 +12,7 @@ constexpr int64_t buckets_max = 2000;
 constexpr Duration bucket_min = 250ms;
 // An error that begins this soon after a recovery still counts for the fault.
 constexpr Duration errors_linger = 500ms;
+// Useful work that begins later than this is not attributed to the recovery.
 constexpr Duration useful_search_max = 5min;
 
 std::optional<DurationStats> spread_of(std::vector<Duration> times) {
@@ -32,6 +33,9 @@ class ClientErrors {
     std::ranges::sort(asked_);
     std::ranges::sort(answered_);
   }
+
+  // Counts the errors that overlap the period: those that began before its end, minus those that
+  // were over before its beginning.
   uint64_t during(Duration from, Duration to) const {
     const auto begun = std::ranges::upper_bound(asked_, to) - asked_.begin();
     const auto over = std::ranges::lower_bound(answered_, from) - answered_.begin();
@@ -43,8 +47,15 @@ class ClientErrors {
     asked_.push_back(asked);
     answered_.push_back(answered);
   }
-  std::vector<Duration> asked_, answered_;
+  std::vector<Duration> asked_, answered_;  // each is sorted by itself
 };
+
+// When the steps of a recovery happened, as in FaultRecord.
+struct RecoveryMoments {
+  Moment detected, restarted, useful;
+};
+
+enum class Serving : bool { no, yes };
 
 // Returns when the cluster was first seen to regard the fault's node as dead or stalled.
 Moment first_suspicion(const Run& run, const FaultRecord& fault) {
@@ -70,7 +81,7 @@ Moment first_write_after(const Run& run, const CallIndex& calls, Duration time,
   for (auto entry = calls.sent_after(time); entry != calls.entries().end(); ++entry) {
     if (entry->asked >= first.value_or(time + useful_search_max)) break;
     if (!entry->wrote || (first && entry->answered >= *first)) continue;
-    if (node.empty() || run.calls[entry->place].node == node) first = entry->answered;
+    if (node.empty() || run.calls[entry->index].node == node) first = entry->answered;
   }
   return first;
 }
@@ -85,8 +96,9 @@ Duration next_fault_after(const Run& run, const FaultRecord& fault) {
 
 // Returns when the first current sample of this period showed the node with, or without, a ready
 // endpoint of the workload's Service.
-Moment first_serving(const Run& run, const std::string& node, bool serves, Duration from,
+Moment first_serving(const Run& run, const std::string& node, Serving serving, Duration from,
                      Duration to) {
+  const bool serves = serving == Serving::yes;
   auto sample = std::ranges::lower_bound(run.samples, from, {}, &Sample::asked);
   for (; sample != run.samples.end() && sample->asked <= to; ++sample)
     for (const NodeState& state : sample->nodes)
@@ -95,20 +107,22 @@ Moment first_serving(const Run& run, const std::string& node, bool serves, Durat
 }
 
 // Only the workload's own pods are observed: web by its endpoints, the singleton by its reports.
-void find_pod_times(const Run& run, const FaultRecord& fault, Moment& detected, Moment& useful) {
-  const std::string own = run.history.namespace_ + "/";
-  if (useful || !fault.target.starts_with(own)) return;
+void find_pod_times(const Run& run, const FaultRecord& fault, RecoveryMoments& moments) {
+  if (moments.useful || !is_own_pod(fault.target, run)) return;
+  const std::string name = fault.target.substr(run.history.namespace_.size() + 1);
   const Duration limit = *fault.began + useful_search_max;
   const Duration until = std::min(limit, next_fault_after(run, fault));
-  for (const PodLifetime& pod : run.lifetimes)
-    if (fault.target == own + pod.pod && pod.first > *fault.began &&
-        pod.first <= useful.value_or(until))
-      useful = pod.first;
-  if (!fault.target.starts_with(own + "web-")) return;
-  const Moment left = first_serving(run, fault.node, false, *fault.began, until);
-  if (left) useful = first_serving(run, fault.node, true, *left, limit);
+
+  for (const PodLifetime& pod : run.lifetimes) {
+    const bool is_next = pod.first > *fault.began && pod.first <= moments.useful.value_or(until);
+    if (pod.pod == name && is_next) moments.useful = pod.first;
+  }
+  if (!name.starts_with("web-")) return;
+
+  const Moment left = first_serving(run, fault.node, Serving::no, *fault.began, until);
+  if (left) moments.useful = first_serving(run, fault.node, Serving::yes, *left, limit);
   // Without a pod network, the node never serves, which is no detection.
-  if (useful && !detected) detected = left;
+  if (moments.useful && !moments.detected) moments.detected = left;
 }
 
 // Returns when the next container of a pod of the workload was first seen to run.
@@ -122,13 +136,13 @@ Moment first_restart(const Run& run, const FaultRecord& fault) {
   return std::nullopt;
 }
 
-FaultRecovery recovery_of(const FaultRecord& fault, const Run& run, const CallIndex& calls,
-                          const ClientErrors& errors) {
-  if (!fault.began) return {};
-  Moment detected = fault.detected, restarted = fault.restarted, useful = fault.useful;
+// Completes the times of the fault's record from the other observations. The fault must have begun.
+RecoveryMoments recovery_moments(const FaultRecord& fault, const Run& run, const CallIndex& calls) {
+  RecoveryMoments moments{fault.detected, fault.restarted, fault.useful};
+  auto& [detected, restarted, useful] = moments;
   const std::string_view family = lane_family(fault);
   if (family == "pods") {
-    find_pod_times(run, fault, detected, useful);
+    find_pod_times(run, fault, moments);
     if (!restarted) restarted = first_restart(run, fault);
     // The three times come from observers that look at different moments.
     if (restarted && useful) restarted = std::min(restarted, useful);
@@ -139,15 +153,25 @@ FaultRecovery recovery_of(const FaultRecord& fault, const Run& run, const CallIn
     const Duration from = std::max({fault.began, detected, restarted}).value();
     if (!useful) useful = first_write_after(run, calls, from, restarted ? fault.node : "");
   }
+  return moments;
+}
+
+FaultRecovery recovery_of(const FaultRecord& fault, const Run& run, const CallIndex& calls,
+                          const ClientErrors& errors) {
+  if (!fault.began) return {};
+  const auto [detected, restarted, useful] = recovery_moments(fault, run, calls);
   const auto since_beginning = [&](Moment time) -> std::optional<Duration> {
     if (!time) return std::nullopt;
     return std::max(*time - *fault.began, Duration(0));
   };
-  const Duration over = std::max(
-      {fault.ended.value_or(run.elapsed), useful.value_or(Duration(0)),
-       std::min(until_recovery(fault, run).to, next_fault_after(run, fault)) - errors_linger});
+
+  // Errors count until the fault is over and work has resumed, and at least until the wait for
+  // recovery ends or the next fault is requested.
+  const Duration resumed = std::max(fault.ended.value_or(run.elapsed), useful.value_or(0s));
+  const Duration waited = std::min(until_recovery(fault, run).to, next_fault_after(run, fault));
+  const Duration errors_end = std::max(resumed + errors_linger, waited);
   return {since_beginning(detected), since_beginning(restarted), since_beginning(useful),
-          errors.during(*fault.began, over + errors_linger)};
+          errors.during(*fault.began, errors_end)};
 }
 
 std::string target_type_of(const FaultRecord& fault) {
@@ -158,17 +182,22 @@ std::string target_type_of(const FaultRecord& fault) {
 }
 
 std::vector<RecoveryRow> recovery_table(const Run& run, const std::vector<FaultRecovery>& faults) {
-  std::map<std::pair<std::string, std::string>, std::vector<size_t>> groups;
+  struct RowKey {
+    std::string fault, target;
+    auto operator<=>(const RowKey&) const = default;
+  };
+  std::map<RowKey, std::vector<size_t>> groups;  // the indexes in Run::faults
   for (size_t i = 0; i < run.faults.size(); ++i)
     if (run.faults[i].refusal.empty())
       groups[{run.faults[i].type, target_type_of(run.faults[i])}].push_back(i);
+
   std::vector<RecoveryRow> rows;
   for (const auto& [key, members] : groups) {
-    RecoveryRow row{key.first, key.second, members.size()};
+    RecoveryRow row{key.fault, key.target, members.size()};
     std::vector<Duration> detect, restart, useful;
     for (const size_t i : members) {
       row.client_errors += faults[i].client_errors;
-      row.without_effect += run.faults[i].ended && !run.faults[i].had_effect;
+      if (run.faults[i].ended && !run.faults[i].had_effect) ++row.without_effect;
       if (!run.faults[i].had_effect) continue;
       if (faults[i].detect) detect.push_back(*faults[i].detect);
       if (faults[i].restart) restart.push_back(*faults[i].restart);
@@ -184,8 +213,10 @@ std::vector<RecoveryRow> recovery_table(const Run& run, const std::vector<FaultR
 
 void fill_buckets(const Run& run, const CallIndex& calls, Report& report) {
   const Duration elapsed = std::max(run.elapsed, Duration(0));
-  for (report.bucket = bucket_min; elapsed / report.bucket >= buckets_max;) report.bucket *= 2;
+  report.bucket = bucket_min;
+  while (elapsed / report.bucket >= buckets_max) report.bucket *= 2;
   report.calls.resize(elapsed / report.bucket + 1);
+
   auto entry = calls.entries().begin();
   for (size_t i = 0; i < report.calls.size(); ++i) {
     CallBucket& bucket = report.calls[i];
@@ -193,9 +224,12 @@ void fill_buckets(const Run& run, const CallIndex& calls, Report& report) {
                                                       : report.bucket * static_cast<int64_t>(i + 1);
     std::vector<Duration> latencies;
     for (; entry != calls.entries().end() && entry->asked < end; ++entry) {
-      ++(entry->failed ? bucket.failed : bucket.ok);
-      if (!entry->failed) latencies.push_back(entry->answered - entry->asked);
+      if (entry->failed)
+        ++bucket.failed;
+      else
+        latencies.push_back(entry->answered - entry->asked);
     }
+    bucket.ok = latencies.size();
     bucket.latency = spread_of(std::move(latencies));
     report.failed_calls += bucket.failed;
   }

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "tools/chaos/run/run.hpp"
 #include "tools/chaos/verdict/properties.hpp"
 #include "tools/chaos/verdict/wording.hpp"
 
@@ -15,7 +14,7 @@ constexpr size_t fault_reasons_max = 10;
 
 std::vector<Verdict> verdicts_of(const Run& run, const CallIndex& calls, RunBoth run_both) {
   const auto samples = annotate_samples(run);
-  const ApiVerdicts api = judge_api(run, calls, {}, run_both);
+  const ApiVerdicts api = judge_api(run, calls, WindowSize{}, run_both);
   const FailoverVerdicts failover = judge_failover(run, calls, samples);
   std::vector<Verdict> verdicts = {api.writes_kept,
                                    api.linearizable,
@@ -30,12 +29,21 @@ std::vector<Verdict> verdicts_of(const Run& run, const CallIndex& calls, RunBoth
                                    judge_convergence(run),
                                    unless_overloaded(judge_fault_ends(run), run),
                                    judge_crashes(run)};
+
   if (has_application(run))
     verdicts.insert(verdicts.end(), {judge_application_recovery(run), judge_containers(run)});
   std::ranges::move(judge_database(run), std::back_inserter(verdicts));
   size_t probes = 0;
-  for (const ProbeRecord& probe : run.probes)
-    if (!probe.built_in) verdicts.push_back(judge_probe(run, probe, ++probes));
+  for (const ProbeRecord& probe : run.probes) {
+    if (probe.built_in) continue;
+    ++probes;
+    verdicts.push_back(judge_probe(run, probe, probes));
+  }
+  return verdicts;
+}
+
+// Applies what the workload has recorded about checks that it could not set up.
+void apply_setup_problems(const Run& run, std::vector<Verdict>& verdicts) {
   for (Verdict& verdict : verdicts) {
     if (const auto doubt = run.doubts.find(verdict.id); doubt != run.doubts.end())
       verdict = with_doubt(verdict, doubt->second);
@@ -47,8 +55,6 @@ std::vector<Verdict> verdicts_of(const Run& run, const CallIndex& calls, RunBoth
       verdict.detail = reason->second;
     }
   }
-  std::ranges::stable_partition(verdicts, &Verdict::of_application);
-  return verdicts;
 }
 
 // Later records can excuse a violation, but then the property is not known to hold either.
@@ -76,30 +82,47 @@ std::string doubt_about(const FaultRecord& fault, bool run_is_over) {
 // Some drawn faults meet an idle target, or one that another fault has just removed. They do not
 // count as coverage.
 bool misses_are_expected(const Run& run) {
-  return run.plan.find("explores") &&
-         2 * std::ranges::count(run.faults, true, &FaultRecord::had_effect) >
-             std::ssize(run.faults);
+  return run.plan.find("explores") && 2 * count_effective_faults(run) > run.faults.size();
 }
 
+void add_doubts_about_faults(const Run& run, std::vector<std::string>& reasons) {
+  const bool may_miss = misses_are_expected(run);
+  size_t doubtful = 0;
+  for (const FaultRecord& fault : run.faults) {
+    const bool missed = !fault.had_effect && (fault.ended || !fault.refusal.empty());
+    if (missed && may_miss) continue;
+    // Nothing makes the application of --target write to its volumes.
+    const bool may_be_idle = run.plan.find("derived") && fault.type == "SlowVolume";
+    if (may_be_idle && fault.began && fault.ended) continue;
+
+    const std::string doubt = doubt_about(fault, run.end != RunEnd::running);
+    if (doubt.empty()) continue;
+    ++doubtful;
+    if (doubtful <= fault_reasons_max)
+      reasons.push_back(fmt::format("The fault {} ({}) {}", fault.name, fault_label(fault), doubt));
+  }
+  if (doubtful > fault_reasons_max)
+    reasons.push_back(fmt::format("There is no evidence for {} either.",
+                                  count_of(doubtful - fault_reasons_max, "other fault")));
+}
+
+// A plan that is derived from --target must kill a pod of each workload of the target.
+bool target_was_spared(const Run& run) {
+  if (!run.plan.find("derived")) return false;
+  const auto kills_target = [&](const FaultRecord& fault) {
+    return fault.type == "KillPod" && !is_own_pod(fault.target, run);
+  };
+  return run.plan.find("sparesPods") || std::ranges::none_of(run.faults, kills_target);
+}
+
+// Returns a sentence for each reason for which the run is inconclusive.
 std::vector<std::string> doubts_about(const Run& run, const std::vector<Verdict>& verdicts) {
   std::vector<std::string> reasons;
   const std::string why = run.end_reason.empty() ? "." : ": " + run.end_reason;
   if (run.end == RunEnd::interrupted) reasons.push_back("The run was interrupted" + why);
   if (run.end == RunEnd::aborted) reasons.push_back("The run was aborted" + why);
-  size_t faults = 0;
-  const bool may_miss = misses_are_expected(run);
-  for (const FaultRecord& fault : run.faults) {
-    if (may_miss && !fault.had_effect && (fault.ended || !fault.refusal.empty())) continue;
-    // Nothing makes the application of --target write to its volumes.
-    if (run.plan.find("derived") && fault.type == "SlowVolume" && fault.began && fault.ended)
-      continue;
-    const std::string doubt = doubt_about(fault, run.end != RunEnd::running);
-    if (!doubt.empty() && ++faults <= fault_reasons_max)
-      reasons.push_back(fmt::format("The fault {} ({}) {}", fault.name, fault_label(fault), doubt));
-  }
-  if (faults > fault_reasons_max)
-    reasons.push_back(fmt::format("There is no evidence for {} either.",
-                                  count_of(faults - fault_reasons_max, "other fault")));
+
+  add_doubts_about_faults(run, reasons);
   for (const ProbeRecord& probe : run.probes)
     if (!probe.built_in && probe.results.size() >= probe_results_max)
       reasons.push_back(
@@ -108,14 +131,11 @@ std::vector<std::string> doubts_about(const Run& run, const std::vector<Verdict>
   for (const Verdict& verdict : verdicts)
     if (verdict.outcome == Outcome::inconclusive)
       reasons.push_back(fmt::format("\"{}\" is inconclusive: {}.", verdict.title, verdict.detail));
+
   // A run that did not complete is expected to have missed properties.
   if (run.end != RunEnd::completed) return reasons;
   if (run.faults.empty()) reasons.push_back("No fault was injected.");
-  const auto kills_target = [&](const FaultRecord& fault) {
-    return fault.type == "KillPod" && !fault.target.starts_with(run.history.namespace_ + "/");
-  };
-  if (run.plan.find("derived") &&
-      (run.plan.find("sparesPods") || std::ranges::none_of(run.faults, kills_target)))
+  if (target_was_spared(run))
     reasons.push_back(
         "A workload of the target has lost no pod; the steps that were left out tell why.");
   for (const Verdict& verdict : verdicts) {
@@ -134,7 +154,9 @@ void set_result(const Run& run, Report& report) {
     return std::ranges::count(report.verdicts, outcome, &Verdict::outcome);
   };
   const std::string held = count_of(count(Outcome::held), "property", "properties");
-  if (const uint64_t violated = count(Outcome::violated)) {
+  const uint64_t violated = count(Outcome::violated);
+
+  if (violated > 0) {
     report.result = RunResult::violated;
     report.headline = fmt::format("{} of {} properties {} violated.", violated,
                                   report.verdicts.size(), violated == 1 ? "was" : "were");
@@ -146,9 +168,8 @@ void set_result(const Run& run, Report& report) {
     report.headline = "No property was violated, but the run does not prove that all of them hold.";
   } else {
     report.result = RunResult::held;
-    report.headline = fmt::format(
-        "{} held under {}.", held,
-        count_of(std::ranges::count(run.faults, true, &FaultRecord::had_effect), "fault"));
+    report.headline =
+        fmt::format("{} held under {}.", held, count_of(count_effective_faults(run), "fault"));
   }
 }
 
@@ -163,7 +184,10 @@ Report judge(const Run& run, RunBoth run_both) {
   const CallIndex calls(run.calls);
   Report report;
   report.verdicts = verdicts_of(run, calls, run_both);
+  apply_setup_problems(run, report.verdicts);
   mark_withdrawn(run, report.verdicts);
+  std::ranges::stable_partition(report.verdicts, &Verdict::of_application);
+
   report.reasons = doubts_about(run, report.verdicts);
   set_result(run, report);
   measure_recovery(run, calls, report);
@@ -172,7 +196,9 @@ Report judge(const Run& run, RunBoth run_both) {
 }
 
 int exit_code(const Report& report) {
-  return report.result == RunResult::held ? 0 : report.result == RunResult::violated ? 1 : 3;
+  if (report.result == RunResult::held) return 0;
+  if (report.result == RunResult::violated) return 1;
+  return 3;  // 2 means that the command itself has failed
 }
 
 }  // namespace shoal::chaos

@@ -15,25 +15,41 @@ constexpr std::string_view ansi_green = "32", ansi_red = "1;31", ansi_yellow = "
 constexpr size_t summary_findings_max = 2;
 constexpr size_t summary_faults_max = 20;
 
-std::string painted(std::string_view text, std::string_view color, bool colors) {
-  return colors ? fmt::format("\x1b[{}m{}\x1b[0m", color, text) : std::string(text);
+constexpr size_t title_width_max = 40;
+
+struct ColoredWord {
+  std::string_view text;
+  std::string_view color;  // the parameters of an ANSI escape sequence
+};
+
+std::string painted(ColoredWord word, bool colors) {
+  return colors ? fmt::format("\x1b[{}m{}\x1b[0m", word.color, word.text) : std::string(word.text);
+}
+
+// All words have the same width.
+ColoredWord outcome_word(const Verdict& verdict) {
+  if (verdict.outcome == Outcome::held) return {"held           ", ansi_green};
+  if (verdict.outcome == Outcome::inconclusive) return {"inconclusive   ", ansi_yellow};
+  if (verdict.outcome == Outcome::violated) return {"VIOLATED       ", ansi_red};
+  return {"never exercised", verdict.expected ? ansi_yellow : ansi_dim};
+}
+
+ColoredWord result_word(RunResult result) {
+  if (result == RunResult::held) return {"HELD", ansi_green};
+  if (result == RunResult::violated) return {"VIOLATED", ansi_red};
+  return {"INCONCLUSIVE", ansi_yellow};
 }
 
 std::string verdict_lines(const Report& report, bool of_application, bool colors) {
   size_t width = 0;
   for (const Verdict& verdict : report.verdicts) width = std::max(width, verdict.title.size());
+  width = std::min(width, title_width_max);
+
   std::string text;
   for (const Verdict& verdict : report.verdicts) {
     if (verdict.of_application != of_application) continue;
-    const auto [word, color] =
-        verdict.outcome == Outcome::held           ? std::pair("held           ", ansi_green)
-        : verdict.outcome == Outcome::inconclusive ? std::pair("inconclusive   ", ansi_yellow)
-        : verdict.outcome == Outcome::violated
-            ? std::pair("VIOLATED       ", ansi_red)
-            : std::pair("never exercised", verdict.expected ? ansi_yellow : ansi_dim);
-    text += "  " + painted(word, color, colors) +
-            printable_text(fmt::format("  {:{}}  {}\n", verdict.title, std::min<size_t>(width, 40),
-                                       verdict.detail));
+    text += "  " + painted(outcome_word(verdict), colors);
+    text += printable_text(fmt::format("  {:{}}  {}\n", verdict.title, width, verdict.detail));
   }
   if (text.empty()) return text;
   return fmt::format("\nProperties of {}:\n{}", of_application ? "the application" : "shoal", text);
@@ -52,6 +68,12 @@ std::string availability_lines(const std::vector<AvailabilityRow>& rows) {
   return "\nApplication:\n" + format_table(cells);
 }
 
+std::string recovery_cell(const FaultRecord& fault, const ApplicationImpact& impact) {
+  if (!impact.recovery) return "not seen";
+  if (*impact.recovery > 0s) return short_duration(*impact.recovery);
+  return fault.had_effect ? "unaffected" : "no effect";
+}
+
 // Of many faults, it lists those with the slowest recovery.
 std::string impact_lines(const Run& run, const std::vector<ApplicationImpact>& impacts) {
   std::vector<size_t> shown;
@@ -62,15 +84,12 @@ std::string impact_lines(const Run& run, const std::vector<ApplicationImpact>& i
   const size_t omitted = shown.size() - std::min(shown.size(), summary_faults_max);
   shown.resize(shown.size() - omitted);
   std::ranges::sort(shown);
+
   std::vector<TableRow> cells = {{"", "FAULT", "RECOVERED AFTER", "LONGEST GAP", "ERRORS"}};
   for (const size_t i : shown) {
-    const auto& [recovery, gap, errors] = impacts[i];
-    cells.push_back({"", fault_label(run.faults[i]),
-                     !recovery                  ? "not seen"
-                     : *recovery > 0s           ? short_duration(*recovery)
-                     : run.faults[i].had_effect ? "unaffected"
-                                                : "no effect",
-                     gap_cell(gap), grouped_digits(errors)});
+    const ApplicationImpact& impact = impacts[i];
+    cells.push_back({"", fault_label(run.faults[i]), recovery_cell(run.faults[i], impact),
+                     gap_cell(impact.longest_gap), grouped_digits(impact.errors)});
   }
   return "\n" + format_table(cells) +
          (omitted ? "  and " + count_of(omitted, "fault") + " with a faster recovery\n" : "");
@@ -106,13 +125,14 @@ std::string coverage_lines(const json::Value& coverage) {
   std::string text = fmt::format("\nCoverage: {} had an effect, {} of them during another one\n",
                                  count_of(json::integer_at(coverage, "effectiveFaults"), "fault"),
                                  json::integer_at(coverage, "overlappingFaults"));
-  for (const auto& [key, noun] :
-       {std::pair("actorKinds", "kinds of actors"), std::pair("faultTypes", "types of faults")}) {
+  const auto add_reach = [&](const char* key, const char* noun) {
     const size_t reached = json::list_at(coverage, {key, "reached"}).size();
     const auto missed = json::texts_at(coverage, {key, "missed"});
     text += fmt::format("  {} of {} {}{}{}\n", reached, reached + missed.size(), noun,
                         missed.empty() ? "" : "; not reached: ", fmt::join(missed, ", "));
-  }
+  };
+  add_reach("actorKinds", "kinds of actors");
+  add_reach("faultTypes", "types of faults");
   for (const auto& refusal : json::texts_at(coverage, {"refusals"}))
     text += "    " + refusal + "\n";
   return text;
@@ -131,6 +151,7 @@ std::string report_text(const Run& run, const Report& report, bool colors) {
     text += fmt::format(", {} ({} failed)", count_of(application.attempts, "probe attempt"),
                         grouped_digits(application.failed_attempts));
   text += "\n";
+
   for (const std::string& line : application.depths) text += printable_text(line) + "\n";
   if (!application.rows.empty())
     text += printable_text(availability_lines(application.rows) +
@@ -143,11 +164,7 @@ std::string report_text(const Run& run, const Report& report, bool colors) {
   for (const Verdict& verdict : report.verdicts)
     if (verdict.outcome == Outcome::violated) text += printable_text(finding_lines(verdict));
 
-  const auto [word, color] = report.result == RunResult::held ? std::pair("HELD", ansi_green)
-                             : report.result == RunResult::violated
-                                 ? std::pair("VIOLATED", ansi_red)
-                                 : std::pair("INCONCLUSIVE", ansi_yellow);
-  text += "\n" + painted(word, color, colors) + ": " + report.headline + "\n";
+  text += "\n" + painted(result_word(report.result), colors) + ": " + report.headline + "\n";
   for (const std::string& reason : report.reasons) text += "  " + printable_text(reason) + "\n";
   return text;
 }

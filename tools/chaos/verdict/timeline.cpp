@@ -19,8 +19,8 @@ constexpr size_t fault_deaths_max = 8;
 // A period in which a lane shows one state.
 struct LaneSpan {
   Duration from{0}, to{0};
-  std::string state;
-  uint64_t term = 0;
+  std::string state;  // of a node, or the name of the leader
+  uint64_t term = 0;  // only in the lane of the leader
 };
 using Lane = std::vector<LaneSpan>;
 
@@ -41,6 +41,7 @@ Lane lane_of(const Run& run, auto&& span_of) {
         std::max(span.from, i + 1 < run.samples.size() ? run.samples[i + 1].asked : run.elapsed);
     extend(lane, std::move(span));
   }
+
   for (Duration shortest = 500ms; lane.size() > lane_spans_max; shortest *= 2) {
     Lane coarser;
     for (LaneSpan& span : lane) {
@@ -66,12 +67,14 @@ const char* lane_state(const Sample& sample, const std::string& node) {
 
 json::Array node_lanes(const Run& run) {
   std::vector<RunNode> nodes = run.nodes;
+  // In a large cluster, the voters and the nodes with faults come first.
   if (nodes.size() > node_lanes_max) {
     std::ranges::stable_partition(nodes, [&](const RunNode& node) {
       return node.voter || std::ranges::count(run.faults, node.name, &FaultRecord::node) > 0;
     });
     nodes.resize(node_lanes_max);
   }
+
   json::Array lanes;
   for (const RunNode& node : nodes) {
     const auto span_of = [&](const Sample& s) {
@@ -128,8 +131,13 @@ json::Value fault_json(const FaultRecord& fault, const FaultRecovery& recovery, 
 json::Value probe_lane(const ProbeRecord& probe, const Report& report) {
   const auto buckets = static_cast<int64_t>(report.calls.size());
   std::vector<int64_t> ok(buckets), failed(buckets);
-  for (const ProbeResult& result : probe.results)
-    ++(result.ok ? ok : failed)[std::clamp<int64_t>(result.asked / report.bucket, 0, buckets - 1)];
+  for (const ProbeResult& result : probe.results) {
+    const int64_t bucket = std::clamp<int64_t>(result.asked / report.bucket, 0, buckets - 1);
+    if (result.ok)
+      ++ok[bucket];
+    else
+      ++failed[bucket];
+  }
   return Members{{"name", probe.name},
                  {"ok", json::Array(ok.begin(), ok.end())},
                  {"failed", json::Array(failed.begin(), failed.end())}};
@@ -146,15 +154,15 @@ json::Value request_lane(const Report& report) {
   return Members{{"ok", ok}, {"failed", failed}, {"p50Ms", p50}, {"worstMs", worst}};
 }
 
-}  // namespace
-
-json::Value timeline_json(const Run& run, const Report& report) {
-  json::Array faults, probes, violations;
-  const size_t omitted = run.faults.size() - std::min(run.faults.size(), lane_faults_max);
+// Returns the faults without the first `omitted` ones, each with the deaths that it explains.
+json::Array fault_lane(const Run& run, const Report& report, size_t omitted) {
   std::map<const FaultRecord*, json::Array> deaths;
-  for (const DeathRecord& death : run.deaths.all)
-    if (auto& texts = deaths[cause_of_death(death, run)]; texts.size() < fault_deaths_max)
-      texts.emplace_back(death_text(death));
+  for (const DeathRecord& death : run.deaths.all) {
+    json::Array& texts = deaths[cause_of_death(death, run)];
+    if (texts.size() < fault_deaths_max) texts.emplace_back(death_text(death));
+  }
+
+  json::Array faults;
   for (size_t i = omitted; i < run.faults.size(); ++i) {
     json::Value& fault = faults.emplace_back(fault_json(run.faults[i], report.faults[i], run));
     const ApplicationImpact& impact = report.application.faults[i];
@@ -163,6 +171,16 @@ json::Value timeline_json(const Run& run, const Report& report) {
                                      {"longestGapMs", json_ms(impact.longest_gap)},
                                      {"errors", json_count(impact.errors)}});
   }
+  return faults;
+}
+
+}  // namespace
+
+json::Value timeline_json(const Run& run, const Report& report) {
+  const size_t omitted = run.faults.size() - std::min(run.faults.size(), lane_faults_max);
+  json::Array faults = fault_lane(run, report, omitted);
+
+  json::Array probes, violations;
   for (const ProbeRecord& probe : run.probes)
     if (probes.size() < probe_lanes_max) probes.push_back(probe_lane(probe, report));
   for (const Verdict& verdict : report.verdicts)

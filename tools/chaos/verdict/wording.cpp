@@ -31,8 +31,10 @@ std::string count_of(uint64_t number, std::string_view singular, std::string_vie
 
 std::string short_duration(Duration time) {
   const double ms = std::chrono::duration<double, std::milli>(time).count();
+  // The bounds are the values that would be rounded up to 10.0 ms and to 1000 ms.
   if (ms < 9.95) return fmt::format("{:.1f} ms", ms);
-  return ms < 999.5 ? fmt::format("{:.0f} ms", ms) : fmt::format("{:.1f} s", ms / 1000);
+  if (ms < 999.5) return fmt::format("{:.0f} ms", ms);
+  return fmt::format("{:.1f} s", ms / 1000);
 }
 
 std::string fault_label(const FaultRecord& fault) {
@@ -46,11 +48,14 @@ std::string witness_text(const WitnessLine& line) {
 
 std::string printable_text(std::string_view text) {
   std::string out = json::repair_utf8(text);
-  for (char& c : out)
-    if ((uint8_t(c) < ' ' && c != '\n') || c == 0x7f) c = '?';
-  // The control characters U+0080 to U+009F have two bytes.
-  for (size_t at = 0; (at = out.find('\xc2', at)) != out.npos; ++at)
-    if (static_cast<unsigned char>(out[at + 1]) < 0xa0) out.replace(at, 2, "?");
+  for (char& c : out) {
+    const bool is_control = static_cast<uint8_t>(c) < ' ' || c == '\x7f';
+    if (is_control && c != '\n') c = '?';
+  }
+
+  // The control characters U+0080 to U+009F have the bytes C2 80 to C2 9F.
+  for (size_t at = out.find('\xc2'); at != out.npos; at = out.find('\xc2', at + 1))
+    if (static_cast<uint8_t>(out[at + 1]) <= 0x9f) out.replace(at, 2, "?");
   return out;
 }
 

@@ -11,13 +11,18 @@ class SyntheticStore {
   SyntheticStore(Run& run, uint64_t seed) : run_(run), random_(seed) {}
 
   void call_at(Duration now) {
-    Call call{.id = ++calls_, .client = calls_ % 4, .node = "n" + std::to_string(calls_ % 3 + 1)};
+    ++calls_;
+    Call call{.id = calls_, .client = calls_ % 4, .node = "n" + std::to_string(calls_ % 3 + 1)};
     call.asked = now - 1us * static_cast<int64_t>(random_.below(4000));
     call.answered = now + 1us * static_cast<int64_t>(random_.below(4000));
     call.request = request(call.id);
+
+    // One call in 40 is lost before it takes effect, and one loses its answer.
     const uint64_t luck = random_.below(40);
-    if (luck != 0) call.answer = carry_out(call.request, now);
-    if (luck <= 1) call.answer = {};
+    const bool request_is_lost = luck == 0;
+    const bool answer_is_lost = luck == 1;
+    if (!request_is_lost) call.answer = carry_out(call.request, now);
+    if (answer_is_lost) call.answer = {};
     run_.calls.push_back(call);
   }
   Revision revision() const { return revision_; }
@@ -25,7 +30,7 @@ class SyntheticStore {
  private:
   ApiRequest request(uint64_t id) {
     ApiRequest request;
-    request.verb = static_cast<ApiVerb>(random_.below(6));
+    request.verb = static_cast<ApiVerb>(random_.below(6));  // any but deletecollection
     if (request.verb == ApiVerb::list) return request;
     request.name = "k" + std::to_string(random_.below(3));
     if (request.verb == ApiVerb::get) return request;
@@ -54,7 +59,9 @@ class SyntheticStore {
       changed.revision = revision_;
       if (!object) changed.uid = "uid-" + std::to_string(revision_.value);
       run_.history.changes.push_back({!effect.after, changed});
-      const char* type = !object ? "ADDED" : effect.after ? "MODIFIED" : "DELETED";
+
+      const char* type = effect.after ? "MODIFIED" : "DELETED";
+      if (!object) type = "ADDED";
       for (WatchRecord& watch : run_.watches)
         watch.steps.push_back({WatchStepKind::event, now + 1ms, "n2", {type, changed}});
       if (effect.after) effect.after = changed;
@@ -65,9 +72,9 @@ class SyntheticStore {
 
   Run& run_;
   Random random_;
-  uint64_t calls_ = 0;
-  Revision revision_{10};
-  std::map<std::string, std::optional<ApiObject>> objects_;
+  uint64_t calls_ = 0;                                       // also the ID of the last call
+  Revision revision_{10};                                    // of the last write
+  std::map<std::string, std::optional<ApiObject>> objects_;  // by name; empty if it does not exist
 };
 
 }  // namespace
@@ -80,6 +87,7 @@ Run synthetic_run(Duration length, Duration pace, uint64_t seed) {
   run.nodes = {{"n1"}, {"n2"}, {"n3"}};
   run.deaths.nodes = run.nodes.size();
   run.watches = {{"watch 1"}, {"watch 2"}};
+
   SyntheticStore store(run, seed);
   const Revision first = store.revision();
   for (WatchRecord& watch : run.watches)
@@ -91,12 +99,19 @@ Run synthetic_run(Duration length, Duration pace, uint64_t seed) {
 
   run.probes = {{.name = "Service web", .built_in = true}};
   for (Duration now{0}; now < length; now += 250ms) {
-    run.samples.push_back({now, now + 5ms, true, "n1", 2, {}, {}, run.samples.size() / 2});
+    Sample sample{.asked = now,
+                  .answered = now + 5ms,
+                  .current = true,
+                  .leader = "n1",
+                  .term = 2,
+                  .work_done = run.samples.size() / 2};
     for (const RunNode& node : run.nodes)
-      run.samples.back().nodes.push_back({node.name, true, "Healthy", true, true, 9});
-    run.probes[0].results.push_back({now, now + 2ms, true, "n1"});
+      sample.nodes.push_back({.name = node.name, .health = "Healthy", .serves = true, .shards = 9});
+    run.samples.push_back(std::move(sample));
+    run.probes[0].results.push_back(
+        {.asked = now, .answered = now + 2ms, .ok = true, .node = "n1"});
   }
-  run.convergences = {{length - 200ms, length, 5}};
+  run.convergences = {{.began = length - 200ms, .ended = length, .checks = 5}};
   return run;
 }
 
@@ -118,13 +133,15 @@ void change_node(Run& run, const std::string& node, Duration from, Duration to,
 }
 
 void mark_dead(NodeState& state) {
-  state = {state.name, state.responds, "Dead", false, false, 0};
+  state = {.name = state.name, .responds = state.responds, .health = "Dead", .ready = false};
 }
 
 void fail_attempts(ProbeRecord& probe, Duration from, Duration to) {
-  for (ProbeResult& result : probe.results)
-    if (result.asked >= from && result.asked < to)
-      result = {result.asked, result.answered, false, result.node, "connection refused"};
+  for (ProbeResult& result : probe.results) {
+    if (result.asked < from || result.asked >= to) continue;
+    result.ok = false;
+    result.error = "connection refused";
+  }
 }
 
 }  // namespace shoal::chaos
