@@ -6,6 +6,7 @@
 
 #include "actors/chaos/checkers/api_wire.hpp"
 #include "actors/net/http/uri.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "tools/chaos/workload/manifests.hpp"
 
@@ -19,10 +20,16 @@ constexpr size_t clients_per_lane = 4, creator_place = 0, reader_place = 1;
 // Their average intervals with lanes_min lanes.
 constexpr Duration client_interval = 200ms, creator_interval = 500ms;
 constexpr Duration lane_stays = 10s;  // on one node, if there are more nodes than lanes
+// The IDs of the clients that are in no lane.
 constexpr uint64_t first_watcher_client = 100, first_final_client = 200;
 constexpr size_t final_readers_max = 64;
 constexpr Duration last_answers_max = 500ms, final_timeout = 1200ms, catch_up_max = 1s;
+// The selector of each watch. The first one begins with a list, the second with initial events.
 constexpr const char* watch_colors[] = {"", "red"};
+constexpr size_t listing_watch = 0;
+constexpr Duration watch_pause = 200ms;  // at least, from the start of one stream to the next
+constexpr int watch_seconds_max = 3;
+constexpr int watch_restarts_one_in = 20;  // streams, on average
 
 // Every namespace has a ConfigMap with the CA's certificate, which would only enlarge the record.
 Request request_for(const ApiRequest& request, uint64_t id) {
@@ -33,13 +40,15 @@ Request request_for(const ApiRequest& request, uint64_t id) {
         fmt::format("metadata.name!=kube-root-ca.crt,metadata.name!={}", endpoints_map));
   Request out{wire.method, wire.path, wire.body, wire.content_type};
   char separator = '?';
-  for (const auto& [name, value] : wire.query)
-    out.target += std::exchange(separator, '&') + name + "=" + http::percent_encode(value, false);
+  for (const auto& [name, value] : wire.query) {
+    out.target += separator + name + "=" + http::percent_encode(value, /*keep_slash=*/false);
+    separator = '&';
+  }
   return out;
 }
 
 Request list_request(const std::string& namespace_, const std::string& color) {
-  return request_for({.verb = ApiVerb::list, .namespace_ = namespace_, .color = color}, 0);
+  return request_for({.verb = ApiVerb::list, .namespace_ = namespace_, .color = color}, /*id=*/0);
 }
 
 }  // namespace
@@ -64,6 +73,7 @@ Status ApiClients::start(const std::stop_token& interrupt) {
       run.watches.push_back({color.empty() ? "all objects" : "color=" + color, color});
   });
   SHOAL_TRY(history_.start(interrupt));
+
   for (size_t i = 0; i < lanes_ * clients_per_lane; ++i)
     clients_.emplace_back([this, i](std::stop_token stop) {
       run_client(i + 1, i / clients_per_lane, i % clients_per_lane, stop);
@@ -88,6 +98,7 @@ void ApiClients::record_change(const json::Value& tree) {
   const Change change{event.type == "DELETED", event.object};
   const bool bookmark = event.type == "BOOKMARK";
   recorder_.with([&](Run& run) {
+    SHOAL_INVARIANT(!run.history.spans.empty(), "MergedWatch lists before it reports an event");
     run.history.spans.back().through = event.object.revision;
     if (!bookmark) run.history.changes.push_back(change);
   });
@@ -100,6 +111,7 @@ Call ApiClients::call(const Sender& sender, const Choose& choose) {
   std::unique_lock lock(mix_mutex_);
   made.request = choose(made.id);
   lock.unlock();
+
   Request request = request_for(made.request, made.id);
   request.timeout = sender.timeout;
   request.stop = sender.stop;
@@ -108,6 +120,7 @@ Call ApiClients::call(const Sender& sender, const Choose& choose) {
   made.answered = recorder_.now();
   made.answer = read_answer(reply.status, reply.body);
   if (reply.status == 0) made.answer.reason = reply.body;
+
   recorder_.with([&](Run& run) { run.calls.push_back(made); });
   ++requests_;
   if (!is_final(made.answer) && !sender.stop.stop_requested()) ++failed_requests_;
@@ -120,51 +133,62 @@ void ApiClients::run_client(uint64_t client, size_t lane, size_t place,
                             const std::stop_token& stop) {
   const auto& routes = connections_.routes();
   const bool creator = place == creator_place;
+  // With more lanes, each client sends less often, so that the total rate stays the same.
   const Duration interval = (creator ? creator_interval : client_interval) *
                             static_cast<int64_t>(slowdown_ * lanes_) / int64_t{lanes_min};
   Random random(seed_ + client);
-  for (Duration began = recorder_.now();
-       recorder_.sleep_until(began + Duration(random.below(2 * interval.count())), stop);) {
+  Duration began = recorder_.now();
+  while (true) {
+    const Duration pause(random.below(2 * interval.count()));
+    if (!recorder_.sleep_until(began + pause, stop)) return;
+
     began = recorder_.now();
     const size_t turn = routes.size() > lanes_ ? began / lane_stays : 0;
-    call({client, routes[(lane + turn * lanes_) % routes.size()], abandon_.get_token()},
-         [&](uint64_t id) {
-           if (place == reader_place) return mix_.next_read();
-           return creator ? mix_.next_short_lived(lane, id) : mix_.next(lane, id, began);
-         });
+    const std::string& node = routes[(lane + turn * lanes_) % routes.size()];
+    call({.client = client, .node = node, .stop = abandon_.get_token()}, [&](uint64_t id) {
+      if (place == reader_place) return mix_.next_read();
+      return creator ? mix_.next_short_lived(lane, id) : mix_.next(lane, id, began);
+    });
   }
 }
 
-// The first watcher begins with a list, and the second one with initial events. Both move to
-// another node every few seconds, and sometimes begin again.
+// A watcher moves to another node every few seconds, and sometimes begins again.
 void ApiClients::run_watcher(size_t index, uint64_t seed, const std::stop_token& stop) {
   const auto& routes = connections_.routes();
   Random random(seed);
   bool resumes = false;
-  for (Duration began{0}; recorder_.sleep_until(began + 200ms, stop);) {
+  Duration began{0};
+  while (recorder_.sleep_until(began + watch_pause, stop)) {
     began = recorder_.now();
     const Sender sender{first_watcher_client + index, routes[random.below(routes.size())], stop};
-    if (random.below(20) == 0) resumes = false;
-    if (resumes || index == 1) {
-      resumes = watch_once(index, sender, 1 + static_cast<int>(random.below(3)), resumes);
-      continue;
+    if (random.below(watch_restarts_one_in) == 0) resumes = false;
+
+    if (!resumes && index == listing_watch) {
+      resumes = list_for_watch(index, sender);
+    } else {
+      const int seconds = 1 + static_cast<int>(random.below(watch_seconds_max));
+      resumes = watch_once(index, sender, seconds, resumes);
     }
-    const Call listed = call(sender, [&](uint64_t) { return mix_.list(); });
-    resumes = listed.answer.status == 200;
-    if (!resumes) continue;
-    WatchStep step{WatchStepKind::listed, listed.answered, sender.node};
-    step.event.object.revision = listed.answer.revision;
-    watched_[index] = listed.answer.revision.value;
-    recorder_.with([&](Run& run) { run.watches[index].steps.push_back(step); });
   }
 }
 
-// Returns whether the next watch can resume after this one.
+bool ApiClients::list_for_watch(size_t index, const Sender& sender) {
+  const Call listed = call(sender, [&](uint64_t) { return mix_.list(); });
+  if (listed.answer.status != 200) return false;
+
+  WatchStep step{WatchStepKind::listed, listed.answered, sender.node};
+  step.event.object.revision = listed.answer.revision;
+  watched_[index] = listed.answer.revision.value;
+  recorder_.with([&](Run& run) { run.watches[index].steps.push_back(step); });
+  return true;
+}
+
 bool ApiClients::watch_once(size_t index, const Sender& sender, int seconds, bool resumes) {
   const auto record = [&](WatchStepKind kind, ApiEvent event) {
     const WatchStep step{kind, recorder_.now(), sender.node, std::move(event)};
     recorder_.with([&](Run& run) { run.watches[index].steps.push_back(step); });
   };
+
   Request request = list_request(namespace_, watch_colors[index]);
   request.target +=
       "&watch=true&allowWatchBookmarks=true&timeoutSeconds=" + std::to_string(seconds);
@@ -180,18 +204,22 @@ bool ApiClients::watch_once(size_t index, const Sender& sender, int seconds, boo
     lock.unlock();
     record(WatchStepKind::with_state, at_least);
   }
+
   int error = 0;
   const Reply reply = connections_.stream(sender.node, request, [&](std::string_view line) {
     const auto tree = json::parse_or_null(line);
-    error = tree.is_object() ? error_code_of(tree) : 500;
+    error = error_code_of(tree);
     if (error != 0) return false;
     ApiEvent event = read_event(tree);
-    resumes = resumes || event.initial_end;
+    // Initial events are not in the order of their revisions, so a watch can resume only after all.
+    if (event.initial_end) resumes = true;
     if (resumes) watched_[index] = event.object.revision.value;
     record(WatchStepKind::event, std::move(event));
     return true;
   });
-  if (reply.status != 410 && error != 410) return resumes;
+
+  const bool expired = reply.status == 410 || error == 410;
+  if (!expired) return resumes;
   if (resumes) record(WatchStepKind::expired, {});
   return false;
 }
@@ -203,35 +231,46 @@ std::optional<Call> ApiClients::read_on_every_node() {
   std::vector<std::jthread> readers;
   for (size_t i = 0; i < lists.size(); ++i)
     readers.emplace_back([&, i] {
-      lists[i] = call({first_final_client + i, routes[i], {}, final_timeout},
-                      [&](uint64_t) { return mix_.list(); });
+      lists[i] =
+          call({.client = first_final_client + i, .node = routes[i], .timeout = final_timeout},
+               [&](uint64_t) { return mix_.list(); });
     });
-  readers.clear();
+  readers.clear();  // joins the threads
+
   std::erase_if(lists, [](const Call& list) { return list.answer.status != 200; });
   if (lists.empty()) return std::nullopt;
   return std::ranges::min(lists, {}, &Call::asked);
 }
 
+void ApiClients::complete_history(const Call& list) {
+  // The history reaches the revision of the list only with a later event.
+  const Call marker =
+      call({.client = first_final_client, .node = list.node, .timeout = final_timeout},
+           [&](uint64_t id) { return mix_.marker(id); });
+  const Revision end = std::max(list.answer.revision, proved_by(marker.answer));
+
+  const auto history_has_end = [&](Run& run) { return run.history.spans.back().through >= end; };
+  recorder_.wait_for(catch_up_max, 10ms, std::stop_token(), [&] {
+    const bool watches_have_end = watched_[0] >= end.value && watched_[1] >= end.value;
+    return watches_have_end && recorder_.with(history_has_end);
+  });
+  recorder_.with([&](Run& run) {
+    if (history_has_end(run)) run.history.complete_at = list.asked;
+  });
+}
+
 void ApiClients::finish() {
   if (clients_.empty()) return;
   for (auto& client : clients_) client.request_stop();
+
   // A cancelled request would count as an error of the cluster.
-  recorder_.wait_for(last_answers_max, 10ms, {}, [&] { return requests_ + 1 == next_id_; });
+  const auto no_call_is_open = [&] { return requests_ + 1 == next_id_; };
+  recorder_.wait_for(last_answers_max, 10ms, std::stop_token(), no_call_is_open);
   abandon_.request_stop();
   clients_.clear();
-  if (const auto list = read_on_every_node()) {
-    // The history reaches the revision of the lists only with a later event.
-    const Call marker = call({first_final_client, list->node, {}, final_timeout},
-                             [&](uint64_t id) { return mix_.marker(id); });
-    const Revision end = std::max(list->answer.revision, proved_by(marker.answer));
-    const auto reached = [&](Run& run) { return run.history.spans.back().through >= end; };
-    recorder_.wait_for(catch_up_max, 10ms, {}, [&] {
-      return recorder_.with(reached) && std::min<uint64_t>(watched_[0], watched_[1]) >= end.value;
-    });
-    recorder_.with([&](Run& run) {
-      if (reached(run)) run.history.complete_at = list->asked;
-    });
-  }
+
+  const std::optional<Call> list = read_on_every_node();
+  if (list) complete_history(*list);
   watchers_.clear();
   history_.stop();
 }

@@ -9,10 +9,14 @@
 
 namespace shoal::chaos {
 
+// The result of one check of the application.
 struct ApplicationState {
-  std::vector<std::string> unmet;            // empty if it has recovered
-  bool crashing = false, backs_off = false;  // as in Shortage
-  bool unasked = false;                      // as in Convergence
+  std::vector<std::string> unmet;  // a sentence for each problem; empty if it has recovered
+  // Slow machines cannot explain the problems: a container has ended by itself, or one endpoint
+  // returns errors while others work.
+  bool crashing = false;
+  bool backs_off = false;  // as in Shortage, for any workload
+  bool unasked = false;    // the only problem is that the callers have not asked every endpoint
 };
 
 class Application {
@@ -29,21 +33,29 @@ class Application {
   // Call it between Probes::begin_wait() and end_wait(). With `lenient`, a probe needs only one
   // success, and endpoints may be slow.
   ApplicationState check(bool lenient, const std::stop_token& stop);
+  // As in Workload.
   void await_readiness_probes(Duration limit, const std::stop_token& stop);
+  // From now on, each workload must keep the pods that are steady now.
   void note_recovery();
+  // As in Workload.
   size_t missing_pods() const;
 
  private:
+  void note_pod_list(const json::Value& list);
+  void note_pod_event(const json::Value& event);
+  void note_stop_event(const json::Value& event);
+  Status measure_probes(const std::stop_token& interrupt);
+  // Expects fewer pods of the workload if the user has scaled it down or deleted it.
   void follow_scale(const std::string& workload, const std::stop_token& stop);
 
   Connections& connections_;
   Recorder& recorder_;
   Probes& probes_;
   const WorkloadOptions& options_;
-  bool exists_ = false;
-  PodTracker pods_;  // under the lock of the recorder
-  MergedWatch watch_;
-  MergedWatch stops_;  // of the Events that say why a container is stopped
+  bool exists_ = false;  // the user has a probe or a pod; known from the baseline on
+  PodTracker pods_;      // under the lock of the recorder
+  MergedWatch watch_;    // of all pods
+  MergedWatch stops_;    // of the Events that say why a container is stopped
 };
 
 }  // namespace shoal::chaos

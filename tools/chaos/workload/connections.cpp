@@ -45,8 +45,10 @@ std::optional<client::Access> through_context(const std::string& kubeconfig, cli
 std::optional<client::Access> through_address(client::Access access, std::string_view address) {
   const size_t colon = address.rfind(':');
   if (colon == address.npos) return std::nullopt;
-  if (std::from_chars(address.begin() + colon + 1, address.end(), access.port).ec != std::errc())
-    return std::nullopt;
+  const auto port = std::from_chars(address.begin() + colon + 1, address.end(), access.port);
+  if (port.ec != std::errc()) return std::nullopt;
+
+  // An IPv6 address is in brackets.
   access.host = address.starts_with('[') ? address.substr(1, colon - 2) : address.substr(0, colon);
   if (!local::check_route(access.host).ok()) return std::nullopt;
   return access;
@@ -72,15 +74,17 @@ Result<std::unique_ptr<Connections>> Connections::open(const std::string& kubeco
     options.loop = loop;
     return client::ApiClient(std::move(options), name, "shoal-chaos");
   };
+
   auto self = std::make_unique<Connections>();
   self->clients_.push_back(route(server, access));
   const Request peers{.target = "/apis/shoal.dev/v1alpha1/peers", .timeout = open_timeout};
   SHOAL_ASSIGN(const auto addresses, member_addresses(self->send(server, peers)));
-  std::map<std::string, int> uses;
+  std::map<std::string, int> uses;  // by address: how many members report it
   for (const auto& [name, address] : addresses) {
     self->members_.push_back(name);
     ++uses[address];
   }
+
   const auto prefix = cluster_context(access.context, self->members_) + "-";
   std::vector<client::ApiClient> candidates;
   for (const auto& [name, address] : addresses) {
@@ -120,23 +124,28 @@ Reply Connections::send(const std::string& node, const Request& request) {
 }
 
 Reply Connections::send_any(const Request& request, const std::string& preferred, bool idempotent) {
-  const size_t first = preferred.empty() ? answered_last_.load() : index_of(preferred);
+  const size_t first = preferred.empty() ? first_choice_.load() : index_of(preferred);
   // The server leads to one of the members, so it adds nothing if all of them have a route.
   const size_t count = routes_ == members_ ? routes_.size() : clients_.size();
+  const bool may_repeat = request.method == "GET" || idempotent;
+
   Reply reply;
-  bool sent = false;
+  bool sent = false;  // to any route
   for (size_t i = 0; i < count; ++i) {
     const size_t index = (first + i) % count;
-    reply = send(clients_[index].node(), request);
-    reply.sent = sent = sent || reply.sent;
-    if (reply.status != 0 && reply.status != 429 && reply.status < 500) {
-      if (preferred.empty()) answered_last_ = index;
+    reply = clients_[index].send(request);
+    if (reply.sent) sent = true;
+
+    const bool answered = reply.status != 0 && reply.status != 429 && reply.status < 500;
+    if (answered) {
+      if (preferred.empty()) first_choice_ = index;
       break;
     }
     if (request.stop.stop_requested()) break;
-    if (preferred.empty()) answered_last_ = (index + 1) % count;
-    if (sent && request.method != "GET" && !idempotent) break;
+    if (preferred.empty()) first_choice_ = (index + 1) % count;
+    if (sent && !may_repeat) break;
   }
+  reply.sent = sent;
   return reply;
 }
 

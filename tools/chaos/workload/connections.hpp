@@ -42,18 +42,27 @@ class Connections {
   // sent, unless the caller states that it is `idempotent`. Returns the last reply.
   Reply send_any(const Request& request, const std::string& preferred = "",
                  bool idempotent = false);
+  // Calls send_any() for a write that may safely take effect twice.
+  Reply send_idempotent(const Request& request, const std::string& preferred = "") {
+    return send_any(request, preferred, /*idempotent=*/true);
+  }
   // Calls ApiClient::stream() on the route to this node.
   Reply stream(const std::string& node, const Request& request,
                const std::function<bool(std::string_view)>& on_line);
 
  private:
+  // Returns the index in clients_ of the route to the node, or else that of `server`.
   size_t index_of(const std::string& node) const;
+  // Adds those of the candidates that answer as routes.
   void keep_answering(std::vector<client::ApiClient> candidates);
 
+  // These three lists do not change after open().
   std::vector<std::string> members_;
-  std::vector<std::string> routes_;
-  std::vector<client::ApiClient> clients_;  // the last one is `server`
-  std::atomic<size_t> answered_last_ = 0;
+  std::vector<std::string> routes_;         // never empty
+  std::vector<client::ApiClient> clients_;  // one for each direct route, and then `server`
+  // The index of the client that send_any() tries first if no route is preferred: the one that
+  // answered last, or the successor of one that has just failed.
+  std::atomic<size_t> first_choice_ = 0;
 };
 
 }  // namespace shoal::chaos

@@ -36,7 +36,7 @@ class AskedEndpoints : public testing::Test {
 TEST_F(AskedEndpoints, one_replica_that_fails_all_or_some_requests_is_found) {
   EXPECT_TRUE(recover([](int) { return true; }));
   EXPECT_FALSE(recover([](int replica) { return replica != 37; }));
-  EXPECT_TRUE(check.state().certain);
+  EXPECT_TRUE(check.state().has_broken);
   EXPECT_TRUE(check.state().failing.at(0).starts_with("the endpoint web-37 failed"));
   int requests = 0;
   EXPECT_FALSE(recover([&](int replica) { return replica != 37 || ++requests % 10 != 0; }));

@@ -13,6 +13,7 @@
 #include "actors/runtime/services/io_loop.hpp"
 #include "node/base/spawn/spawn.hpp"
 #include "schema/base/base64.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/ipv4.hpp"
 #include "schema/base/json/lookup.hpp"
@@ -41,6 +42,7 @@ bool has_exited(pid_t pid) {
   return waitid(P_PID, pid, &exited, WEXITED | WNOHANG | WNOWAIT) != 0 || exited.si_pid != 0;
 }
 
+// Appends what the command has printed, and keeps only the last bytes.
 void read_output(int fd, int timeout_ms, std::string& tail) {
   pollfd readable{fd, POLLIN, 0};
   char bytes[65536];
@@ -54,39 +56,46 @@ std::string command_failure(int status, std::string_view output) {
   output = trim(output);
   std::string line(output.substr(output.rfind('\n') + 1));
   std::ranges::replace_if(line, [](unsigned char c) { return c < ' '; }, ' ');
-  return (WIFEXITED(status) ? fmt::format("exit code {}", WEXITSTATUS(status))
-                            : fmt::format("signal {}", WTERMSIG(status))) +
-         (line.empty() ? "" : ": " + line);
+
+  const std::string end = WIFEXITED(status) ? fmt::format("exit code {}", WEXITSTATUS(status))
+                                            : fmt::format("signal {}", WTERMSIG(status));
+  return line.empty() ? end : end + ": " + line;
+}
+
+// Waits for the command, and kills its process group. Returns the failure, or an empty string.
+std::string await_probe_command(pid_t pid, int output_fd, Duration timeout,
+                                const std::stop_token& stop) {
+  const MonoTime deadline = system_clock().mono() + timeout;
+  std::string output;
+  while (!has_exited(pid) && !stop.stop_requested() && system_clock().mono() < deadline)
+    read_output(output_fd, exit_poll_ms, output);
+  const bool in_time = has_exited(pid);
+  read_output(output_fd, /*timeout_ms=*/0, output);
+
+  kill(-pid, SIGKILL);
+  int status = -1;
+  while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+  }
+  return in_time ? command_failure(status, output) : "the command did not end in time";
 }
 
 std::string run_command(const Probe& probe, const std::stop_token& stop) {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) return "cannot create a pipe";
-  const pid_t pid = spawn_shell(probe.command, ends[1]);
-  const MonoTime deadline = system_clock().mono() + probe.timeout;
-  std::string output, failure = "cannot start /bin/sh";
-  if (pid > 0) {
-    while (!has_exited(pid) && !stop.stop_requested() && system_clock().mono() < deadline)
-      read_output(ends[0], exit_poll_ms, output);
-    const bool in_time = has_exited(pid);
-    read_output(ends[0], 0, output);
-    kill(-pid, SIGKILL);
-    int status = -1;
-    while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-    }
-    failure = in_time ? command_failure(status, output) : "the command did not end in time";
-  }
-  close(ends[0]);
-  close(ends[1]);
-  return failure;
+  const Fd read_end(ends[0]);
+  const Fd write_end(ends[1]);
+
+  const pid_t pid = spawn_shell(probe.command, write_end.get());
+  if (pid <= 0) return "cannot start /bin/sh";
+  return await_probe_command(pid, read_end.get(), probe.timeout, stop);
 }
 
 std::string status_failure(int status) {
   return status < 400 ? "" : fmt::format("HTTP {}", status);
 }
 
-// Returns an empty string, which means the authorities of this machine, if the user may not read
-// that of the cluster.
+// Returns the certificate authorities of the cluster's Ingresses and of this machine. If the user
+// may not read the former, it returns an empty string, which selects only the latter.
 std::string trusted_authorities(const ReadApi& read) {
   const auto secret = read("/api/v1/namespaces/kube-system/secrets/shoal-ingress-ca");
   const auto authority = decode_base64(json::text_at(secret, {"data", "tls.crt"}));
@@ -134,6 +143,7 @@ Result<int> fetch_status(http::Client& client, const Probe& probe, const std::st
   if (probe.host.find(':') == std::string::npos)
     request.headers.add("host",
                         probe.port ? fmt::format("{}:{}", probe.host, probe.port) : probe.host);
+
   const auto status = std::make_shared<std::promise<Result<int>>>();
   auto ended = status->get_future();
   const auto call = client.send(request, [status](Result<http::Response> response) {
@@ -142,6 +152,39 @@ Result<int> fetch_status(http::Client& client, const Probe& probe, const std::st
   const std::stop_callback on_stop(stop, [&] { call->cancel(); });
   return ended.get();
 }
+
+// Returns whether the probe must use these addresses of its Ingress, and not resolve its host. No
+// DNS server knows the host of a local cluster, or perhaps that of a derived probe.
+bool needs_ingress_addresses(const Probe& probe, const std::vector<std::string>& addresses) {
+  if (addresses.empty()) return false;
+  if (probe.derived) return true;
+  const bool host_is_address = std::ranges::count(addresses, probe.host) > 0;
+  return !host_is_address && local::is_namespace_address(parse_ipv4(addresses.front()).value_or(0));
+}
+
+// Makes the attempts of a URL. Like a load balancer, it moves to the next address after a failure.
+struct UrlAttempts {
+  Probe probe;
+  std::vector<std::shared_ptr<http::Client>> clients;  // one for each address; not empty
+  size_t failures = 0;
+  // The path of a derived probe is a guess, so the application may always refuse it with this
+  // status: its last one below 400, or else its first 4xx. It stays 0 for other probes.
+  int usual_status = 0;
+
+  AttemptResult operator()(const std::stop_token& stop) {
+    const Result<int> answer = fetch_status(*clients[failures % clients.size()], probe, stop);
+    const AttemptResult result =
+        answer.ok() ? judge_status(*answer) : AttemptResult{answer.status().message()};
+    if (!result.error.empty()) ++failures;
+    return result;
+  }
+
+  AttemptResult judge_status(int status) {
+    const bool may_be_usual = status < 400 || (status < 500 && usual_status == 0);
+    if (probe.derived && may_be_usual) usual_status = status;
+    return {status == usual_status ? "" : status_failure(status), status};
+  }
+};
 
 }  // namespace
 
@@ -153,34 +196,22 @@ Result<Attempt> url_attempt(const ReadApi& read, const Probe& probe) {
   auto addresses = ingress_addresses(read, probe.host);
   if (addresses.empty() && probe.derived)
     return Attempt([](const auto&) { return AttemptResult{"found no address of its Ingress"}; });
-  if (addresses.empty() ||
-      (!probe.derived && (std::ranges::count(addresses, probe.host) ||
-                          !local::is_namespace_address(parse_ipv4(addresses.front()).value_or(0)))))
-    addresses = {probe.host};
+  if (!needs_ingress_addresses(probe, addresses)) addresses = {probe.host};
+
   http::ClientOptions options;
-  options.port = probe.port ? probe.port : probe.tls ? 443 : 80;
+  options.port = port_or_default(probe);
   options.tls = probe.tls;
   options.server_name = probe.host;
   options.connect_timeout = probe.timeout;
   if (probe.tls) options.ca_pem = trusted_authorities(read);
-  std::vector<std::shared_ptr<http::Client>> clients;
+
+  UrlAttempts attempts{probe};
   for (const std::string& address : addresses) {
     options.host = address;
     SHOAL_ASSIGN(options.loop, loop_that_reaches(address));
-    clients.push_back(std::make_shared<http::Client>(options));
+    attempts.clients.push_back(std::make_shared<http::Client>(options));
   }
-  // Like a load balancer, it moves to the next address after a failure. The path of a derived
-  // probe is a guess, so the application may always refuse it in the same way.
-  return Attempt([clients, probe, next = size_t{0}, usual = 0](const auto& stop) mutable {
-    const Result<int> status = fetch_status(*clients[next % clients.size()], probe, stop);
-    if (probe.derived && status.ok() && *status < 500 && (usual == 0 || *status < 400))
-      usual = *status;
-    const std::string failure = !status.ok()       ? status.status().message()
-                                : *status == usual ? ""
-                                                   : status_failure(*status);
-    next += !failure.empty();
-    return AttemptResult{failure, status.ok() ? *status : 0};
-  });
+  return Attempt(std::move(attempts));
 }
 
 Attempt api_attempt(Connections& connections, std::string target, Duration timeout) {

@@ -20,6 +20,9 @@ done &
 exec busybox httpd -f -p "$POD_IP:8080" -h /srv/chaos
 )";
 
+// The arguments are five words for each target: its ID, pause, timeout, URL and Host header. The
+// singleton reports with a request for /ran/UID/UPTIME, which httpd logs. The loop at the end
+// numbers these lines and those of the calls, as caller_log.hpp describes.
 constexpr const char* caller_script = R"(set -f
 now() { read -r now _ < /proc/uptime; }
 attempt() {
@@ -109,6 +112,7 @@ json::Value pod_spec(const PodSettings& settings, const char* script,
   container_in(spec).set("image", settings.image);
   container_in(spec).set("command", std::move(command));
   if (settings.hostnames.empty()) return spec;
+
   const json::Array hostnames(settings.hostnames.begin(), settings.hostnames.end());
   spec.set("affinity", json::parse_or_null(fmt::format(
                            R"({{"nodeAffinity": {{"requiredDuringSchedulingIgnoredDuringExecution":
@@ -125,6 +129,14 @@ std::string owner_manifest(std::string_view kind, std::string_view name, const j
     "spec": {{{3} "selector": {{"matchLabels": {{"app": "{1}"}}}}, "template": {{
       "metadata": {{"labels": {{"app": "{1}"}}, "annotations": {{{4}}}}}, "spec": {2}}}}}}})",
                      kind, name, json::print(pod), more, annotations);
+}
+
+bool accepts_workload_pods(const json::Value& node) {
+  if (!has_condition(node, "Ready") || json::is_true_at(node, {"spec", "unschedulable"}))
+    return false;
+  return std::ranges::all_of(json::list_at(node, {"spec", "taints"}), [](const auto& taint) {
+    return json::text_at(taint, "effect") == "PreferNoSchedule";
+  });
 }
 
 void add_to_placement(const json::Value& node, PodPlacement& placement) {
@@ -145,21 +157,16 @@ void add_to_placement(const json::Value& node, PodPlacement& placement) {
 PodPlacement choose_placement(const json::Value& nodes) {
   PodPlacement real, simulated;
   for (const auto& node : json::list_at(nodes, "items")) {
-    const auto& spec = json::at(node, "spec");
-    if (!has_condition(node, "Ready") || json::at(spec, "unschedulable") == json::Value(true))
-      continue;
-    if (std::ranges::any_of(json::list_at(spec, "taints"), [](const auto& taint) {
-          return json::text_at(taint, "effect") != "PreferNoSchedule";
-        }))
-      continue;
-    const auto runtime =
-        json::text_at(json::at(json::at(node, "status"), "nodeInfo"), "containerRuntimeVersion");
+    if (!accepts_workload_pods(node)) continue;
+
+    const auto runtime = json::text_at(node, {"status", "nodeInfo", "containerRuntimeVersion"});
     PodPlacement& placement = runtime.starts_with("simulated:") ? simulated : real;
     if (placement.nodes.size() == pod_nodes_max) continue;
     add_to_placement(node, placement);
-    placement.processes = placement.processes || runtime.starts_with("process:");
+    if (runtime.starts_with("process:")) placement.processes = true;
   }
   if (!real.nodes.empty()) return real;
+
   simulated.no_calls = simulated.nodes.empty() ? "no node is ready and free of taints"
                                                : "the pods of this cluster are simulated";
   return simulated;
@@ -206,13 +213,13 @@ std::string caller_manifest(const PodSettings& settings, const std::vector<Calle
                              std::to_string(timeout_s), url, host})
       arguments.push_back(word);
   }
+
   auto spec = pod_spec(settings, caller_script, arguments);
-  spec.find("volumes")->elements().push_back(
+  json::Array& volumes = spec.find("volumes")->elements();
+  volumes.push_back(
       json::Members{{"name", "endpoints"}, {"configMap", json::Members{{"name", endpoints_map}}}});
-  container_in(spec)
-      .find("volumeMounts")
-      ->elements()
-      .push_back(json::Members{{"name", "endpoints"}, {"mountPath", "/srv/endpoints"}});
+  json::Array& mounts = container_in(spec).find("volumeMounts")->elements();
+  mounts.push_back(json::Members{{"name", "endpoints"}, {"mountPath", "/srv/endpoints"}});
   return owner_manifest("DaemonSet", "caller", spec, "");
 }
 
@@ -234,7 +241,7 @@ std::string singleton_manifest(const PodSettings& settings, const std::string& w
 }
 
 std::string tick_manifest(const PodSettings& settings) {
-  auto spec = pod_spec({settings.image, settings.user, {}}, "true");
+  auto spec = pod_spec({.image = settings.image, .user = settings.user}, "true");
   spec.set("nodeSelector", json::parse_or_null(R"({"shoal.dev/chaos-tick": "fits-no-node"})"));
   return owner_manifest("Deployment", "tick", spec, R"("replicas": 1,)");
 }

@@ -23,6 +23,7 @@ inline constexpr const char* workload_namespace_prefix = "shoal-chaos-";
 inline constexpr const char* default_image = "busybox:1";
 inline constexpr size_t pod_nodes_max = 5;
 
+// The nodes on which the run's own pods run.
 struct PodPlacement {
   std::vector<std::string> nodes;      // at most pod_nodes_max; empty if none is usable
   std::vector<std::string> hostnames;  // their labels kubernetes.io/hostname
@@ -35,15 +36,15 @@ PodPlacement choose_placement(const json::Value& nodes);
 
 struct PodSettings {
   std::string image;
-  int64_t user = 0;
-  std::vector<std::string> hostnames;
+  int64_t user = 0;                    // runAsUser; never root
+  std::vector<std::string> hostnames;  // of the nodes that the pods may use; empty allows all
 };
 
 // A URL that every caller requests again and again. Its index is the ID in the log.
 struct CallerTarget {
   std::string url;
-  std::string host;  // for the Host header
-  Duration pause{0};
+  std::string host;     // for the Host header
+  Duration pause{0};    // from the end of one attempt to the start of the next
   Duration timeout{0};  // is rounded up to seconds
 };
 
@@ -54,10 +55,12 @@ std::string web_service_manifest();
 // The Service through which the singleton reports to the caller on its own node.
 std::string witness_service_manifest();
 size_t web_replicas(const PodSettings& settings);
+// With `uses_dns`, the pods keep looking up the name of their Service.
 std::string web_manifest(const PodSettings& settings, bool uses_dns);
 std::string caller_manifest(const PodSettings& settings, const std::vector<CallerTarget>& targets);
 // The ConfigMap `endpoints` has a list of lines. The callers keep asking the URLs in it.
 inline constexpr const char* endpoints_map = "endpoints";
+// Returns one line of that list. `id` names the endpoint in the logs of the callers.
 std::string endpoint_line(size_t id, const CallerTarget& target);
 std::string endpoints_manifest(const std::string& list);
 std::string singleton_manifest(const PodSettings& settings, const std::string& witness_ip);

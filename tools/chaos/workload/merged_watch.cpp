@@ -17,6 +17,7 @@ constexpr Duration expired_max = 3s;
 }  // namespace
 
 int error_code_of(const json::Value& event) {
+  if (!event.is_object()) return 500;
   if (json::text_at(event, "type") != "ERROR") return 0;
   return static_cast<int>(json::integer_at(json::at(event, "object"), "code", 500));
 }
@@ -35,7 +36,10 @@ Status MergedWatch::list(const std::stop_token& stop) {
   const auto objects = json::parse_or_null(reply.body);
   const std::lock_guard lock(mutex_);
   // Another stream may have continued meanwhile.
-  if (position_ && (!expired_since_ || read_revision(objects) <= position_)) return {};
+  const bool is_first = !position_;
+  const bool ends_expiry = expired_since_ && read_revision(objects) > position_;
+  if (!is_first && !ends_expiry) return {};
+
   position_ = read_revision(objects);
   expired_since_.reset();
   events_.listed(objects);
@@ -53,7 +57,7 @@ void MergedWatch::receive(const json::Value& event) {
   events_.received(event);
 }
 
-bool MergedWatch::is_lost() {
+bool MergedWatch::note_expiry() {
   const std::lock_guard lock(mutex_);
   if (!expired_since_) expired_since_ = recorder_.now();
   return recorder_.now() - *expired_since_ >= expired_max;
@@ -73,14 +77,19 @@ void MergedWatch::follow(size_t route, size_t stride, const std::stop_token& sto
                               target_, merged_stream_s, from.value),
         .timeout = std::chrono::seconds(merged_stream_s + 1),
         .stop = stop};
+
     int error = 0;
     const Reply reply = connections_.stream(routes[route], request, [&](std::string_view line) {
       const auto event = json::parse_or_null(line);
-      error = event.is_object() ? error_code_of(event) : 500;
+      error = error_code_of(event);
       if (error == 0) receive(event);
       return error == 0;
     });
-    if ((reply.status == 410 || error == 410) && is_lost()) (void)list(stop);
+
+    if (reply.status == 410 || error == 410) {
+      const bool is_lost = note_expiry();
+      if (is_lost) (void)list(stop);  // if it fails, the next stream expires and lists again
+    }
     if (!reply.ok() || error != 0)
       route = route + stride < routes.size() ? route + stride : route % stride;
     recorder_.sleep_until(began + reconnect_pause, stop);

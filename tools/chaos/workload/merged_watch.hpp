@@ -33,9 +33,12 @@ class MergedWatch {
 
  private:
   Status list(const std::stop_token& stop);
+  // Watches on this route. After an error, it moves on by `stride`, which is the number of threads,
+  // so that no two of them share a route.
   void follow(size_t route, size_t stride, const std::stop_token& stop);
   void receive(const json::Value& event);
-  bool is_lost();
+  // Notes that a node has answered 410. Returns whether no node has continued for a while since.
+  bool note_expiry();
 
   Connections& connections_;
   const Recorder& recorder_;
@@ -47,7 +50,7 @@ class MergedWatch {
   std::vector<std::jthread> threads_;
 };
 
-// Returns the code of the Status in an ERROR event, or 0 for other events.
+// Returns the code of the Status in an ERROR event, 500 for a line that is no event, and else 0.
 int error_code_of(const json::Value& event);
 
 }  // namespace shoal::chaos

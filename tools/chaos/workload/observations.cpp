@@ -19,20 +19,20 @@ using json::text_at;
 constexpr size_t trouble_bytes_max = 400;
 
 std::string object_name(const json::Value& object) {
-  return text_at(at(object, "metadata"), "name");
+  return text_at(object, {"metadata", "name"});
 }
 
 std::string app_of(const json::Value& pod) {
-  return text_at(at(at(pod, "metadata"), "labels"), "app");
+  return text_at(pod, {"metadata", "labels", "app"});
 }
 
 bool is_deleted(const json::Value& object) {
-  return at(at(object, "metadata"), "deletionTimestamp").is_text();
+  return at(object, {"metadata", "deletionTimestamp"}).is_text();
 }
 
 const json::Value& condition_of(const json::Value& object, std::string_view type) {
   static const json::Value none;
-  for (const auto& condition : list_at(at(object, "status"), "conditions"))
+  for (const auto& condition : list_at(object, {"status", "conditions"}))
     if (text_at(condition, "type") == type) return condition;
   return none;
 }
@@ -42,7 +42,7 @@ std::multiset<std::string> serving_nodes(const json::Value& slices) {
   std::multiset<std::string> nodes;
   for (const auto& slice : list_at(slices, "items"))
     for (const auto& endpoint : list_at(slice, "endpoints"))
-      if (at(at(endpoint, "conditions"), "ready") == json::Value(true))
+      if (json::is_true_at(endpoint, {"conditions", "ready"}))
         nodes.insert(text_at(endpoint, "nodeName"));
   return nodes;
 }
@@ -50,24 +50,27 @@ std::multiset<std::string> serving_nodes(const json::Value& slices) {
 // Each text contains the generation or the pod's name, so it changes with each piece of work.
 void require_scaled(const json::Value& owner, const char* kind, const char* controller,
                     int64_t replicas, std::vector<std::string>& waiting) {
-  const auto generation = integer_at(at(owner, "metadata"), "generation");
-  if (integer_at(at(owner, "status"), "observedGeneration") < generation ||
-      integer_at(at(owner, "spec"), "replicas") != replicas)
+  const auto generation = integer_at(owner, {"metadata", "generation"});
+  const bool observed = integer_at(owner, {"status", "observedGeneration"}) >= generation;
+  const bool scaled = integer_at(owner, {"spec", "replicas"}) == replicas;
+  if (!observed || !scaled)
     waiting.push_back(fmt::format("generation {} of {} {} waits for the controller {}", generation,
                                   kind, object_name(owner), controller));
 }
 
 std::vector<std::string> waiting_work(const SampledLists& lists) {
   std::vector<std::string> waiting;
-  int64_t pods = 0, replicas = 0;
+  int64_t pods = 0;
   for (const auto& pod : list_at(lists.pods, "items")) {
     if (is_deleted(pod)) continue;
     ++pods;
     if (condition_of(pod, "PodScheduled").is_null())
       waiting.push_back(fmt::format("Pod {} waits for the scheduler", object_name(pod)));
   }
+
+  int64_t replicas = 0;  // that all ReplicaSets want
   for (const auto& set : list_at(lists.replica_sets, "items")) {
-    replicas += integer_at(at(set, "spec"), "replicas");
+    replicas += integer_at(set, {"spec", "replicas"});
     require_scaled(set, "ReplicaSet", "replicaset", pods, waiting);
   }
   for (const auto& deployment : list_at(lists.deployments, "items"))
@@ -82,23 +85,30 @@ std::string reason_and_message(const json::Value& state) {
   return text_at(state, "reason") + (message.empty() ? "" : ": " + message);
 }
 
+std::string container_trouble(const json::Value& status) {
+  for (const char* state : {"state", "lastState"}) {
+    const auto& ended = at(status, {state, "terminated"});
+    if (ended.is_object())
+      return fmt::format("the container ended with code {} ({})", integer_at(ended, "exitCode"),
+                         reason_and_message(ended));
+  }
+  const auto& waiting = at(status, {"state", "waiting"});
+  const bool is_stuck = waiting.is_object() && text_at(waiting, "reason") != "ContainerCreating";
+  return is_stuck ? reason_and_message(waiting) : "";
+}
+
 }  // namespace
 
 std::string pod_trouble(const json::Value& pod) {
-  if (const auto& scheduled = condition_of(pod, "PodScheduled");
-      text_at(scheduled, "status") == "False")
-    return reason_and_message(scheduled);
-  for (const auto& container : list_at(at(pod, "status"), "containerStatuses")) {
-    for (const char* state : {"state", "lastState"})
-      if (const auto& ended = at(at(container, state), "terminated"); ended.is_object())
-        return fmt::format("the container ended with code {} ({})", integer_at(ended, "exitCode"),
-                           reason_and_message(ended));
-    const auto& waiting = at(at(container, "state"), "waiting");
-    if (waiting.is_object() && text_at(waiting, "reason") != "ContainerCreating")
-      return reason_and_message(waiting);
+  const auto& scheduled = condition_of(pod, "PodScheduled");
+  if (text_at(scheduled, "status") == "False") return reason_and_message(scheduled);
+
+  const auto& status = at(pod, "status");
+  for (const auto& container : list_at(status, "containerStatuses")) {
+    const std::string trouble = container_trouble(container);
+    if (!trouble.empty()) return trouble;
   }
-  return text_at(at(pod, "status"), "phase") == "Failed" ? reason_and_message(at(pod, "status"))
-                                                         : "";
+  return text_at(status, "phase") == "Failed" ? reason_and_message(status) : "";
 }
 
 const json::Value& main_owner(const json::Value& metadata) {
@@ -112,9 +122,10 @@ const json::Value& main_owner(const json::Value& metadata) {
 }
 
 std::optional<uint64_t> metric_in(std::string_view metrics, std::string_view series) {
-  const size_t found = metrics.find(fmt::format("\n{} ", series));
+  const std::string prefix = fmt::format("\n{} ", series);
+  const size_t found = metrics.find(prefix);
   if (found == metrics.npos) return std::nullopt;
-  metrics.remove_prefix(found + series.size() + 2);
+  metrics.remove_prefix(found + prefix.size());
   return parse_integer<uint64_t>(metrics.substr(0, metrics.find('\n')));
 }
 
@@ -133,13 +144,17 @@ std::vector<ReadyEndpoint> ready_endpoints(const json::Value& slices,
     int64_t port = 0;
     for (const auto& entry : list_at(slice, "ports"))
       if (text_at(entry, "name") == port_name) port = integer_at(entry, "port");
-    if (text_at(slice, "addressType") != "IPv4" || (!port && !list_at(slice, "ports").empty()))
-      continue;
-    for (const auto& endpoint : list_at(slice, "endpoints"))
-      if (const auto addresses = json::texts_at(endpoint, {"addresses"});
-          !addresses.empty() && json::at(endpoint, {"conditions", "ready"}) != json::Value(false))
-        found.push_back(
-            {text_at(at(endpoint, "targetRef"), "name", addresses[0]), addresses[0], port});
+    const bool lacks_port = port == 0 && !list_at(slice, "ports").empty();
+    if (text_at(slice, "addressType") != "IPv4" || lacks_port) continue;
+
+    for (const auto& endpoint : list_at(slice, "endpoints")) {
+      const auto addresses = json::texts_at(endpoint, {"addresses"});
+      // In Kubernetes, an endpoint without this condition is ready.
+      const bool unready = at(endpoint, {"conditions", "ready"}) == json::Value(false);
+      if (addresses.empty() || unready) continue;
+      const std::string pod = text_at(at(endpoint, "targetRef"), "name", addresses[0]);
+      found.push_back({pod, addresses[0], port});
+    }
   }
   return found;
 }
@@ -149,7 +164,7 @@ bool has_condition(const json::Value& object, std::string_view type) {
 }
 
 bool has_unreachable_taint(const json::Value& node) {
-  return std::ranges::any_of(list_at(at(node, "spec"), "taints"), [](const auto& taint) {
+  return std::ranges::any_of(list_at(node, {"spec", "taints"}), [](const auto& taint) {
     return text_at(taint, "key") == "node.kubernetes.io/unreachable";
   });
 }
@@ -159,6 +174,7 @@ void describe_cluster(const SampledLists& lists, const std::vector<std::string>&
   std::map<std::string, NodeState> states;
   const auto serving = serving_nodes(lists.slices);
   for (const auto& name : members) states[name] = {.name = name, .serves = serving.contains(name)};
+
   for (const auto& peer : list_at(lists.peers, "items")) {
     const auto& status = at(peer, "status");
     const auto term = static_cast<uint64_t>(integer_at(status, "term"));
@@ -167,9 +183,10 @@ void describe_cluster(const SampledLists& lists, const std::vector<std::string>&
       sample.leader = object_name(peer);
       sample.term = term;
     }
+
     const auto state = states.find(object_name(peer));
     if (state == states.end()) continue;
-    state->second.responds = at(status, "connected") == json::Value(true);
+    state->second.responds = json::is_true_at(status, {"connected"});
     state->second.health = text_at(status, "health");
     state->second.ready = state->second.health != "Dead";
     state->second.shards = list_at(status, "controllers").size();
@@ -177,6 +194,7 @@ void describe_cluster(const SampledLists& lists, const std::vector<std::string>&
   for (const auto& node : list_at(lists.nodes, "items"))
     if (const auto state = states.find(object_name(node)); state != states.end())
       state->second.ready = has_condition(node, "Ready");
+
   for (const auto& name : members) sample.nodes.push_back(std::move(states[name]));
   sample.waiting = waiting_work(lists);
 }
@@ -192,12 +210,14 @@ PodGroup pod_group(const json::Value& pods, const json::Value& events, const std
     else if (group.trouble.empty())
       group.trouble = pod_trouble(pod);
   }
+
+  // Some failures show only in Events.
   for (const auto& event : list_at(events, "items")) {
     const auto reason = text_at(event, "reason");
     const bool blocks = reason == "FailedCreatePodSandBox" || reason == "FailedFencing" ||
                         (reason == "FailedCreate" && group.total == 0);
     if (blocks && group.trouble.empty() &&
-        text_at(at(event, "involvedObject"), "name").starts_with(app))
+        text_at(event, {"involvedObject", "name"}).starts_with(app))
       group.trouble = reason_and_message(event);
   }
   return group;
@@ -206,9 +226,9 @@ PodGroup pod_group(const json::Value& pods, const json::Value& events, const std
 std::vector<std::string> pods_in_backoff(const json::Value& pods) {
   std::vector<std::string> names;
   for (const auto& pod : list_at(pods, "items"))
-    for (const auto& container : list_at(at(pod, "status"), "containerStatuses"))
+    for (const auto& container : list_at(pod, {"status", "containerStatuses"}))
       if (!is_deleted(pod) &&
-          text_at(at(at(container, "state"), "waiting"), "reason") == "CrashLoopBackOff")
+          text_at(container, {"state", "waiting", "reason"}) == "CrashLoopBackOff")
         names.push_back(object_name(pod));
   return names;
 }
@@ -216,19 +236,24 @@ std::vector<std::string> pods_in_backoff(const json::Value& pods) {
 std::map<std::string, int64_t> restarts_of_running(const json::Value& pods) {
   std::map<std::string, int64_t> restarts;
   for (const auto& pod : list_at(pods, "items"))
-    for (const auto& container : list_at(at(pod, "status"), "containerStatuses"))
-      if (at(at(container, "state"), "running").is_object())
+    for (const auto& container : list_at(pod, {"status", "containerStatuses"}))
+      if (at(container, {"state", "running"}).is_object())
         restarts[object_name(pod)] += integer_at(container, "restartCount");
   return restarts;
 }
 
 std::vector<std::string> crowded_pods(const json::Value& pods, size_t nodes) {
-  std::set<std::string> used;
+  std::set<std::string> used;  // the nodes that have a web pod
   std::vector<std::string> names;
-  for (const auto& pod : list_at(pods, "items"))
-    if (app_of(pod) == "web" && !used.insert(text_at(at(pod, "spec"), "nodeName")).second)
-      names.push_back(object_name(pod));
-  names.resize(std::min(names.size(), nodes - std::min(nodes, used.size())));
+  for (const auto& pod : list_at(pods, "items")) {
+    if (app_of(pod) != "web") continue;
+    const std::string node = text_at(pod, {"spec", "nodeName"});
+    if (used.contains(node)) names.push_back(object_name(pod));
+    used.insert(node);
+  }
+
+  const size_t unused_nodes = nodes - std::min(nodes, used.size());
+  names.resize(std::min(names.size(), unused_nodes));
   return names;
 }
 
@@ -240,7 +265,8 @@ void Conditions::require(bool met, const std::string& subject, std::string other
 void excuse_earlier_problems(std::map<std::string, std::string>& earlier, Conditions& conditions) {
   if (conditions.unmet.contains(reads_subject)) return;
   std::erase_if(earlier,
-                [&](const auto& problem) { return !conditions.unmet.erase(problem.first); });
+                [&](const auto& problem) { return !conditions.unmet.contains(problem.first); });
+  for (const auto& [subject, sentence] : earlier) conditions.unmet.erase(subject);
 }
 
 void require_healthy_nodes(const Sample& sample, Conditions& conditions) {
@@ -260,11 +286,11 @@ void require_healthy_nodes(const Sample& sample, Conditions& conditions) {
 void require_running_actors(const json::Value& actors, Conditions& conditions) {
   conditions.require(actors.is_object(), "actors", "the actors cannot be listed");
   for (const auto& actor : list_at(actors, "items")) {
-    const auto subject = "actor " + text_at(at(actor, "status"), "path");
-    const auto state = text_at(at(actor, "status"), "state");
+    const auto subject = "actor " + text_at(actor, {"status", "path"});
+    const auto state = text_at(actor, {"status", "state"});
     // A busy cluster starts new actors all the time.
     if (state != "running" && state != "starting")
-      conditions.require(false, subject, fmt::format("{} is {}", subject, state));
+      conditions.require(/*met=*/false, subject, fmt::format("{} is {}", subject, state));
   }
 }
 
@@ -272,7 +298,7 @@ void require_intact_invariants(const std::string& node, std::string_view metrics
                                Conditions& conditions) {
   const auto count = metric_in(metrics, "shoal_invariants_broken_total");
   if (!count)
-    return conditions.require(false, "metrics " + node,
+    return conditions.require(/*met=*/false, "metrics " + node,
                               "the metrics of " + node + " cannot be read");
   // The subject has the count, so that a failure before the run does not excuse later ones.
   conditions.require(

@@ -23,12 +23,14 @@ std::string pod_trouble(const json::Value& pod);
 std::string labels_query(const json::Value& labels);
 
 struct ReadyEndpoint {
-  std::string pod, address;
+  std::string pod;  // its name, or the address if the endpoint names no pod
+  std::string address;
   int64_t port = 0;  // 0 if the Service has no ports
 };
 // Returns the ready IPv4 endpoints of one port of a Service.
 std::vector<ReadyEndpoint> ready_endpoints(const json::Value& slices, const std::string& port_name);
 
+// The answers from which one Sample is made.
 struct SampledLists {
   json::Value nodes, peers;
   json::Value slices;                           // of the Service web
@@ -41,7 +43,7 @@ void describe_cluster(const SampledLists& lists, const std::vector<std::string>&
 
 // The pods with one value of the label `app`.
 struct PodGroup {
-  size_t ready = 0;
+  size_t ready = 0;     // without those that are being deleted
   size_t total = 0;     // including those that are being deleted
   std::string trouble;  // why one of them cannot start; empty if they only need time
 };
@@ -55,9 +57,10 @@ std::vector<std::string> crowded_pods(const json::Value& pods, size_t nodes);
 
 // The conditions for convergence.
 struct Conditions {
-  uint64_t checks = 0;
+  uint64_t checks = 0;                       // how many conditions were required
   std::map<std::string, std::string> unmet;  // a sentence, by the subject of the condition
 
+  // Counts a condition. For each subject, it keeps the first sentence that says what is not met.
   void require(bool met, const std::string& subject, std::string otherwise);
 };
 // If this condition is not met, the others are unknown.
@@ -66,6 +69,7 @@ inline constexpr const char* reads_subject = "reads";
 // `conditions`. One that is met now is removed from `earlier`, so that it counts from now on.
 void excuse_earlier_problems(std::map<std::string, std::string>& earlier, Conditions& conditions);
 
+// The following functions add conditions.
 void require_healthy_nodes(const Sample& sample, Conditions& conditions);
 // `actors` lists the actors that are not running.
 void require_running_actors(const json::Value& actors, Conditions& conditions);
@@ -75,6 +79,7 @@ void require_intact_invariants(const std::string& node, std::string_view metrics
 // `wanted` has the number of pods for each app.
 void require_ready_pods(const json::Value& pods, const std::map<std::string, size_t>& wanted,
                         Conditions& conditions);
+// `slices` are those of the Service web.
 void require_endpoints(const json::Value& slices, size_t wanted, Conditions& conditions);
 
 // Returns the restart count of each pod whose container runs, by the name of the pod.

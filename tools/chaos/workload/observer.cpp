@@ -28,6 +28,8 @@ constexpr size_t selected_members_max = 200;
 // has just woken. The machine is overloaded while that keeps taking several times as long.
 constexpr Duration metered_work = 20ms, meter_interval = 1s, overload_min = 3s;
 constexpr int overload_factor = 4;
+// A single fast measurement does not end an overload, but a calm time of this length does.
+constexpr Duration overload_pause_max = 3 * meter_interval;
 
 void compute_for(Duration length) {
   const auto used = [] {
@@ -35,7 +37,8 @@ void compute_for(Duration length) {
     clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
     return 1s * time.tv_sec + 1ns * time.tv_nsec;
   };
-  for (const Duration end = used() + length; used() < end;) {
+  const Duration end = used() + length;
+  while (used() < end) {
   }
 }
 
@@ -44,7 +47,7 @@ void compute_for(Duration length) {
 std::string member_nodes_path(const std::vector<std::string>& members) {
   if (members.size() > selected_members_max) return "/api/v1/nodes?";
   const auto selector = fmt::format("kubernetes.io/hostname in ({})", fmt::join(members, ","));
-  return "/api/v1/nodes?labelSelector=" + http::percent_encode(selector, false);
+  return "/api/v1/nodes?labelSelector=" + http::percent_encode(selector, /*keep_slash=*/false);
 }
 
 std::string core_path(const std::string& namespace_, std::string_view resource) {
@@ -113,13 +116,17 @@ void Observer::note_verdict(const json::Value& node) {
   const auto name = json::text_at(json::at(node, "metadata"), "name");
   if (!std::ranges::binary_search(connections_.members(), name)) return;
   const bool dead = has_unreachable_taint(node);
-  if (std::exchange(dead_.try_emplace(name, dead).first->second, dead) == dead) return;
+  const bool changed = dead_.contains(name) && dead_[name] != dead;
+  dead_[name] = dead;
+  if (!changed) return;
+
   const NodeVerdict verdict{recorder_.now(), read_revision(node), name, dead};
   recorder_.with([&](Run& run) { run.verdicts.push_back(verdict); });
 }
 
 void Observer::run_pinger(const std::string& node, const std::stop_token& stop) {
-  for (Duration began{0}; recorder_.sleep_until(began + interval_, stop);) {
+  Duration began{0};
+  while (recorder_.sleep_until(began + interval_, stop)) {
     began = recorder_.now();
     const Request ping{.target = "/version", .timeout = scaled_timeout(ping_timeout), .stop = stop};
     const bool answered = connections_.send(node, ping).status != 0;
@@ -140,6 +147,8 @@ Sample Observer::take_sample(const std::stop_token& stop) {
   const Reply first = connections_.send_any(
       {.target = nodes_path_, .timeout = scaled_timeout(read_timeout), .stop = stop}, preferred);
   sample.current = first.ok();
+
+  // After the first read that fails, the sample is not current, and the others are skipped.
   const auto read = [&](std::string target, Duration timeout = read_timeout) {
     if (!sample.current) return json::Value();
     const Reply reply = connections_.send(
@@ -158,21 +167,27 @@ Sample Observer::take_sample(const std::stop_token& stop) {
   }
   lists.peers = read("/apis/shoal.dev/v1alpha1/peers", peers_timeout);
   sample.answered = recorder_.now();
+
   recorder_.with(
       [&](Run& run) { crashes_.update(lists.peers, {sample.asked, sample.answered}, run.deaths); });
   describe_cluster(sample.current ? lists : SampledLists(), connections_.members(), sample);
   lock.lock();
   if (sample.current) reader_ = first.node;
-  for (auto& node : sample.nodes)
-    if (const auto pings = pings_.find(node.name); pings != pings_.end())
-      node.responds = pings->second.answered && pings->second.failed < sample.asked;
+  // The node's own answer to a ping replaces the opinion of the node that was read.
+  for (auto& node : sample.nodes) {
+    if (!pings_.contains(node.name)) continue;
+    const Pings& pings = pings_.at(node.name);
+    const bool failed_meanwhile = pings.failed >= sample.asked;
+    node.responds = pings.answered && !failed_meanwhile;
+  }
   return sample;
 }
 
 void Observer::run_sampler(const std::stop_token& stop) {
   const auto take_turn = [&] {
     const std::lock_guard lock(mutex_);
-    return next_sample_ = std::max(next_sample_ + interval_, recorder_.now());
+    next_sample_ = std::max(next_sample_ + interval_, recorder_.now());
+    return next_sample_;
   };
   while (recorder_.sleep_until(take_turn(), stop)) {
     const Sample sample = take_sample(stop);
@@ -184,24 +199,29 @@ void Observer::run_sampler(const std::stop_token& stop) {
 }
 
 void Observer::run_load_meter(const std::stop_token& stop) {
-  Period slow{-1h, -1h};
-  int slow_measurements = 0;
+  std::optional<Period> slow;  // the latest series of slow measurements
+  int slow_measurements = 0;   // in that series
   for (Duration due = recorder_.now(); recorder_.sleep_until(due, stop);
        due = recorder_.now() + meter_interval) {
     compute_for(metered_work);
     const Duration now = recorder_.now();
-    if (now - due < overload_factor * metered_work) continue;
-    // A single fast measurement does not end an overload.
-    if (due - slow.to >= 3 * meter_interval) {
-      slow.from = due;
+    const Duration took = now - due;
+    if (took < overload_factor * metered_work) continue;
+
+    if (!slow || due - slow->to >= overload_pause_max) {
+      slow = Period{.from = due};
       slow_measurements = 0;
     }
-    slow.to = now;
-    if (++slow_measurements * meter_interval <= overload_min && now - due < overload_min) continue;
+    slow->to = now;
+    ++slow_measurements;
+
+    const bool is_overload =
+        slow_measurements * meter_interval > overload_min || took >= overload_min;
+    if (!is_overload) continue;
     recorder_.with([&](Run& run) {
-      if (!run.overloads.empty() && run.overloads.back().from == slow.from)
-        run.overloads.pop_back();
-      run.overloads.push_back(slow);
+      const bool is_recorded = !run.overloads.empty() && run.overloads.back().from == slow->from;
+      if (is_recorded) run.overloads.pop_back();
+      run.overloads.push_back(*slow);
     });
   }
 }
@@ -209,10 +229,12 @@ void Observer::run_load_meter(const std::stop_token& stop) {
 // It scales again only when all work is done, so that the text of waiting work stays the same.
 void Observer::run_ticker(const std::stop_token& stop) {
   int replicas = 1;
-  for (Duration scaled{0}; ticks_ && recorder_.sleep(100ms, stop);) {
+  Duration scaled{0};  // when the last change was accepted
+  while (ticks_ && recorder_.sleep(100ms, stop)) {
     const Sample sample = latest();
     if (!sample.current || sample.asked < scaled || !sample.waiting.empty()) continue;
     ++work_done_;
+
     recorder_.sleep_until(scaled + tick_interval, stop);
     replicas = 1 - replicas;
     const Request scale{.method = "PATCH",
@@ -220,9 +242,10 @@ void Observer::run_ticker(const std::stop_token& stop) {
                         .body = fmt::format(R"({{"spec": {{"replicas": {}}}}})", replicas),
                         .timeout = scaled_timeout(read_timeout),
                         .stop = stop};
-    while (!connections_.send_any(scale, sample.leader, true).ok() &&
-           recorder_.sleep(250ms, stop)) {
-    }
+    do {
+      const Reply reply = connections_.send_idempotent(scale, sample.leader);
+      if (reply.ok()) break;
+    } while (recorder_.sleep(250ms, stop));
     scaled = recorder_.now();
   }
 }

@@ -36,6 +36,7 @@ class Observer {
   bool has_ticks() const { return ticks_; }
 
  private:
+  // What the pings of one node have shown. A ping needs no quorum.
   struct Pings {
     bool answered = true;  // whether the last finished ping succeeded
     Duration took{0};      // its duration, also if it failed
@@ -51,10 +52,10 @@ class Observer {
   Connections& connections_;
   Recorder& recorder_;
   const std::string namespace_;
-  const std::string nodes_path_;
-  const Duration interval_;
-  std::atomic<bool> ticks_ = true;
-  std::atomic<uint64_t> work_done_ = 0;
+  const std::string nodes_path_;         // member_nodes_path()
+  const Duration interval_;              // between two samples, and between two pings of a node
+  std::atomic<bool> ticks_ = true;       // false for good after give_up_ticks()
+  std::atomic<uint64_t> work_done_ = 0;  // as in Sample; it never decreases
 
   mutable std::mutex mutex_;
   Duration next_sample_{0};
@@ -62,8 +63,9 @@ class Observer {
   std::map<std::string, Pings> pings_;
   Sample latest_;
 
-  CrashTracker crashes_;              // under the lock of the recorder
-  std::map<std::string, bool> dead_;  // used only by the events of nodes_
+  CrashTracker crashes_;  // under the lock of the recorder
+  // By member: whether its Node has the unreachable taint. Only the events of nodes_ use it.
+  std::map<std::string, bool> dead_;
   MergedWatch nodes_;
   std::vector<std::jthread> threads_;
 };

@@ -20,10 +20,10 @@ constexpr Duration first_report_max = 15s;
 
 // Each part needs the ones before it.
 struct Part {
-  const char* app;
-  const char* resource;
-  const char* property;
-  const char* loss;
+  const char* app;       // the name of its owner, and the label of its pods
+  const char* resource;  // of that owner
+  const char* property;  // the first one that cannot be checked without it
+  const char* loss;      // tells the user everything that cannot be checked without it
 };
 constexpr Part parts[] = {
     {"web", "deployments", property::dead_nodes_leave, "endpoints, Services or lease-bound pods"},
@@ -40,9 +40,8 @@ std::string cluster_ip_of(const json::Value& service) {
 // The names are new, so an object that exists was created by an earlier attempt of this request.
 Result<json::Value> WorkloadPods::post(const std::string& path, const std::string& body,
                                        const std::string& name, const std::stop_token& stop) {
-  const Reply reply = connections_.send_any(
-      {.method = "POST", .target = path, .body = body, .timeout = setup_timeout, .stop = stop}, "",
-      true);
+  const Reply reply = connections_.send_idempotent(
+      {.method = "POST", .target = path, .body = body, .timeout = setup_timeout, .stop = stop});
   if (reply.status == 409) return get(path + "/" + name, stop);
   if (reply.ok()) return json::parse_or_null(reply.body);
   return Status(reply.error().code(), fmt::format("cannot create {}: {}", name, reply.failure()));
@@ -60,21 +59,25 @@ void WorkloadPods::remove(const std::string& path, const std::stop_token& stop) 
 Status WorkloadPods::create(const std::stop_token& interrupt) {
   SHOAL_TRY(post("/api/v1/namespaces", namespace_manifest(namespace_), namespace_, interrupt));
   placement_ = choose_placement(get(member_nodes_path(connections_.members()), interrupt));
+
   // A node without root runs processes only as its own user, who has usually started this program.
   const int64_t user = placement_.processes && getuid() != 0 ? getuid() : nobody;
   settings_ = {options_.image.empty() ? default_image : options_.image, user, placement_.hostnames};
-  tick_refusal_ =
-      post(apps_path(namespace_, "deployments"), tick_manifest(settings_), "tick", interrupt)
-          .status()
-          .message();
+
+  const auto tick =
+      post(apps_path(namespace_, "deployments"), tick_manifest(settings_), "tick", interrupt);
+  tick_refusal_ = tick.status().message();
   if (placement_.loopback)
     recorder_.with(
         [&](Run& run) { run.unavailable[property::dead_nodes_leave] = placement_.no_calls; });
-  if (const Status web = create_web(interrupt); !web.ok()) {
+
+  const Status web = create_web(interrupt);
+  if (!web.ok()) {
     give_up("web", web.message(), interrupt);
-  } else if (const Status callers = create_callers(interrupt); !callers.ok()) {
-    give_up("caller", callers.message(), interrupt);
+    return {};
   }
+  const Status callers = create_callers(interrupt);
+  if (!callers.ok()) give_up("caller", callers.message(), interrupt);
   return {};
 }
 
@@ -83,7 +86,8 @@ Status WorkloadPods::create_web(const std::stop_token& stop) {
   SHOAL_ASSIGN(const auto service,
                post(core_path(namespace_, "services"), web_service_manifest(), "web", stop));
   web_ip_ = cluster_ip_of(service);
-  const auto manifest = web_manifest(settings_, placement_.no_calls.empty());
+
+  const auto manifest = web_manifest(settings_, /*uses_dns=*/placement_.no_calls.empty());
   SHOAL_TRY(post(apps_path(namespace_, "deployments"), manifest, "web", stop));
   wanted_["web"] = web_replicas(settings_);
   return {};
@@ -98,6 +102,7 @@ Status WorkloadPods::create_callers(const std::stop_token& stop) {
                  caller_manifest(settings_, probes_.caller_targets(web_ip_)), "caller", stop));
   wanted_["caller"] = placement_.nodes.size();
   probes_.follow_callers(placement_.nodes);
+
   const auto singleton =
       post(apps_path(namespace_, "statefulsets"),
            singleton_manifest(settings_, cluster_ip_of(witness)), "singleton", stop);
@@ -113,58 +118,70 @@ void WorkloadPods::give_up(const std::string& app, const std::string& why,
   if (stop.stop_requested()) return;
   const Part* first = std::ranges::find(parts, app, &Part::app);
   options_.say(fmt::format("this run cannot check {}: {}", first->loss, why));
+
   for (const Part& part : std::span(first, std::end(parts))) {
-    const bool repeats = &part != first && why != placement_.no_calls;
-    const auto reason = repeats ? fmt::format("it needs the {} pods, which do not work", app) : why;
+    // A limit of the cluster itself explains the loss of each part.
+    const bool follows = &part != first && why != placement_.no_calls;
+    const auto reason = follows ? fmt::format("it needs the {} pods, which do not work", app) : why;
     recorder_.with([&](Run& run) { run.unavailable.try_emplace(part.property, reason); });
-    if (wanted_.erase(part.app))
-      remove(apps_path(namespace_, fmt::format("{}/{}", part.resource, part.app)), stop);
+    if (!wanted_.contains(part.app)) continue;
+    wanted_.erase(part.app);
+    remove(apps_path(namespace_, fmt::format("{}/{}", part.resource, part.app)), stop);
   }
   if (!wanted_.contains("caller")) probes_.give_up_callers();
 }
 
+void WorkloadPods::give_up_start(const std::string& app, const PodGroup& group,
+                                 const std::stop_token& stop) {
+  const auto why = group.trouble.empty() ? "they are not ready after a minute" : group.trouble;
+  const auto advice =
+      placement_.processes
+          ? "the process runtime needs busybox on each node"
+          : fmt::format("their image is {}, and --image replaces it", settings_.image);
+  give_up(app, fmt::format("the {} pods do not start: {} ({})", app, why, advice), stop);
+}
+
 void WorkloadPods::await_start(const std::stop_token& stop) {
   const Duration began = recorder_.now();
-  std::map<std::string, Duration> troubled_since;
-  for (bool waiting = true; waiting && recorder_.sleep(200ms, stop);) {
+  std::map<std::string, Duration> troubled_since;  // by app
+  while (recorder_.sleep(200ms, stop)) {
     const auto pods = get(core_path(namespace_, "pods"), stop);
     const auto events = get(core_path(namespace_, "events?fieldSelector=type%3DWarning"), stop);
     const Duration now = recorder_.now();
-    waiting = false;
+
+    bool waiting = false;
     for (const Part& part : parts) {
       if (!wanted_.contains(part.app)) break;
       const PodGroup group = pod_group(pods, events, part.app);
       if (group.ready == wanted_[part.app]) continue;
-      const bool hopeless =
-          !group.trouble.empty() &&
-          now - troubled_since.try_emplace(part.app, now).first->second >= trouble_max;
-      if (!hopeless && now - began < start_max) {
+
+      const bool troubled = !group.trouble.empty();
+      if (troubled) troubled_since.try_emplace(part.app, now);
+      const bool hopeless = troubled && now - troubled_since[part.app] >= trouble_max;
+      if (hopeless || now - began >= start_max)
+        give_up_start(part.app, group, stop);
+      else
         waiting = true;
-        continue;
-      }
-      const auto why = group.trouble.empty() ? "they are not ready after a minute" : group.trouble;
-      const auto advice =
-          placement_.processes
-              ? "the process runtime needs busybox on each node"
-              : fmt::format("their image is {}, and --image replaces it", settings_.image);
-      give_up(part.app, fmt::format("the {} pods do not start: {} ({})", part.app, why, advice),
-              stop);
     }
+    if (!waiting) return;
   }
 }
 
 void WorkloadPods::await(const std::stop_token& interrupt) {
   await_start(interrupt);
+
   Conditions calls;
-  const auto callers_work = [&] {
-    probes_.require_service_answers(0s, calls = {});
+  const bool callers_work = recorder_.wait_for(first_report_max, 50ms, interrupt, [&] {
+    calls = {};
+    probes_.require_service_answers(/*since=*/0s, calls);
     return calls.unmet.empty();
-  };
-  if (!recorder_.wait_for(first_report_max, 50ms, interrupt, callers_work))
-    give_up("caller", calls.unmet.begin()->second, interrupt);
-  if (wanted_.contains("singleton") && !recorder_.wait_for(first_report_max, 50ms, interrupt, [&] {
-        return probes_.singleton_ran_since(0s);
-      }))
+  });
+  if (!callers_work) give_up("caller", calls.unmet.begin()->second, interrupt);
+  if (!wanted_.contains("singleton")) return;
+
+  const bool singleton_works = recorder_.wait_for(first_report_max, 50ms, interrupt,
+                                                  [&] { return probes_.singleton_ran_since(0s); });
+  if (!singleton_works)
     give_up("singleton", "the singleton does not reach the caller on its node", interrupt);
 }
 
@@ -172,9 +189,12 @@ void WorkloadPods::require_recovered(Duration since, Conditions& conditions,
                                      const std::stop_token& stop) {
   if (wanted_.empty()) return;
   const auto pods = get(core_path(namespace_, "pods"), stop);
-  for (const auto& [pod, count] : restarts_of_running(pods))
-    if (count > std::exchange(restart_counts_[pod], count)) restarts_.emplace(pod, recorder_.now());
+  for (const auto& [pod, count] : restarts_of_running(pods)) {
+    if (count > restart_counts_[pod]) restarts_.emplace(pod, recorder_.now());
+    restart_counts_[pod] = count;
+  }
   for (const auto& pod : pods_in_backoff(pods)) remove(core_path(namespace_, "pods/" + pod), stop);
+
   require_ready_pods(pods, wanted_, conditions);
   if (!placement_.loopback)
     require_endpoints(get(web_slices_path(namespace_), stop), wanted_.at("web"), conditions);

@@ -34,13 +34,17 @@ class WorkloadPods {
   bool spread(const std::stop_token& stop);
 
  private:
+  // Creates the object `name`, and returns it.
   Result<json::Value> post(const std::string& path, const std::string& body,
                            const std::string& name, const std::stop_token& stop);
+  // Returns null after an error.
   json::Value get(const std::string& path, const std::stop_token& stop);
   void remove(const std::string& path, const std::stop_token& stop);
   Status create_web(const std::stop_token& stop);
   Status create_callers(const std::stop_token& stop);
   void await_start(const std::stop_token& stop);
+  void give_up_start(const std::string& app, const PodGroup& group, const std::stop_token& stop);
+  // Deletes the app and those that need it, and records the properties that cannot be checked.
   void give_up(const std::string& app, const std::string& why, const std::stop_token& stop);
 
   Connections& connections_;
@@ -48,13 +52,18 @@ class WorkloadPods {
   Probes& probes_;
   const WorkloadOptions& options_;
   const std::string namespace_;
+
+  // create() sets these four.
   PodPlacement placement_;
   PodSettings settings_;
-  std::string web_ip_;
+  std::string web_ip_;  // the cluster IP of the Service web
   std::string tick_refusal_;
-  std::map<std::string, size_t> wanted_;           // the number of pods for each app that is in use
-  std::map<std::string, int64_t> restart_counts_;  // by the name of the pod
-  std::map<std::string, Duration> restarts_;
+
+  // The number of pods for each app that is in use. It has "singleton" only with "caller", and that
+  // only with "web".
+  std::map<std::string, size_t> wanted_;
+  std::map<std::string, int64_t> restart_counts_;  // by pod: when it was last seen running
+  std::map<std::string, Duration> restarts_;  // by pod: the first restart since take_restarts()
 };
 
 }  // namespace shoal::chaos

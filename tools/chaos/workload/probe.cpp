@@ -22,11 +22,13 @@ Status refuse(std::string why) {
   return {Code::bad_request, std::move(why)};
 }
 
-template <class Number>
-std::optional<Number> whole_number(std::string_view text) {
-  Number number{};
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
-  return error == std::errc() && end == text.end() ? std::optional(number) : std::nullopt;
+// Returns the share that a percentage above 0 and up to 100 stands for. The text has no "%".
+std::optional<double> share_of_percentage(std::string_view text) {
+  double percent = 0;
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), percent);
+  if (error != std::errc() || end != text.end()) return std::nullopt;
+  if (percent > 0 && percent <= 100) return percent / 100;
+  return std::nullopt;
 }
 
 Result<Duration> probe_time(std::string_view word, std::string_view value) {
@@ -39,8 +41,7 @@ Result<Duration> probe_time(std::string_view word, std::string_view value) {
 std::optional<double> latency_share_of(std::string_view name) {
   if (name == "latency") return 1;
   if (!name.starts_with('p')) return std::nullopt;
-  const auto percent = whole_number<double>(name.substr(1));
-  return percent && *percent > 0 && *percent <= 100 ? std::optional(*percent / 100) : std::nullopt;
+  return share_of_percentage(name.substr(1));
 }
 
 std::string_view condition_name(std::string_view word) {
@@ -58,69 +59,64 @@ bool looks_like_condition(std::string_view word) {
   if (name.empty() || name.size() == word.size()) return false;
   if (!std::ranges::all_of(name, [](unsigned char c) { return std::isalnum(c) || c == '.'; }))
     return false;
+  if (is_known_condition(name)) return true;
+
   const auto rest = word.substr(name.size());
-  return is_known_condition(name) ||
-         (rest.size() > 1 && rest[0] == '<' && rest[1] >= '0' && rest[1] <= '9');
+  return rest.size() > 1 && rest[0] == '<' && rest[1] >= '0' && rest[1] <= '9';
 }
 
 Status read_errors(std::string_view word, std::string_view value, Probe& probe) {
-  const auto percent =
-      value.ends_with('%') ? whole_number<double>(value.substr(0, value.size() - 1)) : std::nullopt;
-  if (!percent || !(*percent > 0 && *percent <= 100))
+  if (value.ends_with('%')) probe.errors = share_of_percentage(value.substr(0, value.size() - 1));
+  if (!probe.errors)
     return refuse(
         fmt::format("'{}' needs a percentage above 0, such as errors<1%; a probe without "
                     "conditions allows no errors",
                     word));
-  probe.errors = *percent / 100;
   return {};
 }
 
+// Reads a word such as gap<2s. `given` has the kinds of conditions that were read before.
 Status read_condition(std::string_view word, Probe& probe, std::set<std::string_view>& given) {
   const auto name = condition_name(word);
   if (!is_known_condition(name) || name.size() == word.size())
     return refuse(fmt::format("'{}' is not understood; {}", word, conditions_help));
+
   const char sign = name == "every" || name == "timeout" ? '=' : '<';
   const auto value = word.substr(name.size() + 1);
   if (word[name.size()] != sign || value.starts_with('='))
     return refuse(fmt::format("write '{}{}' in place of '{}'", name, sign,
                               word.substr(0, word.find_first_not_of("<>=", name.size()))));
+
   const auto share = latency_share_of(name);
-  if (!given.insert(share ? std::string_view("latency") : name).second)
-    return refuse(fmt::format("it has more than one '{}'; use a second probe",
-                              share ? std::string_view("latency") : name));
+  const std::string_view kind = share ? std::string_view("latency") : name;
+  if (given.contains(kind))
+    return refuse(fmt::format("it has more than one '{}'; use a second probe", kind));
+  given.insert(kind);
+
   if (name == "errors") return read_errors(word, value, probe);
   SHOAL_ASSIGN(const Duration time, probe_time(word, value));
   if (name == "gap") probe.gap = time;
   if (name == "every") probe.every = time;
   if (name == "timeout") probe.timeout = time;
-  if (!share) return {};
-  probe.latency = time;
-  probe.latency_share = *share;
+  if (share) {
+    probe.latency = time;
+    probe.latency_share = *share;
+  }
   return {};
 }
 
-Status read_url(std::string_view url, Probe& probe) {
-  const auto scheme = to_lower(url.substr(0, url.find("://")));
-  if (scheme != "http" && scheme != "https" && scheme != "tcp")
-    return refuse(
-        "a URL must begin with http://, https:// or tcp://; use a command for other protocols");
-  probe.tls = scheme == "https";
-  probe.tcp = scheme == "tcp";
-  url.remove_prefix(scheme.size() + 3);
-  url = url.substr(0, url.find('#'));
-  auto host = url.substr(0, url.find_first_of("/?"));
-  probe.path = url.substr(host.size());
-  if (!probe.path.starts_with('/')) probe.path.insert(0, "/");
-  if (probe.tcp && probe.path != "/") return refuse("a URL with tcp:// has no path");
-  if (!std::ranges::all_of(url, [](char c) { return c > ' ' && c < 0x7f; }))
-    return refuse("the URL contains a character that must be percent-encoded");
+// Reads HOST[:PORT], where HOST may be an IPv6 address in brackets.
+Status read_host_and_port(std::string_view host, Probe& probe) {
   if (host.find('@') != host.npos)
     return refuse("a URL must not contain credentials, because the report shows it; use a command");
-  if (const size_t colon = host.rfind(':'); colon != host.npos && !host.ends_with(']')) {
-    probe.port = whole_number<uint16_t>(host.substr(colon + 1)).value_or(0);
+
+  const size_t colon = host.rfind(':');
+  if (colon != host.npos && !host.ends_with(']')) {
+    probe.port = parse_integer<uint16_t>(host.substr(colon + 1)).value_or(0);
     if (probe.port == 0) return refuse("the port must be a number from 1 to 65535");
     host = host.substr(0, colon);
   }
+
   const bool ipv6 = host.starts_with('[') && host.ends_with(']');
   probe.host = to_lower(ipv6 ? host.substr(1, host.size() - 2) : host);
   const auto allowed = [&](unsigned char c) {
@@ -131,6 +127,26 @@ Status read_url(std::string_view url, Probe& probe) {
   return {};
 }
 
+Status read_url(std::string_view url, Probe& probe) {
+  const auto scheme = to_lower(url.substr(0, url.find("://")));
+  if (scheme != "http" && scheme != "https" && scheme != "tcp")
+    return refuse(
+        "a URL must begin with http://, https:// or tcp://; use a command for other protocols");
+  probe.tls = scheme == "https";
+  probe.tcp = scheme == "tcp";
+
+  url.remove_prefix(url.find("://") + std::string_view("://").size());
+  url = url.substr(0, url.find('#'));
+  const auto host = url.substr(0, url.find_first_of("/?"));
+  probe.path = url.substr(host.size());
+  if (!probe.path.starts_with('/')) probe.path.insert(0, "/");
+  if (probe.tcp && probe.path != "/") return refuse("a URL with tcp:// has no path");
+  if (!std::ranges::all_of(url, [](char c) { return c > ' ' && c < 0x7f; }))
+    return refuse("the URL contains a character that must be percent-encoded");
+  return read_host_and_port(host, probe);
+}
+
+// Sets the defaults of `every` and `timeout`, and checks that all times fit together.
 Status complete_times(Probe& probe) {
   const bool url = probe.command.empty();
   if (probe.every == 0s) {
@@ -139,6 +155,7 @@ Status complete_times(Probe& probe) {
   }
   if (probe.timeout == 0s)
     probe.timeout = std::max<Duration>(url ? 1s : 5s, 2 * probe.latency.value_or(0s));
+
   if (probe.every < every_min) return refuse("'every' must be at least 50ms");
   if (probe.gap && *probe.gap <= probe.every)
     return refuse("'gap' must be longer than 'every', which is at least 50ms");
@@ -150,20 +167,29 @@ Status complete_times(Probe& probe) {
 Status read_probe(std::string_view text, Probe& probe) {
   constexpr std::string_view spaces = " \t\n";
   if (text.find('\0') != text.npos) return refuse("it contains a NUL character");
+
+  // A first word such as URL=http://web/ or ./check?http://web/ begins a command.
   const auto first = text.substr(0, text.find_first_of(spaces));
   const size_t scheme = first.find("://");
   const bool url = scheme != first.npos && first.find_first_of("=/") > scheme;
+
+  // Take conditions from the end. After a URL, every word must be one.
   std::set<std::string_view> given;
   while (!text.empty()) {
     const size_t begin = text.find_last_of(spaces) + 1;  // 0 if there is no space
     const auto word = text.substr(begin);
-    if (url ? begin == 0 : !looks_like_condition(word)) break;
+    const bool is_condition = url ? begin > 0 : looks_like_condition(word);
+    if (!is_condition) break;
     SHOAL_TRY(read_condition(word, probe, given));
     text = trim(text.substr(0, begin));
   }
   if (text.empty()) return refuse("it needs a URL or a command, as in 'http://web/ gap<2s'");
-  if (url) SHOAL_TRY(read_url(text, probe));
-  if (!url) probe.command = text;
+
+  if (url) {
+    SHOAL_TRY(read_url(text, probe));
+  } else {
+    probe.command = text;
+  }
   return complete_times(probe);
 }
 
@@ -174,7 +200,8 @@ Result<Probe> parse_probe(std::string_view text) {
     return refuse(fmt::format("a probe has more than {} bytes; use a script", probe_bytes_max));
   Probe probe;
   probe.text = trim(text);
-  if (const Status read = read_probe(trim(text), probe); !read.ok())
+  const Status read = read_probe(trim(text), probe);
+  if (!read.ok())
     return refuse(fmt::format("the probe '{}' is wrong: {}", probe.text, read.message()));
   return probe;
 }

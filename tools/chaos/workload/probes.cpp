@@ -4,11 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/net/http/uri.hpp"
-#include "schema/base/ipv4.hpp"
 #include "schema/base/json/lookup.hpp"
-#include "schema/base/text.hpp"
-#include "tools/chaos/run/run.hpp"
 #include "tools/chaos/verdict/report.hpp"
 #include "tools/chaos/workload/observer.hpp"
 #include "tools/chaos/workload/trackers.hpp"
@@ -17,60 +13,20 @@ namespace shoal::chaos {
 namespace {
 
 constexpr Duration first_success_max = 5s;
-constexpr Duration endpoints_settle_in = 5s, endpoints_measured_in = 30s;
+// In the baseline, an endpoint that fails gets this long to begin working.
+constexpr Duration endpoints_settle_in = 5s;
+constexpr Duration endpoints_measured_in = 30s;
 constexpr Duration time_per_endpoint = 1s;  // in addition to endpoints_measured_in
 // A probe that has failed again must work for this share of the limit of the recovery.
 constexpr double relapse_debt_share = 0.1;
 // A machine that has lost power never closes its log stream, so the stream needs a time limit.
 constexpr Duration log_stream_lasts = 5s;
+constexpr Duration log_reconnect_pause = 300ms;
+// A paused node handles a request for the log late, and its wall clock may step. CallerLog drops
+// the lines that are repeated because of this margin.
+constexpr Duration log_overlap = log_stream_lasts + 3s;
 // A call that lasts this much longer than its timeout shows that the caller itself was frozen.
 constexpr Duration frozen_after = 1500ms;
-
-struct ServiceName {
-  std::string name, namespace_;
-  bool certain = false;  // it cannot be a host outside of the cluster
-};
-
-std::optional<ServiceName> service_name_of(const std::string& host, const std::string& otherwise) {
-  if (host == "localhost" || parse_ipv4(host) || host.find(':') != host.npos) return std::nullopt;
-  const auto labels = split_at(host, '.');
-  if (labels.size() == 1) return ServiceName{host, otherwise, true};
-  if (labels.size() > 2 && labels[2] != "svc") return std::nullopt;
-  return ServiceName{std::string(labels[0]), std::string(labels[1]), labels.size() > 2};
-}
-
-// Without a port in the URL, this is that of the scheme, or else the only one.
-Result<int64_t> service_port(const Probe& probe, const json::Value& service) {
-  const auto& ports = json::list_at(json::at(service, "spec"), "ports");
-  const int64_t wanted = probe.port ? probe.port : probe.tls ? 443 : 80;
-  std::string known;
-  for (const auto& port : ports) {
-    const int64_t number = json::integer_at(port, "port");
-    if (number == wanted || (!probe.port && ports.size() == 1)) return number;
-    known += fmt::format("{}{}", known.empty() ? "; it has " : ", ", number);
-  }
-  if (ports.empty()) return wanted;  // headless, or an external name
-  return Status(Code::bad_request, fmt::format("its Service has no port {}{}", wanted, known));
-}
-
-// Returns whether the node checks the pods at this path. The root is also a path for users.
-bool is_health_path(const json::Value& pods, const std::string& path) {
-  for (const auto& pod : json::list_at(pods, "items"))
-    for (const auto& container : json::list_at(pod, {"spec", "containers"}))
-      for (const char* kind : {"readinessProbe", "livenessProbe"})
-        if (path != "/" && json::text_at(container, {kind, "httpGet", "path"}) == path) return true;
-  return false;
-}
-
-std::string depth_of_service_probe(const Probe& probe, bool of_health) {
-  if (probe.tcp) return "only that a TCP connection opens";
-  return of_health ? "only the readiness or liveness path of the pods"
-                   : "the HTTP status of a path for users";
-}
-
-std::string caller_url(const Probe& probe, const std::string& address, int64_t port) {
-  return fmt::format("{}://{}:{}{}", probe.tcp ? "tcp" : "http", address, port, probe.path);
-}
 
 ProbeRecord probe_record(const Probe& probe) {
   ProbeRecord record;
@@ -96,81 +52,30 @@ Status Probes::resolve(const std::vector<Probe>& probes, const std::string& defa
                        const std::stop_token& interrupt) {
   if (probes.size() > probes_max)
     return {Code::bad_request, fmt::format("a run can have at most {} probes", probes_max)};
-  for (const auto& probe : probes) {
-    Target& target = targets_.emplace_back(Target{.probe = probe});
-    if (const Status found = resolve_one(target, default_namespace, interrupt); !found.ok())
-      return {found.code(),
-              fmt::format("the probe '{}' cannot be used: {}", probe.text, found.message())};
-  }
-  return {};
-}
 
-Status Probes::resolve_one(Target& target, const std::string& default_namespace,
-                           const std::stop_token& interrupt) {
-  const Probe& probe = target.probe;
-  if (!probe.command.empty()) {
-    target.attempt = command_attempt(probe);
-    target.depth = "the exit code of a command";
-    return {};
+  for (const auto& probe : probes) {
+    auto route = find_probe_route(connections_, probe, default_namespace, interrupt);
+    if (!route.ok())
+      return {route.status().code(), fmt::format("the probe '{}' cannot be used: {}", probe.text,
+                                                 route.status().message())};
+    targets_.push_back({.probe = probe, .route = std::move(*route)});
   }
-  const auto get = [&](std::string path) {
-    return connections_.send_any({.target = std::move(path), .stop = interrupt});
-  };
-  const auto name = service_name_of(probe.host, default_namespace);
-  const bool of_ingress = probe.derived && !probe.port;
-  if (!name || of_ingress ||
-      (!name->certain && get("/api/v1/namespaces/" + name->namespace_).status == 404)) {
-    if (probe.tcp)
-      return {Code::bad_request, "tcp:// needs a Service; use a command for other hosts"};
-    const auto read = [&](const std::string& path) { return json::parse_or_null(get(path).body); };
-    SHOAL_ASSIGN(target.attempt, url_attempt(read, probe));
-    target.depth = of_ingress ? "a path for users through the Ingress; a constant 4xx status passes"
-                              : "the HTTP status of a URL";
-    return {};
-  }
-  const Reply reply = get(core_path(name->namespace_, "services/" + name->name));
-  if (reply.status == 404)
-    return {Code::bad_request,
-            fmt::format("the namespace {} has no Service {}; name a Service as NAME.NAMESPACE",
-                        name->namespace_, name->name)};
-  if (!reply.ok()) return reply.error();
-  const auto service = json::parse_or_null(reply.body);
-  SHOAL_ASSIGN(const int64_t port, service_port(probe, service));
-  const Reply pods = get(core_path(
-      name->namespace_,
-      "pods?resourceVersion=0&labelSelector=" +
-          http::percent_encode(labels_query(json::at(service, {"spec", "selector"})), false)));
-  const bool of_health = is_health_path(json::parse_or_null(pods.body), probe.path);
-  target.depth = depth_of_service_probe(probe, of_health);
-  target.shallow = probe.derived && (probe.tcp || of_health);
-  const auto proxy = fmt::format("services/{}:{}:{}/proxy{}", probe.tls ? "https" : "http",
-                                 name->name, port, probe.path);
-  target.attempt = api_attempt(connections_, core_path(name->namespace_, proxy), probe.timeout);
-  if (probe.tcp)
-    target.attempt = [](const auto&) { return AttemptResult{"tcp:// needs the caller pods"}; };
-  if (probe.tls) return {};  // not every busybox has TLS
-  auto address = json::text_at(json::at(service, "spec"), "clusterIP");
-  if (!parse_ipv4(address)) address = fmt::format("{}.{}.svc", name->name, name->namespace_);
-  target.inside = {caller_url(probe, address, port),
-                   probe.port ? fmt::format("{}:{}", probe.host, port) : probe.host, probe.every,
-                   probe.timeout};
-  target.slices = slices_path(name->namespace_, name->name);
-  target.port = port;
-  for (const auto& entry : json::list_at(service, {"spec", "ports"}))
-    if (json::integer_at(entry, "port") == port && json::text_at(entry, "protocol") == "TCP")
-      target.port_name = json::text_at(entry, "name");
   return {};
 }
 
 std::vector<CallerTarget> Probes::caller_targets(const std::string& web_ip) {
-  const Probe& web = targets_[0].probe;
-  targets_[0].inside = {fmt::format("http://{}:{}/", web_ip, web_port), "web", web.every,
-                        web.timeout};
+  Target& web = targets_[web_target];
+  web.route.for_callers = CallerTarget{.url = fmt::format("http://{}:{}/", web_ip, web_port),
+                                       .host = "web",
+                                       .pause = web.probe.every,
+                                       .timeout = web.probe.timeout};
+
   std::vector<CallerTarget> found;
   for (size_t i = 0; i < targets_.size(); ++i) {
-    if (!targets_[i].inside) continue;
+    const auto& request = targets_[i].route.for_callers;
+    if (!request) continue;
     inside_.push_back(i);
-    found.push_back(*targets_[i].inside);
+    found.push_back(*request);
   }
   return found;
 }
@@ -185,40 +90,46 @@ void Probes::give_up_callers() {
   followers_.clear();
   callers_.clear();
   for (auto& target : targets_) {
-    if (!target.inside) continue;
-    target.inside.reset();
+    if (!target.route.for_callers) continue;
+    target.route.for_callers.reset();
     target.has_succeeded = false;
   }
 }
 
-// The pod's own node is asked first, because that also works while its links are cut.
+std::string Probes::find_caller_pod(const std::string& node, const std::stop_token& stop) {
+  const auto query = "pods?labelSelector=app%3Dcaller&fieldSelector=spec.nodeName%3D" + node;
+  const Reply reply = connections_.send_any({.target = core_path(namespace_, query), .stop = stop});
+  const auto list = json::parse_or_null(reply.body);
+  const auto& pods = json::list_at(list, "items");
+  return pods.empty() ? "" : json::text_at(pods.back(), {"metadata", "name"});
+}
+
 void Probes::follow_caller(const std::string& node, const std::stop_token& stop) {
   const auto& routes = connections_.routes();
   CallerLog log;
   std::string pod;
-  size_t failures = 0;
-  for (Duration began{0}; recorder_.sleep_until(began + 300ms, stop);) {
+  size_t failures = 0;  // streams in a row that had no line
+  Duration began{0};
+  while (recorder_.sleep_until(began + log_reconnect_pause, stop)) {
     began = recorder_.now();
-    if (pod.empty()) {
-      const auto own = "pods?labelSelector=app%3Dcaller&fieldSelector=spec.nodeName%3D" + node;
-      const auto pods = json::parse_or_null(
-          connections_.send_any({.target = core_path(namespace_, own), .stop = stop}).body);
-      for (const auto& item : json::list_at(pods, "items"))
-        pod = json::text_at(json::at(item, "metadata"), "name");
-      if (pod.empty()) continue;
-    }
-    // A paused node handles the request late, and its wall clock may step. CallerLog drops the
-    // lines that are repeated because of this margin.
-    const auto since_s = (began - log.read_until().value_or(0s) + log_stream_lasts) / 1s + 3;
+    if (pod.empty()) pod = find_caller_pod(node, stop);
+    if (pod.empty()) continue;
+
+    // Every second stream comes from the pod's own node, because that also works while its links
+    // are cut. The others try all routes in turn.
+    const auto& route = failures % 2 == 0 ? node : routes[failures / 2 % routes.size()];
+    const int64_t since_s = (began - log.read_until().value_or(0s) + log_overlap) / 1s;
     const auto path = fmt::format("pods/{}/log?follow=true&sinceSeconds={}", pod, since_s);
-    const auto& route = failures % 2 ? routes[failures / 2 % routes.size()] : node;
+    const Request request{
+        .target = core_path(namespace_, path), .timeout = log_stream_lasts, .stop = stop};
+
     bool received = false;
-    const Reply reply = connections_.stream(
-        route, {.target = core_path(namespace_, path), .timeout = log_stream_lasts, .stop = stop},
-        [&](std::string_view line) {
-          for (auto& event : log.read(line, recorder_.now())) note(node, std::move(event));
-          return received = true;
-        });
+    const Reply reply = connections_.stream(route, request, [&](std::string_view line) {
+      received = true;
+      for (auto& event : log.read(line, recorder_.now())) note(node, std::move(event));
+      return true;
+    });
+
     failures = received ? 0 : failures + 1;
     if (reply.status == 404) pod.clear();
     const std::lock_guard lock(mutex_);
@@ -236,11 +147,21 @@ void Probes::note(const std::string& node, CallerEvent event) {
     return recorder_.with(
         [&](Run& run) { lifetimes_.ran(event.ran, node, result.asked, run.lifetimes); });
   }
-  if (event.target >= inside_.size()) return endpoints_.note(event.target, result);
+
+  const bool is_of_endpoint = event.target >= inside_.size();
+  if (is_of_endpoint) {
+    endpoints_.note(event.target, result);
+    return;
+  }
+
   Target& target = targets_[inside_[event.target]];
   if (result.answered - result.asked > target.probe.timeout + frozen_after) return;
-  if (event.target == 0 && result.ok) callers_[node].reached_web = result.asked;
-  if (event.target == 0) callers_[node].error = result.ok ? "its log has ended" : result.error;
+  if (event.target == web_target) {
+    Caller& caller = callers_[node];
+    if (result.ok) caller.reached_web = result.asked;
+    // After a success, the caller can seem to fail only if no further line arrives.
+    caller.error = result.ok ? "its log has ended" : result.error;
+  }
   result.node = node;
   note_result(target, std::move(result), event.status);
 }
@@ -248,23 +169,28 @@ void Probes::note(const std::string& node, CallerEvent event) {
 // Call this with mutex_ held.
 void Probes::note_result(Target& target, ProbeResult result, int status) {
   if (target.left_out) return;
-  target.has_succeeded = target.has_succeeded || result.ok;
-  if (!result.ok) {
-    target.error = result.error;
-    target.status = status;
+  if (result.ok) {
+    target.has_succeeded = true;
+  } else {
+    target.last_error = result.error;
+    target.last_error_status = status;
   }
   if (!recording_since_ || result.asked < *recording_since_) return;
-  if (const Duration took = result.answered - result.asked; result.asked >= wait_began_) {
-    auto& score =
-        target.scores.try_emplace(result.node, target.new_score(wait_limit_)).first->second;
-    if (!result.ok && took >= target.probe.timeout * 9 / 10)
+
+  if (result.asked >= wait_began_) {
+    target.scores.try_emplace(result.node, target.new_score(wait_limit_));
+    RecoveryScore& score = target.scores.at(result.node);
+    // A slow attempt covers more time, so it earns more points.
+    const double weight = 1 + 1.0 * (result.answered - result.asked) / target.probe.every;
+    if (is_timeout(result, target.probe.timeout))
       score.add_timeout();
     else
-      score.add(result.ok, 1 + 1.0 * took / target.probe.every);
+      score.add(result.ok, weight);
   }
-  if (result.ok) target.succeeded = std::max<Moment>(target.succeeded, result.asked);
+
+  if (result.ok) target.last_success = std::max<Moment>(target.last_success, result.asked);
   ++calls_;
-  failures_ += !result.ok;
+  if (!result.ok) ++failures_;
   recorder_.with([&](Run& run) {
     auto& results = run.probes[target.record].results;
     if (results.size() < probe_results_max) insert_by_asked(results, std::move(result));
@@ -275,7 +201,7 @@ void Probes::run_local(Target& target, const std::stop_token& stop) {
   ProbeResult result;
   do {
     result.asked = recorder_.now();
-    const auto [error, status] = target.attempt(stop);
+    const auto [error, status] = target.route.local_attempt(stop);
     result.error = error;
     result.answered = recorder_.now();
     result.ok = result.error.empty();
@@ -285,27 +211,31 @@ void Probes::run_local(Target& target, const std::stop_token& stop) {
 }
 
 Status Probes::try_all(const std::stop_token& interrupt) {
-  for (auto& target : targets_)
-    if (target.attempt && !target.inside && !std::exchange(target.runs_here, true))
-      locals_.emplace_back([this, &target](std::stop_token stop) { run_local(target, stop); });
+  for (Target& target : user_targets()) {
+    if (target.route.for_callers || target.runs_here) continue;
+    target.runs_here = true;
+    locals_.emplace_back([this, &target](std::stop_token stop) { run_local(target, stop); });
+  }
+
   const Duration began = recorder_.now();
-  for (size_t i = 1; i < targets_.size(); ++i) {
-    Target& target = targets_[i];
-    if (target.left_out || (target.inside && callers_.empty())) continue;
+  for (Target& target : user_targets()) {
+    if (target.left_out || (target.route.for_callers && callers_.empty())) continue;
     const Duration left = began + first_success_max + target.probe.timeout - recorder_.now();
-    if (recorder_.wait_for(left, 20ms, interrupt, [&] {
-          const std::lock_guard lock(mutex_);
-          return target.has_succeeded;
-        }))
-      continue;
+    const bool works = recorder_.wait_for(left, 20ms, interrupt, [&] {
+      const std::lock_guard lock(mutex_);
+      return target.has_succeeded;
+    });
+    if (works) continue;
+
     const std::lock_guard lock(mutex_);
-    target.left_out =
-        target.probe.derived && (target.status < 500 || is_wrong_guess(target.status));
-    if (target.left_out && !std::ranges::all_of(std::span(targets_).subspan(1), &Target::left_out))
-      continue;
+    const int status = target.last_error_status;
+    const bool is_server_error = status >= 500 && !is_wrong_guess(status);
+    target.left_out = target.probe.derived && !is_server_error;
+    const bool no_probe_remains = std::ranges::all_of(user_targets(), &Target::left_out);
+    if (target.left_out && !no_probe_remains) continue;
     return {Code::bad_request,
             fmt::format("the probe '{}' fails before any fault was injected: {}{}",
-                        target.probe.text, target.error, target.remedy())};
+                        target.probe.text, target.last_error, target.remedy())};
   }
   return {};
 }
@@ -314,29 +244,35 @@ void Probes::record() {
   const std::lock_guard lock(mutex_);
   recording_since_ = recorder_.now();
   recorder_.with([&](Run& run) {
-    for (size_t i = callers_.empty() ? 1 : 0; i < targets_.size(); ++i) {
-      targets_[i].record = run.probes.size();
-      run.probes.push_back(probe_record(targets_[i].probe));
-      run.probes.back().built_in = i == 0;
-      run.probes.back().depth = targets_[i].depth;
-      // A redirect may lead out of the cluster, for example to a login page.
-      auto& reasons = is_wrong_guess(targets_[i].status) || targets_[i].probe.redirects
-                          ? run.unavailable
-                          : run.doubts;
-      if (targets_[i].left_out)
-        reasons[fmt::format("probe-{}", i)] =
-            "it failed before any fault: " + targets_[i].error + targets_[i].remedy();
+    for (size_t i = 0; i < targets_.size(); ++i) {
+      if (i == web_target && callers_.empty()) continue;
+
+      Target& target = targets_[i];
+      target.record = run.probes.size();
+      run.probes.push_back(probe_record(target.probe));
+      run.probes.back().built_in = i == web_target;
+      run.probes.back().depth = target.route.depth;
+      if (!target.left_out) continue;
+
+      // A wrong guess says nothing about the application, so it raises no doubt. Nor does a
+      // redirect, which may lead out of the cluster, for example to a login page.
+      const bool harmless = is_wrong_guess(target.last_error_status) || target.probe.redirects;
+      auto& reasons = harmless ? run.unavailable : run.doubts;
+      reasons[fmt::format("probe-{}", i)] =
+          "it failed before any fault: " + target.last_error + target.remedy();
     }
   });
 }
 
 // One point stands for the pause between two attempts.
 RecoveryScore Probes::Target::new_score(Duration limit) const {
-  return {1.0 * steady_after / probe.every, relapse_debt_share * limit / probe.every, usual_errors};
+  const double needed = 1.0 * steady_after / probe.every;
+  const double debt_max = relapse_debt_share * limit / probe.every;
+  return {needed, debt_max, usual_errors};
 }
 
 std::string Probes::Target::remedy() const {
-  if (!inside || status != 0) return "";
+  if (!route.for_callers || last_error_status != 0) return "";
   return fmt::format(
       "; it is called from pods in another namespace, so NetworkPolicies must admit "
       "the namespaces with the label {}",
@@ -349,20 +285,24 @@ bool Probes::Target::is_steady() const {
   });
 }
 
-Status Probes::end_baseline(bool tolerant) {
+Status Probes::end_baseline(BaselineErrors errors) {
   const std::lock_guard lock(mutex_);
-  for (Target& target : std::span(targets_).subspan(1)) {
-    const auto [attempts, failures] = recorder_.with([&](Run& run) {
+  for (Target& target : user_targets()) {
+    const Totals attempts = recorder_.with([&](Run& run) {
       const auto& results = run.probes[target.record].results;
-      return std::pair(results.size(), std::ranges::count(results, false, &ProbeResult::ok));
+      const uint64_t successes = std::ranges::count_if(results, &ProbeResult::ok);
+      return Totals{.all = results.size(), .failed = results.size() - successes};
     });
-    if (failures == 0) continue;
-    const bool may_fail = tolerant && target.succeeded && target.probe.errors;
-    if (may_fail) target.usual_errors = 1.0 * failures / attempts;
-    if (!may_fail && !target.is_steady())
+    if (attempts.failed == 0) continue;
+
+    const bool may_fail =
+        errors == BaselineErrors::tolerate && target.last_success && target.probe.errors;
+    if (may_fail)
+      target.usual_errors = 1.0 * attempts.failed / attempts.all;
+    else if (!target.is_steady())
       return {Code::bad_request,
               fmt::format("the probe '{}' fails before any fault was injected: {}",
-                          target.probe.text, target.error)};
+                          target.probe.text, target.last_error)};
   }
   return {};
 }
@@ -377,8 +317,10 @@ bool Probes::measure_endpoints(const std::stop_token& stop) {
            (state.failing.empty() || recorder_.now() - began >= endpoints_settle_in);
   });
   end_wait(stop);
+
   const std::lock_guard lock(mutex_);
-  if (const auto failing = endpoints_.state().failing; !asks_endpoints_)
+  const auto failing = endpoints_.state().failing;
+  if (!asks_endpoints_)
     recorder_.with([&](Run& run) {
       run.doubts[property::application_recovers] = fmt::format(
           "its endpoints were not checked, because not all answered within {} s before the first "
@@ -386,12 +328,15 @@ bool Probes::measure_endpoints(const std::stop_token& stop) {
           limit / 1s, failing.empty() ? "" : "; " + failing.front());
     });
   endpoints_.end_baseline();
-  for (size_t i = 1; i < targets_.size(); ++i)
-    if (const size_t passed = endpoints_.passed(i); passed > 0 && asks_endpoints_)
-      recorder_.with([&](Run& run) {
-        run.probes[targets_[i].record].depth +=
-            fmt::format(", after each step also at each endpoint ({} worked before)", passed);
-      });
+
+  for (size_t i = web_target + 1; i < targets_.size(); ++i) {
+    const size_t passed = endpoints_.passed(i);
+    if (passed == 0 || !asks_endpoints_) continue;
+    recorder_.with([&](Run& run) {
+      run.probes[targets_[i].record].depth +=
+          fmt::format(", after each step also at each endpoint ({} worked before)", passed);
+    });
+  }
   return asks_endpoints_;
 }
 
@@ -410,25 +355,38 @@ void Probes::begin_wait(Duration limit) {
 std::vector<std::string> Probes::unrecovered(bool lenient) const {
   const std::lock_guard lock(mutex_);
   std::vector<std::string> sentences;
-  for (const Target& target : std::span(targets_).subspan(1))
-    if (!target.left_out &&
-        (!(lenient || target.is_steady()) || target.succeeded < wait_began_ + steady_after / 2))
-      sentences.push_back(fmt::format("the probe '{}' fails: {}", target.probe.text, target.error));
+  for (const Target& target : user_targets()) {
+    // A success at the very beginning of the wait may precede a crash.
+    const bool has_succeeded = target.last_success >= wait_began_ + steady_after / 2;
+    const bool has_recovered = has_succeeded && (lenient || target.is_steady());
+    if (!has_recovered && !target.left_out)
+      sentences.push_back(
+          fmt::format("the probe '{}' fails: {}", target.probe.text, target.last_error));
+  }
   return sentences;
 }
 
 std::optional<std::vector<Endpoint>> Probes::read_endpoints(const std::stop_token& stop) {
   std::vector<Endpoint> found;
-  for (size_t i = 1; i < targets_.size(); ++i) {
+  for (size_t i = web_target + 1; i < targets_.size(); ++i) {
     const Target& target = targets_[i];
-    if (!target.inside || target.left_out) continue;
-    const Reply reply = connections_.send_any({.target = target.slices, .stop = stop});
+    const ProbeRoute& route = target.route;
+    if (!route.for_callers || target.left_out) continue;
+
+    const Reply reply = connections_.send_any({.target = route.slices_path, .stop = stop});
     if (!reply.ok()) return std::nullopt;
-    for (const auto& [pod, address, port] :
-         ready_endpoints(json::parse_or_null(reply.body), target.port_name)) {
-      found.push_back(
-          {i, pod, *target.inside, target.usual_errors, port ? port : target.port, target.shallow});
-      found.back().call.url = caller_url(target.probe, address, found.back().port);
+
+    for (const ReadyEndpoint& ready :
+         ready_endpoints(json::parse_or_null(reply.body), route.port_name)) {
+      const int64_t port = ready.port != 0 ? ready.port : route.port;
+      CallerTarget call = *route.for_callers;
+      call.url = caller_url(target.probe, ready.address, port);
+      found.push_back({.probe = i,
+                       .pod = ready.pod,
+                       .call = call,
+                       .usual_errors = target.usual_errors,
+                       .port = port,
+                       .shallow = route.shallow});
     }
   }
   return found;
@@ -437,7 +395,7 @@ std::optional<std::vector<Endpoint>> Probes::read_endpoints(const std::stop_toke
 EndpointState Probes::ask_endpoints(const std::stop_token& stop) {
   if (!asks_endpoints_) return {};
   const auto endpoints = read_endpoints(stop);
-  if (!endpoints) return {.unasked = 1};
+  if (!endpoints) return {.unasked = 1};  // unknown endpoints have not recovered
   std::unique_lock lock(mutex_);
   const std::string list = endpoints_.plan(*endpoints);
   const EndpointState state = endpoints_.state();
@@ -452,7 +410,8 @@ void Probes::tell_callers(const std::string& list, const std::stop_token& stop) 
                       .target = core_path(namespace_, "configmaps/") + endpoints_map,
                       .body = endpoints_manifest(list),
                       .stop = stop};
-  told_ = connections_.send_any(patch, "", true).ok() ? std::optional(list) : std::nullopt;
+  const Reply reply = connections_.send_idempotent(patch);
+  told_ = reply.ok() ? std::optional(list) : std::nullopt;
 }
 
 void Probes::require_service_answers(Duration since, Conditions& conditions) const {
@@ -468,7 +427,7 @@ bool Probes::singleton_ran_since(Duration since) const {
   return singleton_ran_ >= since;
 }
 
-std::pair<uint64_t, uint64_t> Probes::calls_and_failures() const {
+Probes::Totals Probes::totals() const {
   const std::lock_guard lock(mutex_);
   return {calls_, failures_};
 }

@@ -8,17 +8,25 @@
 
 #include "tools/chaos/workload/caller_log.hpp"
 #include "tools/chaos/workload/endpoint_check.hpp"
-#include "tools/chaos/workload/local_probes.hpp"
-#include "tools/chaos/workload/manifests.hpp"
 #include "tools/chaos/workload/observations.hpp"
+#include "tools/chaos/workload/probe_route.hpp"
 #include "tools/chaos/workload/recorder.hpp"
 
 namespace shoal::chaos {
 
 inline constexpr size_t probes_max = 32;
 
+// Whether a probe with the condition errors< may have errors in the baseline.
+enum class BaselineErrors : uint8_t { refuse, tolerate };
+
 class Probes {
  public:
+  // The attempts of all probes, including those of the Service web, since record().
+  struct Totals {
+    uint64_t all = 0;
+    uint64_t failed = 0;
+  };
+
   Probes(Connections& connections, Recorder& recorder, std::string namespace_, int slowdown);
 
   // Finds out which probes name a Service. bad_request: it does not exist, or lacks the port.
@@ -26,6 +34,7 @@ class Probes {
                  const std::stop_token& interrupt);
   // Returns the targets for the caller pods. The first one is the Service web.
   std::vector<CallerTarget> caller_targets(const std::string& web_ip);
+  // Starts to read the log of the caller pod on each of these nodes.
   void follow_callers(const std::vector<std::string>& nodes);
   // Call this if there are no callers, or if they cannot reach the Service web. The user's Services
   // are then called through the proxy of the API server.
@@ -36,9 +45,8 @@ class Probes {
   Status try_all(const std::stop_token& interrupt);
   // Results are recorded from now on.
   void record();
-  // bad_request: a probe does not work steadily. With `tolerant`, one that sets errors< may have
-  // errors. Can be repeated.
-  Status end_baseline(bool tolerant);
+  // bad_request: a probe does not work steadily. It may be called again until that succeeds.
+  Status end_baseline(BaselineErrors errors);
   // Finds out how many endpoints of the probed Services work. If the callers cannot ask them all,
   // it records a doubt, returns false, and leaves the endpoints alone from then on.
   bool measure_endpoints(const std::stop_token& stop);
@@ -55,39 +63,51 @@ class Probes {
   // Each caller must have reached the Service web since `since`.
   void require_service_answers(Duration since, Conditions& conditions) const;
   bool singleton_ran_since(Duration since) const;
-  std::pair<uint64_t, uint64_t> calls_and_failures() const;
+  Totals totals() const;
   void stop();
 
  private:
+  // The index of the Service web in targets_, and its ID in the logs of the callers.
+  static constexpr size_t web_target = 0;
+
+  // A probe and its results. An origin is the node of a caller, or "" for this machine.
   struct Target {
     Probe probe;
-    std::optional<CallerTarget> inside;  // for the callers
-    Attempt attempt;                     // otherwise
-    size_t record = 0;                   // its index in Run::probes
-    bool runs_here = false;              // its thread has been started
+    ProbeRoute route;
+    size_t record = 0;       // its index in Run::probes; valid after record()
+    bool runs_here = false;  // its thread on this machine has been started
+    // It is derived and has never worked. Its attempts are ignored from then on.
+    bool left_out = false;
+
+    // Whether any attempt on its current route has succeeded, also before record().
     bool has_succeeded = false;
-    std::string error = "its callers have reported nothing";  // the last one
-    int status = 0;                                           // of HTTP, in that error
-    Moment succeeded;                                         // when its last good attempt began
-    std::map<std::string, RecoveryScore> scores;              // by origin, in the current wait
-    double usual_errors = 0;  // the share in the baseline, if the probe has a condition errors<
-    std::string depth;
-    bool shallow = false;  // it is derived, and only connects or asks for a health path
-    // With `inside`: the path that lists the EndpointSlices of its Service, and the port in them.
-    std::string slices, port_name;
-    int64_t port = 0;
-    bool left_out = false;  // it is derived, and has never worked
+    Moment last_success;  // when the newest successful attempt after record() began
+    std::string last_error = "its callers have reported nothing";
+    int last_error_status = 0;  // of HTTP; 0 if the application did not answer that attempt
+
+    // By origin, for the current wait. An origin is added with its first attempt in the wait, or
+    // kept from the wait before if it had not recovered.
+    std::map<std::string, RecoveryScore> scores;
+    // The share of failures in the baseline, from 0 to 1. It stays 0 without a condition errors<.
+    double usual_errors = 0;
 
     RecoveryScore new_score(Duration limit) const;
     bool is_steady() const;
-    std::string remedy() const;  // to be appended to `error`
+    std::string remedy() const;  // to be appended to `last_error`
   };
+
+  // The caller pod of one node.
   struct Caller {
-    Moment reached_web;
-    std::string error = "it has reported nothing";  // the last one
+    Moment reached_web;  // when its last successful call to the Service web began
+    std::string error = "it has reported nothing";  // why it may not have succeeded since
   };
-  Status resolve_one(Target& target, const std::string& default_namespace,
-                     const std::stop_token& interrupt);
+
+  std::span<Target> user_targets() { return std::span(targets_).subspan(web_target + 1); }
+  std::span<const Target> user_targets() const {
+    return std::span(targets_).subspan(web_target + 1);
+  }
+  // Returns the name of the caller pod on this node, or an empty string.
+  std::string find_caller_pod(const std::string& node, const std::stop_token& stop);
   // Returns nothing if a list cannot be read.
   std::optional<std::vector<Endpoint>> read_endpoints(const std::stop_token& stop);
   void tell_callers(const std::string& list, const std::stop_token& stop);
@@ -101,8 +121,9 @@ class Probes {
   const std::string namespace_;
   std::vector<Target> targets_;  // the Service web, and then the user's probes
   std::vector<size_t> inside_;   // the index in targets_ for each target of the callers
-  bool asks_endpoints_ = true;
-  std::optional<std::string> told_ = "";  // the list of endpoints that the callers have, if known
+  bool asks_endpoints_ = true;   // false for good if the endpoints failed to answer in the baseline
+  // The list of endpoints that the callers have. Unknown after a write that may have failed.
+  std::optional<std::string> told_ = "";
 
   mutable std::mutex mutex_;
   Moment recording_since_;
@@ -113,7 +134,9 @@ class Probes {
   Moment singleton_ran_;
   uint64_t calls_ = 0, failures_ = 0;
 
-  std::vector<std::jthread> followers_, locals_;
+  // The threads come last, so that they end before the state that they use.
+  std::vector<std::jthread> followers_;  // one for the log of each caller
+  std::vector<std::jthread> locals_;     // one for each target that runs here
 };
 
 }  // namespace shoal::chaos

@@ -14,6 +14,7 @@ class Recorder {
  public:
   explicit Recorder(MonoTime origin) : origin_(origin) {}
 
+  // The time since the start of the run.
   Duration now() const { return system_clock().mono() - origin_; }
 
   // Calls `use` with the Run, under a lock. It must not block.
@@ -38,8 +39,11 @@ class Recorder {
   template <class Condition>
   bool wait_for(Duration limit, Duration interval, const std::stop_token& stop,
                 Condition condition) const {
-    for (const Duration end = now() + limit; !condition();)
-      if (now() >= end || !sleep(interval, stop)) return false;
+    const Duration end = now() + limit;
+    while (!condition()) {
+      if (now() >= end) return false;
+      if (!sleep(interval, stop)) return false;
+    }
     return true;
   }
 

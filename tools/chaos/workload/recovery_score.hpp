@@ -6,7 +6,15 @@
 
 #include <algorithm>
 
+#include "tools/chaos/run/run.hpp"
+
 namespace shoal::chaos {
+
+// Returns whether the attempt has failed because its time was up. The clocks of the callers are
+// coarse, so nine tenths of the timeout are enough.
+inline bool is_timeout(const ProbeResult& attempt, Duration timeout) {
+  return !attempt.ok && attempt.answered - attempt.asked >= timeout * 9 / 10;
+}
 
 class RecoveryScore {
  public:
@@ -14,28 +22,40 @@ class RecoveryScore {
   // failures in the baseline.
   RecoveryScore(double needed, double debt_max, double usual)
       : needed_(needed), debt_max_(debt_max) {
-    const double tolerated = std::min(usual + std::min(usual, (1 - usual) / 4) + noise, 0.95);
-    cost_ = (1 - tolerated) / tolerated;
+    // At the tolerated share of failures, the score neither rises nor falls. That share is twice
+    // the usual one, but at most a quarter of the usual successes may become failures.
+    const double margin = std::min(usual, (1 - usual) / 4);
+    const double tolerated = std::min(usual + margin + noise, tolerated_max);
+    failure_cost_ = (1 - tolerated) / tolerated;
   }
 
-  // Only a failure after a success causes debt, so the length of one outage does not matter.
+  // A success earns `weight` points. Only a failure after a success causes debt, so the length of
+  // one outage does not matter.
   void add(bool ok, double weight = 1) {
-    const double floor = last_ok_ ? -debt_max_ : std::min(points_, 0.0);
-    points_ = ok ? std::min(points_ + weight, 2 * needed_) : std::max(points_ - cost_, floor);
+    if (ok) {
+      points_ = std::min(points_ + weight, 2 * needed_);
+    } else {
+      const double floor = last_ok_ ? -debt_max_ : std::min(points_, 0.0);
+      points_ = std::max(points_ - failure_cost_, floor);
+    }
     last_ok_ = ok;
   }
   // A busy machine can cause a timeout, so that causes no debt.
   void add_timeout() {
     last_ok_ = false;
-    add(false);
+    add(/*ok=*/false);
   }
   bool has_recovered() const { return points_ >= needed_; }
 
  private:
   static constexpr double noise = 0.02;  // a share of failures that no baseline can rule out
+  static constexpr double tolerated_max = 0.95;
 
-  double needed_, debt_max_, cost_, points_ = 0;
-  bool last_ok_ = false;
+  double needed_;
+  double debt_max_;
+  double failure_cost_;   // in points; above 0
+  double points_ = 0;     // from -debt_max_ to 2 * needed_; a negative value is debt
+  bool last_ok_ = false;  // whether the last attempt succeeded
 };
 
 }  // namespace shoal::chaos

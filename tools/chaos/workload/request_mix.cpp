@@ -14,26 +14,38 @@ constexpr Duration delete_again_after = 200ms;
 
 }  // namespace
 
+std::string RequestMix::any_shared_name() {
+  return fmt::format("{}{}", shared_prefix, random_.below(shared_names));
+}
+
 ApiRequest RequestMix::next(size_t lane, uint64_t id, Duration now) {
-  if (auto request = delete_short_lived(lane, now)) return *request;
-  const auto name = fmt::format("{}{}", shared_prefix, random_.below(shared_names));
-  if (random_.below(4) == 0) return read(name);
-  auto request = change(name, id);
-  request.dry_run = random_.below(12) == 0;
-  if (request.data.contains(writer_field) && request.data[writer_field] == std::to_string(id) &&
-      random_.below(2))
-    request.color = random_.below(2) ? "red" : "blue";
+  const std::optional<ApiRequest> deletion = delete_short_lived(lane, now);
+  if (deletion) return *deletion;
+
+  const std::string name = any_shared_name();
+  if (one_in(4)) return read(name);
+
+  ApiRequest request = change(name, id);
+  request.dry_run = one_in(12);
+
+  // A change of the color moves the object into or out of a watch. A request that repeats an
+  // earlier version must not have one.
+  const auto writer = request.data.find(writer_field);
+  const bool writes_new_version =
+      writer != request.data.end() && writer->second == std::to_string(id);
+  if (writes_new_version && !one_in(2)) request.color = one_in(2) ? "blue" : "red";
   return request;
 }
 
 ApiRequest RequestMix::next_read() {
-  ApiRequest request = read(fmt::format("{}{}", shared_prefix, random_.below(shared_names)));
+  ApiRequest request = read(any_shared_name());
   request.at_least.reset();  // a node that lags would make it wait
   return request;
 }
 
 ApiRequest RequestMix::next_short_lived(size_t lane, uint64_t id) {
-  const auto turn = short_lived_[lane]++ % short_lived_names;
+  const auto turn = short_lived_[lane] % short_lived_names;
+  ++short_lived_[lane];
   return write(ApiVerb::create, fmt::format("{}{}-{}", short_lived_prefix, lane, turn), id);
 }
 
@@ -49,7 +61,7 @@ ApiRequest RequestMix::marker(uint64_t id) const {
 
 void RequestMix::listed(const std::vector<ApiObject>& state) {
   known_.clear();
-  for (const auto& object : state) changed({false, object});
+  for (const auto& object : state) changed({.object = object});
 }
 
 void RequestMix::changed(const Change& change) {
@@ -84,7 +96,7 @@ std::optional<ApiRequest> RequestMix::delete_short_lived(size_t lane, Duration n
     if (!name.starts_with(short_lived_prefix) || name.starts_with(own)) continue;
     if (!known.current || now < known.delete_after) continue;
     known.delete_after = now + delete_again_after;
-    auto request = write(ApiVerb::remove, name, 0);
+    auto request = write(ApiVerb::remove, name, /*id=*/0);
     request.expected = known.current->revision;
     return request;
   }
@@ -93,29 +105,37 @@ std::optional<ApiRequest> RequestMix::delete_short_lived(size_t lane, Duration n
 
 ApiRequest RequestMix::read(const std::string& name) {
   ApiRequest request = list();
-  if (random_.below(3) != 0) {
+  if (!one_in(3)) {
     request.verb = ApiVerb::get;
     request.name = name;
-  } else if (random_.below(3) == 0) {
+  } else if (one_in(3)) {
     request.color = "red";
   }
-  if (random_.below(5) == 0) request.at_least = newest_;
+  if (one_in(5)) request.at_least = newest_;
   return request;
 }
 
 ApiRequest RequestMix::change(const std::string& name, uint64_t id) {
   const Known& known = known_[name];
+  // Of 15 changes, 2 repeat the previous version, 1 creates and 1 repeats the current version.
   const auto dice = random_.below(15);
   if (dice < 2 && known.previous) return repeat(*known.previous);
   if (!known.current || dice == 2) return write(ApiVerb::create, name, id);
   if (dice == 3) return repeat(*known.current);
-  const ApiVerb verb = dice < 9 ? ApiVerb::update : dice < 12 ? ApiVerb::patch : ApiVerb::remove;
-  auto request = write(verb, name, id);
-  if (verb == ApiVerb::remove && random_.below(2)) {
-    request.expected_uid = known.current->uid;
-  } else if (verb == ApiVerb::remove || random_.below(3) != 0) {
-    request.expected = known.current->revision;
+
+  // 5 update and 3 patch, mostly with a precondition.
+  if (dice < 12) {
+    ApiRequest request = write(dice < 9 ? ApiVerb::update : ApiVerb::patch, name, id);
+    if (!one_in(3)) request.expected = known.current->revision;
+    return request;
   }
+
+  // 3 delete, always with a precondition, by which the history finds the call.
+  ApiRequest request = write(ApiVerb::remove, name, id);
+  if (one_in(2))
+    request.expected = known.current->revision;
+  else
+    request.expected_uid = known.current->uid;
   return request;
 }
 

@@ -22,8 +22,9 @@ class RequestMix {
   RequestMix(std::string namespace_, uint64_t seed)
       : namespace_(std::move(namespace_)), random_(seed) {}
 
-  // `id` is the ID of the call.
+  // `id` is the ID of the call. next() returns any kind of request, for an ordinary client.
   ApiRequest next(size_t lane, uint64_t id, Duration now);
+  // Creates a short-lived object.
   ApiRequest next_short_lived(size_t lane, uint64_t id);
   ApiRequest next_read();  // linearizable
   ApiRequest list() const;
@@ -35,11 +36,15 @@ class RequestMix {
   void changed(const Change& change);
 
  private:
+  // What the history has shown of one name.
   struct Known {
-    std::optional<ApiObject> current;
+    std::optional<ApiObject> current;   // empty if the object does not exist
     std::optional<ApiObject> previous;  // the last version before it that existed
-    Duration delete_after{0};           // of a short-lived object
+    Duration delete_after{0};  // no client tries to delete a short-lived object before this
   };
+  // Returns true in one of `count` calls, on average.
+  bool one_in(uint64_t count) { return random_.below(count) == 0; }
+  std::string any_shared_name();
   ApiRequest write(ApiVerb verb, const std::string& name, uint64_t id) const;
   ApiRequest repeat(const ApiObject& version) const;
   std::optional<ApiRequest> delete_short_lived(size_t lane, Duration now);
@@ -48,9 +53,9 @@ class RequestMix {
 
   std::string namespace_;
   Random random_;
-  std::map<std::string, Known> known_;
+  std::map<std::string, Known> known_;      // by name, for the shared and the short-lived objects
   std::map<size_t, uint64_t> short_lived_;  // how many each lane has created
-  Revision newest_;
+  Revision newest_;  // the highest revision of an object that the history has shown
 };
 
 }  // namespace shoal::chaos

@@ -1,3 +1,5 @@
+// Puts the parts of the workload together, and waits for the recovery after each step.
+
 #include "tools/chaos/workload/workload.hpp"
 
 #include <fmt/format.h>
@@ -17,13 +19,14 @@ namespace {
 // A longer run records as much as one of this length, at a lower rate.
 constexpr Duration full_rate_lasts = 4h;
 constexpr Duration first_tick_max = 20s, baseline_max = 10s;
-constexpr Duration check_interval = 250ms, tell_after = 12s;
+constexpr Duration check_interval = 250ms;
+constexpr Duration tell_after = 12s;  // a wait says this often what it is waiting for
+constexpr size_t namespace_suffix_length = 5;
 constexpr int extra_waits_max = 4;  // on overloaded machines
 constexpr size_t checked_routes_max = 16;
 
 Reply delete_namespace(Connections& connections, const std::string& name) {
-  return connections.send_any({.method = "DELETE", .target = "/api/v1/namespaces/" + name}, "",
-                              true);
+  return connections.send_idempotent({.method = "DELETE", .target = "/api/v1/namespaces/" + name});
 }
 
 // 409 means that the namespace is already being deleted.
@@ -31,12 +34,22 @@ bool is_deleting(const Reply& reply) {
   return reply.ok() || reply.status == 404 || reply.status == 409;
 }
 
+// The result of waiting once, for at most the limit of a recovery.
+struct RecoveryWait {
+  Period period;
+  Conditions cluster;  // at the last check
+  ApplicationState application;
+
+  bool has_recovered() const { return cluster.unmet.empty() && application.unmet.empty(); }
+};
+
 class RunningWorkload final : public Workload {
  public:
   RunningWorkload(Connections& connections, WorkloadOptions options)
       : connections_(connections),
         options_(std::move(options)),
-        namespace_(workload_namespace_prefix + Random(Seed::from_kernel()).suffix(5)),
+        namespace_(workload_namespace_prefix +
+                   Random(Seed::from_kernel()).suffix(namespace_suffix_length)),
         slowdown_(1 + static_cast<int>(options_.length / (full_rate_lasts + 1s))),
         recorder_(options_.origin),
         probes_(connections, recorder_, namespace_, slowdown_),
@@ -63,16 +76,24 @@ class RunningWorkload final : public Workload {
 
  private:
   void await_ticks(const std::stop_token& interrupt);
+  // Only samples from `since` on count. `work_done` is Sample::work_done at that time.
   Conditions check(Duration since, uint64_t work_done, const std::stop_token& stop);
+  void check_node(const std::string& route, Conditions& conditions, const std::stop_token& stop);
   // `more` returns a further reason to wait, or an empty string.
   Conditions await_conditions(Duration limit, const std::stop_token& stop,
                               const std::function<std::string()>& more = {});
+  // `lenient` is as in Application::check().
+  RecoveryWait wait_once(Duration limit, bool lenient, const std::stop_token& stop);
+  // Returns whether the failed wait deserves another one, and notes the reason in `convergence`.
+  bool extend_wait(const RecoveryWait& wait, Convergence& convergence);
   std::vector<std::string> record_convergence(Duration limit, const std::stop_token& interrupt);
 
   Connections& connections_;
   const WorkloadOptions options_;
-  const std::string namespace_;
-  const int slowdown_;
+  const std::string namespace_;  // of the run's own objects
+  const int slowdown_;           // divides the rates of all requests; 1 up to full_rate_lasts
+
+  // The threads of each part use the parts above it, so this order is also that of their lifetimes.
   mutable Recorder recorder_;
   Probes probes_;
   WorkloadPods pods_;
@@ -80,13 +101,18 @@ class RunningWorkload final : public Workload {
   Application application_;
   ApiClients clients_;
   LateWriteTracker late_writes_;
-  std::map<std::string, std::string> baseline_;  // the conditions that were unmet before the run
+
+  // The conditions that have been unmet since before the first fault, as in Conditions::unmet.
+  // No wait requires them.
+  std::map<std::string, std::string> earlier_problems_;
 };
 
 Status RunningWorkload::set_up(const std::stop_token& interrupt) {
   if (connections_.routes()[0] == Connections::server && connections_.members().size() > 1)
     options_.say("no node can be reached directly, so all requests go to the kubeconfig's server");
   options_.say("starting the workload in the namespace " + namespace_);
+
+  // The probes that run on this machine are tried first, so that a wrong one fails at once.
   SHOAL_TRY(probes_.try_all(interrupt));
   SHOAL_TRY(pods_.create(interrupt));
   SHOAL_TRY(observer_.start(interrupt));
@@ -94,21 +120,22 @@ Status RunningWorkload::set_up(const std::stop_token& interrupt) {
   await_ticks(interrupt);
   SHOAL_TRY(probes_.try_all(interrupt));
   SHOAL_TRY(clients_.start(interrupt));
-  baseline_ = await_conditions(baseline_max, interrupt).unmet;
+
+  earlier_problems_ = await_conditions(baseline_max, interrupt).unmet;
   if (interrupt.stop_requested()) return {};
-  if (baseline_.contains(reads_subject))
-    return {Code::unavailable, "before any fault, " + baseline_[reads_subject]};
-  for (const auto& [subject, sentence] : baseline_)
+  if (earlier_problems_.contains(reads_subject))
+    return {Code::unavailable, "before any fault, " + earlier_problems_[reads_subject]};
+  for (const auto& [subject, sentence] : earlier_problems_)
     options_.say(fmt::format("before any fault, {}; the run does not wait for that", sentence));
   return application_.measure_baseline(interrupt);
 }
 
 void RunningWorkload::await_ticks(const std::stop_token& interrupt) {
+  const auto has_ticked = [&] { return observer_.latest().work_done > 0; };
   std::string why = pods_.tick_refusal();
-  if (why.empty() && recorder_.wait_for(first_tick_max, 50ms, interrupt,
-                                        [&] { return observer_.latest().work_done > 0; }))
-    return;
+  if (why.empty() && recorder_.wait_for(first_tick_max, 50ms, interrupt, has_ticked)) return;
   if (interrupt.stop_requested()) return;
+
   if (why.empty())
     why = fmt::format("the Deployment tick makes no progress before any fault: {}",
                       fmt::join(observer_.latest().waiting, "; "));
@@ -119,12 +146,32 @@ void RunningWorkload::await_ticks(const std::stop_token& interrupt) {
 
 WorkloadProgress RunningWorkload::cluster() const {
   const Sample sample = observer_.latest();
-  WorkloadProgress now{sample.leader, {}, clients_.requests(), clients_.failed_requests()};
+  const Probes::Totals attempts = probes_.totals();
+  WorkloadProgress progress{.leader = sample.leader,
+                            .requests = clients_.requests(),
+                            .failed_requests = clients_.failed_requests(),
+                            .service_calls = attempts.all,
+                            .failed_service_calls = attempts.failed};
   for (const auto& node : sample.nodes)
     if (!node.responds || (sample.current && node.health != "Healthy"))
-      now.unhealthy.push_back(node.name);
-  std::tie(now.service_calls, now.failed_service_calls) = probes_.calls_and_failures();
-  return now;
+      progress.unhealthy.push_back(node.name);
+  return progress;
+}
+
+void RunningWorkload::check_node(const std::string& route, Conditions& conditions,
+                                 const std::stop_token& stop) {
+  const Reply reply = connections_.send(route, {.target = "/api/v1/namespaces/" + namespace_,
+                                                .timeout = observer_.scaled_timeout(1s),
+                                                .stop = stop});
+  conditions.require(reply.ok(), "node " + route,
+                     fmt::format("a read on {} fails: {}", route, reply.failure()));
+  if (!reply.ok()) return;
+
+  // The linearizable read has brought the replica up to date, and with it these metrics.
+  const Reply metrics =
+      connections_.send(route, {.target = "/metrics", .timeout = 5s, .stop = stop});
+  require_intact_invariants(route, metrics.ok() ? metrics.body : std::string(), conditions);
+  recorder_.with([&](Run& run) { late_writes_.update(route, metrics.body, recorder_.now(), run); });
 }
 
 Conditions RunningWorkload::check(Duration since, uint64_t work_done, const std::stop_token& stop) {
@@ -133,23 +180,15 @@ Conditions RunningWorkload::check(Duration since, uint64_t work_done, const std:
   sample.current = sample.current && sample.asked >= since;
   require_healthy_nodes(sample, conditions);
   if (!sample.current) return conditions;
+
   if (observer_.has_ticks())
     conditions.require(sample.waiting.empty() || sample.work_done > work_done, "ticks",
                        fmt::format("{}", fmt::join(sample.waiting, "; ")));
+
   const auto& routes = connections_.routes();
-  for (const auto& route : std::span(routes).first(std::min(routes.size(), checked_routes_max))) {
-    const Reply reply = connections_.send(route, {.target = "/api/v1/namespaces/" + namespace_,
-                                                  .timeout = observer_.scaled_timeout(1s),
-                                                  .stop = stop});
-    conditions.require(reply.ok(), "node " + route,
-                       fmt::format("a read on {} fails: {}", route, reply.failure()));
-    if (!reply.ok()) continue;
-    const Reply metrics =
-        connections_.send(route, {.target = "/metrics", .timeout = 5s, .stop = stop});
-    require_intact_invariants(route, metrics.ok() ? metrics.body : std::string(), conditions);
-    recorder_.with(
-        [&](Run& run) { late_writes_.update(route, metrics.body, recorder_.now(), run); });
-  }
+  for (size_t i = 0; i < std::min(routes.size(), checked_routes_max); ++i)
+    check_node(routes[i], conditions, stop);
+
   const Reply actors = connections_.send_any(
       {.target = "/apis/shoal.dev/v1alpha1/actors?fieldSelector=status.state!%3Drunning",
        .timeout = 5s,
@@ -168,7 +207,7 @@ Conditions RunningWorkload::await_conditions(Duration limit, const std::stop_tok
   Conditions conditions;
   recorder_.wait_for(limit, check_interval, stop, [&] {
     conditions = check(since, work_done, stop);
-    excuse_earlier_problems(baseline_, conditions);
+    excuse_earlier_problems(earlier_problems_, conditions);
     std::string reason = more ? more() : "";
     if (!conditions.unmet.empty()) reason = conditions.unmet.begin()->second;
     if (!reason.empty() && recorder_.now() - told >= tell_after) {
@@ -181,55 +220,80 @@ Conditions RunningWorkload::await_conditions(Duration limit, const std::stop_tok
 }
 
 std::vector<std::string> RunningWorkload::converge(Duration limit, std::stop_token interrupt) {
-  auto remaining = record_convergence(limit, interrupt);
-  if (remaining.empty() && pods_.spread(interrupt)) return record_convergence(limit, interrupt);
-  return remaining;
+  const auto remaining = record_convergence(limit, interrupt);
+  if (!remaining.empty()) return remaining;
+
+  // Web pods that are deleted to spread them must be replaced before the next fault.
+  const bool has_deleted_pods = pods_.spread(interrupt);
+  return has_deleted_pods ? record_convergence(limit, interrupt) : remaining;
+}
+
+RecoveryWait RunningWorkload::wait_once(Duration limit, bool lenient, const std::stop_token& stop) {
+  RecoveryWait wait;
+  wait.period.from = recorder_.now();
+  const auto check_application = [&]() -> std::string {
+    wait.application = application_.check(lenient, stop);
+    if (!wait.application.unmet.empty()) return wait.application.unmet.front();
+    const bool too_early = recorder_.now() < wait.period.from + application_.least_wait();
+    return too_early ? "the application must stay healthy" : "";
+  };
+
+  probes_.begin_wait(limit);
+  wait.cluster = await_conditions(limit + application_.least_wait(), stop, check_application);
+  wait.period.to = recorder_.now();
+  return wait;
+}
+
+bool RunningWorkload::extend_wait(const RecoveryWait& wait, Convergence& convergence) {
+  if (wait.application.crashing) return false;
+
+  const bool cluster_is_late = !wait.cluster.unmet.empty();
+  if (wait.application.backs_off && !cluster_is_late) {
+    options_.say("waiting longer, because the faults have put a pod into backoff");
+    return true;
+  }
+
+  const std::string sign = recorder_.with([&](const Run& run) {
+    return sign_of_overload(run, {.began = wait.period.from, .ended = wait.period.to});
+  });
+  if (sign.empty()) return false;
+
+  convergence.overload = sign;
+  if (cluster_is_late) convergence.cluster_was_late = true;
+  if (!wait.application.unmet.empty()) convergence.application_was_late = true;
+  options_.say("waiting longer, because the machines seem to be overloaded: " + sign);
+  return true;
 }
 
 std::vector<std::string> RunningWorkload::record_convergence(Duration limit,
                                                              const std::stop_token& interrupt) {
   Convergence convergence{.began = recorder_.now()};
-  Conditions conditions;
-  ApplicationState application;
+  RecoveryWait wait;
   for (int extra_waits = 0;; ++extra_waits) {
-    Convergence last{.began = recorder_.now()};
-    probes_.begin_wait(limit);
-    conditions =
-        await_conditions(limit + application_.least_wait(), interrupt, [&]() -> std::string {
-          application = application_.check(convergence.application_was_late, interrupt);
-          if (!application.unmet.empty()) return application.unmet.front();
-          return recorder_.now() < last.began + application_.least_wait()
-                     ? "the application must stay healthy"
-                     : "";
-        });
-    convergence.ended = last.ended = recorder_.now();
-    if ((conditions.unmet.empty() && application.unmet.empty()) || interrupt.stop_requested())
-      break;
-    std::string sign;
-    recorder_.with([&](const Run& run) { sign = sign_of_overload(run, last); });
-    const bool backs_off = application.backs_off && conditions.unmet.empty();
-    if ((sign.empty() && !backs_off) || application.crashing || extra_waits == extra_waits_max) {
-      convergence.began = last.began;  // the verdict is about the last wait
+    wait = wait_once(limit, /*lenient=*/convergence.application_was_late, interrupt);
+    if (wait.has_recovered() || interrupt.stop_requested()) break;
+
+    const bool extended = extra_waits < extra_waits_max && extend_wait(wait, convergence);
+    if (!extended) {
+      convergence.began = wait.period.from;  // the verdict is about the last wait
       break;
     }
-    if (!backs_off) convergence.overload = sign;
-    convergence.cluster_was_late |= !conditions.unmet.empty();
-    convergence.application_was_late |= !backs_off && !application.unmet.empty();
-    options_.say("waiting longer, because " +
-                 (backs_off ? "the faults have put a pod into backoff"
-                            : "the machines seem to be overloaded: " + sign));
   }
   probes_.end_wait(interrupt);
-  convergence.checks = conditions.checks;
+
+  convergence.ended = wait.period.to;
+  convergence.checks = wait.cluster.checks;
   convergence.restarts = pods_.take_restarts();
-  for (const auto& [subject, sentence] : conditions.unmet)
+  for (const auto& [subject, sentence] : wait.cluster.unmet)
     convergence.remaining.push_back(sentence);
-  convergence.application = application.unmet;
-  convergence.crashing = application.crashing;
-  convergence.unasked = application.unasked;
-  auto remaining = application.unmet;
+  convergence.application = wait.application.unmet;
+  convergence.crashing = wait.application.crashing;
+  convergence.unasked = wait.application.unasked;
+
+  auto remaining = convergence.application;
   remaining.insert(remaining.end(), convergence.remaining.begin(), convergence.remaining.end());
   if (interrupt.stop_requested()) return remaining;
+
   if (remaining.empty()) application_.note_recovery();
   recorder_.with([&](Run& run) { run.convergences.push_back(convergence); });
   return remaining;
@@ -266,13 +330,16 @@ void RunningWorkload::fill(Run& run) const {
 Status RunningWorkload::remove(Duration limit) {
   const Duration end = recorder_.now() + limit;
   Reply reply;
-  if (!recorder_.wait_for(limit, check_interval, {}, [&] {
-        return is_deleting(reply = delete_namespace(connections_, namespace_));
-      }))
+  const bool accepted = recorder_.wait_for(limit, check_interval, std::stop_token(), [&] {
+    reply = delete_namespace(connections_, namespace_);
+    return is_deleting(reply);
+  });
+  if (!accepted)
     return {reply.error().code(),
             fmt::format("cannot delete the namespace {}: {}; the next run removes it", namespace_,
                         reply.failure())};
-  recorder_.wait_for(end - recorder_.now(), 100ms, {}, [&] {
+
+  recorder_.wait_for(end - recorder_.now(), 100ms, std::stop_token(), [&] {
     return connections_.send_any({.target = "/api/v1/namespaces/" + namespace_}).status == 404;
   });
   return {};
@@ -288,10 +355,12 @@ Result<std::unique_ptr<Workload>> Workload::start(Connections& connections, Work
   SHOAL_TRY(workload->resolve_probes(interrupt));
   SHOAL_ASSIGN(const auto leftovers, remove_workloads(connections));
   for (const auto& name : leftovers) say("removing " + name + ", which an earlier run has left");
+
   Status status = workload->set_up(interrupt);
   if (interrupt.stop_requested())
     status = {Code::unavailable, "the run was interrupted while the workload started"};
   if (status.ok()) return std::unique_ptr<Workload>(std::move(workload));
+
   workload->stop();
   (void)workload->remove(0s);
   return status;
@@ -302,6 +371,7 @@ Result<std::vector<std::string>> remove_workloads(Connections& connections) {
       {.target = fmt::format("/api/v1/namespaces?labelSelector={}%3Dtrue", workload_label)});
   if (!reply.ok())
     return Status(reply.error().code(), "cannot list namespaces: " + reply.failure());
+
   std::vector<std::string> names;
   const auto list = json::parse_or_null(reply.body);
   for (const auto& item : json::list_at(list, "items")) {
@@ -309,7 +379,9 @@ Result<std::vector<std::string>> remove_workloads(Connections& connections) {
     const auto name = json::text_at(metadata, "name");
     if (!name.starts_with(workload_namespace_prefix) || metadata.find("deletionTimestamp"))
       continue;
-    if (const Reply deleted = delete_namespace(connections, name); !is_deleting(deleted))
+
+    const Reply deleted = delete_namespace(connections, name);
+    if (!is_deleting(deleted))
       return Status(deleted.error().code(),
                     fmt::format("cannot delete the namespace {}: {}", name, deleted.failure()));
     names.push_back(name);

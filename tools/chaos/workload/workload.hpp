@@ -22,11 +22,11 @@ struct FaultRecord;
 struct Run;
 
 struct WorkloadOptions {
-  MonoTime origin;  // of system_clock().mono(); all times of the Run count from here
-  uint64_t seed = 0;
+  MonoTime origin;    // of system_clock().mono(); all times of the Run count from here
+  uint64_t seed = 0;  // decides the requests of the API clients
   Duration length{};  // of the run, roughly; a run of many hours sends fewer requests per second
   std::string image;  // needs the programs of busybox; empty: the default
-  std::vector<Probe> probes;
+  std::vector<Probe> probes;                    // at most probes_max
   std::string probe_namespace = "default";      // of a probe's Service, if its URL names none
   std::function<void(const std::string&)> say;  // a line of progress; called on any thread
   std::string application_namespace;            // empty: the pods of all namespaces must recover
@@ -40,7 +40,7 @@ struct WorkloadProgress {
   uint64_t requests = 0;               // of the API clients, so far
   uint64_t failed_requests = 0;        // without an answer, or with 5xx
   uint64_t service_calls = 0;          // including the user's probes
-  uint64_t failed_service_calls = 0;
+  uint64_t failed_service_calls = 0;   // of these
 };
 
 class Workload {
