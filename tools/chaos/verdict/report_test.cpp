@@ -136,12 +136,23 @@ TEST_F(Judging, a_pod_of_the_workload_is_useful_when_it_serves_or_reports_again)
 
 TEST_F(Judging, a_node_that_resumes_must_not_declare_another_dead) {
   pause_n3();
-  declare_dead("n3", 12s, 50s);
-  EXPECT_EQ(result(), "held") << "this event only arrived late";
   declare_dead("n1", 20100ms, 20100ms);
   EXPECT_EQ(result(), "living-nodes-stay");
   change_node(run, "n1", 19s, 20s, [](NodeState& state) { state.responds = false; });
   EXPECT_EQ(result(), "held") << "n1 was overloaded";
+}
+
+// docs/reference/chaos-verdicts.md has this example.
+TEST_F(Judging, a_taint_is_judged_by_when_it_was_written) {
+  pause_n3();
+  declare_dead("n3", 12s, 50s);
+  EXPECT_EQ(result(), "held");
+  run.verdicts.pop_back();
+  declare_dead("n3", 30s, 50s);
+  ASSERT_EQ(result(), "living-nodes-stay");
+  const Moment without_fault_from = verdict(property::living_nodes_stay).findings[0].witness[0].at;
+  EXPECT_GT(without_fault_from, 23s);
+  EXPECT_LT(without_fault_from, 25s);
 }
 
 TEST_F(Judging, a_node_that_has_returned_must_not_stay_dead) {
@@ -300,15 +311,20 @@ TEST_F(Judging, each_limit_of_a_probe_is_checked) {
   EXPECT_EQ(with({.latency_max = 100ms}), "probe-1");
 }
 
+// docs/reference/chaos-verdicts.md has this example.
 TEST_F(Judging, an_application_that_stays_dead_is_a_violation_also_under_overload) {
   add_fault(run, "KillPod", "n2", 10s, 11s).target = "shop/db-0";
   run.workloads = {{"StatefulSet shop/db", {{0s, 1, 1}, {11s, 0, 1}}}};
+  run.convergences = {{.began = 11s, .ended = 60s}};
   run.convergences[0].application = {"StatefulSet shop/db has 0 of 1 pods ready"};
-  run.overloads = {{0s, 60s}};
+  run.overloads = {{40s, 60s}};
   EXPECT_EQ(result(), "application-recovers");
   EXPECT_FALSE(report.application.faults.at(0).recovery);
   run.convergences[0].remaining = {"n2 does not answer"};
   EXPECT_EQ(result(), "inconclusive");
+  run.overloads = {{11s, 25s}};
+  EXPECT_EQ(result(), "application-recovers converges") << "the second half of the wait was calm";
+  run.overloads = {{40s, 60s}};
   run.convergences[0].crashing = true;
   EXPECT_EQ(result(), "application-recovers");
   run.convergences = {{11s, 20s, 5}, {.began = 20s, .ended = 60s, .overload = "slow"}};
