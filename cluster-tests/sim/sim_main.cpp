@@ -17,6 +17,7 @@
 #include "cluster-tests/sim/harness/hunt.hpp"
 #include "cluster-tests/sim/harness/totals.hpp"
 #include "schema/actor/actor.hpp"
+#include "schema/base/shrink.hpp"
 
 namespace {
 
@@ -28,6 +29,7 @@ using Seconds = std::chrono::duration<double>;
 constexpr Seconds progress_every{5};
 constexpr uint64_t seeds_default = 10;
 constexpr uint64_t hunt_seeds_default = 200;
+constexpr size_t shrink_runs_max = 80;
 constexpr Duration idle_lasts = 600s;
 
 const char* const teaching = R"(
@@ -73,8 +75,14 @@ Report shrunk(RunOptions& options, const Report& failed) {
   };
   std::vector<size_t> all;
   for (size_t i = 0; i < failed.plan.size(); ++i) all.push_back(i);
+  if (all.empty()) return best;
+
+  // A failure may need no fault at all, and one run shows that.
+  std::vector<size_t> needed;
+  if (!still_fails(needed))
+    needed = shrink_list(all, still_fails, {.attempts_max = shrink_runs_max - 1});
   // A list of faults switches off the check that enough has happened.
-  if (auto fewer = shrink(all, still_fails); fewer != all) options.only = std::move(fewer);
+  if (needed != all) options.only = std::move(needed);
   return best;
 }
 

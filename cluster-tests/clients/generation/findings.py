@@ -304,6 +304,8 @@ class Judge:
     def shrunk(self, finding, attempts):
         """A finding with the same symptom, and with fewer steps and fields. None if the servers
         do not differ in this way a second time: then one of them has decided by chance."""
+        # This search does not share schema/base/shrink.hpp. It shrinks trees of JSON, not a list,
+        # and each attempt records the scenario anew, which changes the next candidates.
         deadline = time.monotonic() + SHRINK_TIME_MAX_S
         finding = self.repeated(finding, requests_of(without_needless_steps(finding)))
         tried = 0  # smaller scenarios that have failed, and need not be tried again

@@ -2,8 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include <algorithm>
-
 #include "cluster-tests/sim/harness/faults.hpp"
 #include "cluster-tests/sim/harness/totals.hpp"
 
@@ -46,27 +44,6 @@ TEST(Marks, many_seeds_fail_until_one_has_reached_the_last_mark) {
   totals.add(report);
   EXPECT_TRUE(totals.passed());
   EXPECT_NE(to_json(totals).find(R"("leader_removed":{"seeds":1,"times":2})"), std::string::npos);
-}
-
-TEST(Shrinking, leaves_only_the_faults_that_matter) {
-  auto fails = [](const std::vector<size_t>& kept) {
-    return std::count(kept.begin(), kept.end(), 3u) && std::count(kept.begin(), kept.end(), 17u);
-  };
-  std::vector<size_t> all(20);
-  for (size_t i = 0; i < all.size(); ++i) all[i] = i;
-  EXPECT_EQ(shrink(all, fails), (std::vector<size_t>{3, 17}));
-  EXPECT_TRUE(shrink(all, [](const auto&) { return true; }).empty());
-  EXPECT_EQ(shrink(all, [](const auto&) { return false; }), all);
-}
-
-TEST(Shrinking, stops_at_its_bound) {
-  size_t runs = 0;
-  const auto never_fails = [&](const auto&) {
-    ++runs;
-    return false;
-  };
-  shrink({1, 2, 3, 4, 5, 6, 7, 8}, never_fails, 5);
-  EXPECT_EQ(runs, 5u);
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "schema/base/json/lookup.hpp"
+#include "schema/base/shrink.hpp"
 #include "tools/chaos/plan/describe.hpp"
 
 namespace shoal::chaos {
@@ -66,18 +67,10 @@ class ShrinkSearch {
     return false;
   }
 
-  // Removes halves, then quarters, and so on down to single faults.
   void remove_faults() {
-    for (size_t chunk = best().size(); chunk > 1;) {
-      chunk = (std::min(chunk, best().size()) + 1) / 2;
-      for (size_t at = 0; at < best().size();) {
-        Schedule rest = best();
-        rest.erase(rest.begin() + at, rest.begin() + std::min(at + chunk, rest.size()));
-        if (std::ranges::count(rejected_, rest) == 0 && adopt(rest, patience_)) continue;
-        rejected_.push_back(std::move(rest));
-        at += chunk;
-      }
-    }
+    const Schedule all = best();
+    const auto still_violates = [&](const Schedule& rest) { return adopt(rest, patience_); };
+    shrink_list(all, still_violates, {.repeats_last_pass = false});
   }
 
   // A shorter fault is not worth a rarer violation, so it must show it twice in a row.
@@ -113,8 +106,7 @@ class ShrinkSearch {
   }
 
   const RunTrial& trial_;
-  std::vector<Schedule> adopted_;  // each is smaller than the one before
-  std::vector<Schedule> rejected_;
+  std::vector<Schedule> adopted_;        // each is smaller than the one before
   int patience_ = trials_per_candidate;  // more if the violation was hard to reproduce
   int violations_needed_ = 1;            // two keep a reliable schedule from becoming a lucky one
   bool stopped_ = false;

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 
 #include "schema/base/random.hpp"
+#include "schema/base/shrink.hpp"
 #include "schema/base/text.hpp"
 #include "tools/sdk/tester/state.hpp"
 
@@ -85,16 +87,22 @@ class MismatchAnalysis {
     return found.has_value();
   }
 
-  History shrink(History history) {
-    while (history.size() > 1) {
-      const auto middle = history.begin() + std::ptrdiff_t(history.size() / 2);
-      const History parts[] = {
-          {history.front()}, {history.back()}, {history.begin(), middle}, {middle, history.end()}};
-      const auto enough = std::ranges::find_if(parts, [&](auto& part) { return reproduces(part); });
-      if (enough == std::end(parts)) break;
-      history = *enough;
-    }
-    return history;
+  // Looks for a single call that has the effect of the whole history. The story cannot show more
+  // than one, so the search ends as soon as neither half of the remaining calls suffices.
+  History shrink(const History& history) {
+    if (history.size() == 1) return history;
+    // A program usually remembers its first call or its last one.
+    for (const Call* call : {history.front(), history.back()})
+      if (reproduces({call})) return {call};
+
+    size_t remaining = history.size();
+    const auto half_suffices = [&](const History& rest) {
+      const bool suffices = rest.size() <= (remaining + 1) / 2 && reproduces(rest);
+      if (suffices) remaining = rest.size();
+      return suffices;
+    };
+    const size_t bisections = std::bit_width(history.size());
+    return shrink_list(history, half_suffices, {.attempts_max = 2 * bisections, .from_end = true});
   }
 
   Finding kept_state(const History& history) const {

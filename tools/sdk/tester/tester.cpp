@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "schema/base/shrink.hpp"
 #include "tools/sdk/tester/conversions.hpp"
 #include "tools/sdk/tester/property.hpp"
 
@@ -23,22 +24,22 @@ class Shrinker {
       : harness_(harness), property_(property), best_(std::move(finding)), until_(until) {}
 
   Finding run() && {
-    Steps steps = harness_.scenario.steps;
-    for (size_t count = 1; count < steps.size(); ++count) {
-      if (!still_fails({steps.begin(), steps.begin() + std::ptrdiff_t(count)})) continue;
-      steps.resize(count);
+    // A step relies on the ones before it, so the search begins with the shortest failing prefix.
+    Steps steps;
+    for (const auto& step : harness_.scenario.steps) {
+      steps.push_back(step);
+      if (steps.size() < harness_.scenario.steps.size() && still_fails(steps)) break;
     }
-    for (size_t i = steps.size(); i-- > 0;) {
-      Steps fewer = steps;
-      fewer.erase(fewer.begin() + std::ptrdiff_t(i));
-      if (still_fails(fewer)) steps = std::move(fewer);
-    }
-    for (size_t i = 0; i < steps.size(); ++i)
-      for (size_t k = steps[i].objects.size(); k-- > 0 && steps[i].objects.size() > 1;) {
+    steps = shrink_list(steps, std::bind_front(&Shrinker::still_fails, this), {.from_end = true});
+
+    for (size_t i = 0; i < steps.size(); ++i) {
+      const auto fails_with = [&](const std::vector<scenario::Object>& objects) {
         Steps fewer = steps;
-        fewer[i].objects.erase(fewer[i].objects.begin() + std::ptrdiff_t(k));
-        if (still_fails(fewer)) steps = std::move(fewer);
-      }
+        fewer[i].objects = objects;
+        return still_fails(std::move(fewer));
+      };
+      steps[i].objects = shrink_list(steps[i].objects, fails_with, {.from_end = true});
+    }
     return std::move(best_);
   }
 
@@ -55,7 +56,7 @@ class Shrinker {
   }
 
   bool still_fails(Steps steps) {
-    if (steps.empty() || !has_time()) return false;
+    if (!has_time()) return false;
     Baseline baseline(harness_, std::move(steps));
     if (baseline.outcome().finding) return accept(baseline.outcome().finding);
     for (const auto& attempt : property_.attempts(baseline))
