@@ -1,3 +1,5 @@
+// The search has three stages: it reproduces the violation, removes faults, and shortens times.
+
 #include "tools/chaos/search/shrink.hpp"
 
 #include <algorithm>
@@ -9,7 +11,7 @@
 namespace shoal::chaos {
 namespace {
 
-constexpr int trials_per_candidate = 2;
+constexpr int misses_per_round = 2;
 constexpr int reproducing_rounds_max = 3;
 constexpr Duration shortened_min = 1s;
 
@@ -25,24 +27,34 @@ Schedule last_steps(Schedule schedule, size_t steps) {
 std::vector<Schedule> forms_of_last_steps(const Replay& replay, size_t steps) {
   const Schedule by_selector = last_steps(replay.by_selector, steps);
   const Schedule by_name = last_steps(replay.by_name, steps);
-  if (std::ranges::none_of(by_name, [](const auto& entry) { return entry.written.find("pod"); }))
-    return {by_selector, by_selector, by_name};
+  const auto names_pod = [](const ReplayEntry& entry) { return entry.written.find("pod"); };
+  if (std::ranges::none_of(by_name, names_pod)) return {by_selector, by_selector, by_name};
+
   std::vector<Schedule> forms = {by_name};
-  for (const Schedule& other : replay.on_other_pods)
-    if (Schedule form = last_steps(other, steps); !std::ranges::count(forms, form))
-      forms.push_back(std::move(form));
+  for (const Schedule& other : replay.on_other_pods) {
+    Schedule form = last_steps(other, steps);
+    if (std::ranges::count(forms, form) == 0) forms.push_back(std::move(form));
+  }
   forms.insert(forms.end(), {by_name, by_selector});
   return forms;
 }
 
-// Returns false if the time cannot be shortened. The duration of a kill is only a limit.
+// Halves the time in the field `key`. Returns false if that time cannot be shortened.
 bool halve_time(json::Value& written, std::string_view key) {
   const auto time = api::Duration::parse(json::text_at(written, key));
-  if (!time.ok() || (key == "duration" && happens_once(json::text_at(written, "fault"))))
-    return false;
+  // The duration of a kill is the time in which its target must recover.
+  const bool is_deadline = key == "duration" && happens_once(json::text_at(written, "fault"));
+  if (!time.ok() || is_deadline) return false;
+
   const Duration half = std::chrono::floor<std::chrono::milliseconds>(Duration(time->ns()) / 2);
-  if (half < shortened_min) return key == "after" && written.erase(key);
-  written.set(key, duration_text(half));
+  if (half >= shortened_min) {
+    written.set(key, duration_text(half));
+    return true;
+  }
+
+  // Only a delay can be left out.
+  if (key != "after") return false;
+  written.erase(key);
   return true;
 }
 
@@ -50,44 +62,72 @@ class ShrinkSearch {
  public:
   explicit ShrinkSearch(const RunTrial& trial) : trial_(trial) {}
 
-  // The cause of a violation is usually in the last steps before it.
+  // Returns whether a trial has shown the violation. The other stages require that.
   bool reproduce(const Replay& replay) {
     for (int round = 1; round <= reproducing_rounds_max; ++round) {
-      patience_ = round * trials_per_candidate;
-      for (size_t steps = 1;; steps *= 2) {
-        const std::vector<Schedule> forms = forms_of_last_steps(replay, steps);
-        for (const Schedule& form : forms) {
-          if (!adopt(form, 1)) continue;
-          if (round == 1 && form.size() > 1 && violates(form)) violations_needed_ = 2;
-          return true;
-        }
-        if (last_steps(replay.by_selector, steps).size() == replay.by_selector.size()) break;
-      }
+      if (!reproduce_with_last_steps(replay)) continue;
+
+      misses_max_ = round * misses_per_round;
+      const bool is_reliable = round == 1 && best().size() > 1 && violates(best());
+      if (is_reliable) violations_needed_ = 2;
+      return true;
     }
     return false;
   }
 
   void remove_faults() {
     const Schedule all = best();
-    const auto still_violates = [&](const Schedule& rest) { return adopt(rest, patience_); };
-    shrink_list(all, still_violates, {.repeats_last_pass = false});
+    const auto is_adopted = std::bind_front(&ShrinkSearch::try_to_adopt, this);
+    shrink_list(all, is_adopted, {.repeats_last_pass = false});
   }
 
-  // A shorter fault is not worth a rarer violation, so it must show it twice in a row.
-  void shorten_faults() {
-    for (size_t i = 0; i < best().size(); ++i)
-      for (const char* key : {"duration", "wait", "after"}) {
-        Schedule shorter = best();
-        while (halve_time(shorter[i].written, key) && violates(shorter) && violates(shorter))
-          adopted_.push_back(shorter);
-      }
+  void shorten_times() {
+    for (size_t position = 0; position < best().size(); ++position)
+      for (const char* key : {"duration", "wait", "after"}) shorten_time(position, key);
   }
 
   const std::vector<Schedule>& adopted() const { return adopted_; }
+  const Schedule& best() const { return adopted_.back(); }
   bool stopped() const { return stopped_; }
 
  private:
-  const Schedule& best() const { return adopted_.back(); }
+  // The cause of a violation is usually in the last steps before it.
+  bool reproduce_with_last_steps(const Replay& replay) {
+    for (size_t steps = 1;; steps *= 2) {
+      for (const Schedule& form : forms_of_last_steps(replay, steps)) {
+        if (!violates(form)) continue;
+        adopted_.push_back(form);
+        return true;
+      }
+      const bool tried_all_steps = last_steps(replay.by_selector, steps) == replay.by_selector;
+      if (tried_all_steps) return false;
+    }
+  }
+
+  // A shorter fault is not worth a rarer violation, so it must show the violation twice in a row.
+  void shorten_time(size_t position, std::string_view key) {
+    for (;;) {
+      Schedule shorter = best();
+      if (!halve_time(shorter[position].written, key)) return;
+      for (int trial = 0; trial < 2; ++trial)
+        if (!violates(shorter)) return;
+      adopted_.push_back(std::move(shorter));
+    }
+  }
+
+  bool try_to_adopt(const Schedule& candidate) {
+    int violations = 0;
+    int misses = 0;
+    while (violations < violations_needed_) {
+      if (violates(candidate))
+        ++violations;
+      else
+        ++misses;
+      if (misses == misses_max_) return false;
+    }
+    adopted_.push_back(candidate);
+    return true;
+  }
 
   bool violates(const Schedule& candidate) {
     if (stopped_ || count_faults(candidate) == 0) return false;
@@ -96,48 +136,52 @@ class ShrinkSearch {
     return result == TrialResult::violated;
   }
 
-  bool adopt(const Schedule& candidate, int misses_max) {
-    int violations = 0, misses = 0;
-    while (violations < violations_needed_ && misses < misses_max)
-      ++(violates(candidate) ? violations : misses);
-    if (misses == misses_max) return false;
-    adopted_.push_back(candidate);
-    return true;
-  }
-
   const RunTrial& trial_;
-  std::vector<Schedule> adopted_;        // each is smaller than the one before
-  int patience_ = trials_per_candidate;  // more if the violation was hard to reproduce
-  int violations_needed_ = 1;            // two keep a reliable schedule from becoming a lucky one
+  // The schedules that have shown the violation. Each is smaller than the one before.
+  std::vector<Schedule> adopted_;
+  // A candidate is dropped after this many trials without the violation. The number is higher if
+  // the violation was hard to reproduce.
+  int misses_max_ = misses_per_round;
+  // A candidate is adopted after this many violations: two if the first schedule was reliable, so
+  // that a lucky candidate does not replace it.
+  int violations_needed_ = 1;
+  // Set once a trial was unavailable. No trial is started afterwards.
   bool stopped_ = false;
 };
 
-Shrunk with_frequency(Shrunk shrunk, const RunTrial& measure) {
-  for (; shrunk.trials < measuring_trials; ++shrunk.trials) {
+Shrunk measured(Shrunk shrunk, const RunTrial& measure) {
+  while (shrunk.trials < measuring_trials) {
     const TrialResult result = measure(shrunk.schedule);
     if (result == TrialResult::unavailable) break;
-    shrunk.violations += result == TrialResult::violated;
+    ++shrunk.trials;
+    if (result == TrialResult::violated) ++shrunk.violations;
   }
   return shrunk;
+}
+
+// Measures an earlier candidate, and returns it if it shows the violation more often than `result`.
+Shrunk more_reliable(const Shrunk& result, const Schedule& earlier, const RunTrial& measure) {
+  const bool is_out_of_trials = result.trials < measuring_trials;
+  if (is_out_of_trials || earlier == result.schedule) return result;
+  const Shrunk larger = measured({.schedule = earlier, .complete = result.complete}, measure);
+  return larger.violations > result.violations ? larger : result;
 }
 
 }  // namespace
 
 Shrunk shrink(const Replay& replay, const RunTrial& search, const RunTrial& measure) {
   ShrinkSearch state(search);
-  if (!state.reproduce(replay)) return {{}, !state.stopped()};
+  if (!state.reproduce(replay)) return {.complete = !state.stopped()};
   state.remove_faults();
   const std::vector<Schedule> unshortened = state.adopted();
-  state.shorten_faults();
-  Shrunk result = with_frequency({state.adopted().back(), !state.stopped()}, measure);
-  // The last reductions may have been lucky.
-  const auto reconsider = [&](const Schedule& schedule) {
-    if (schedule == result.schedule || result.trials < measuring_trials) return;
-    const Shrunk larger = with_frequency({schedule, result.complete}, measure);
-    if (larger.violations > result.violations) result = larger;
-  };
-  if (2 * result.violations < measuring_trials) reconsider(unshortened.back());
-  if (result.violations == 0 && unshortened.size() > 1) reconsider(unshortened.rbegin()[1]);
+  state.shorten_times();
+  Shrunk result = measured({.schedule = state.best(), .complete = !state.stopped()}, measure);
+
+  // The last reductions may have been lucky. Undo the shortening, and then the last removal.
+  if (2 * result.violations < measuring_trials)
+    result = more_reliable(result, unshortened.back(), measure);
+  if (result.violations == 0 && unshortened.size() > 1)
+    result = more_reliable(result, unshortened[unshortened.size() - 2], measure);
   return result;
 }
 
