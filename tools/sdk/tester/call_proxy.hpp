@@ -13,41 +13,49 @@
 
 namespace shoal::tester {
 
+// Says which call is interrupted, and how.
 struct CallFault {
-  size_t call = 0;       // counted from 1; 0: no fault
-  bool after = false;    // the fake has handled the call, but its answer does not arrive
-  bool kills = false;    // the program; otherwise only the connection breaks
-  bool deletes = false;  // the user then deletes the primary objects
+  size_t call = 0;       // counted from 1; 0: no call is interrupted
+  bool after = false;    // the fake handles the call, but its answer is lost; else the call is lost
+  bool kills = false;    // the program is killed; else only the connection breaks
+  bool deletes = false;  // after the kill, the user deletes the primary objects
 };
 
 struct OutsideCall {
-  std::string request, answer = {};  // their beginnings
-  bool interrupted = false;
+  std::string request;       // its beginning, such as "POST /buckets"
+  std::string answer = {};   // its beginning, such as "201 Created"; empty if there was none
+  bool interrupted = false;  // by the CallFault
 };
 
-// These return no descriptor after a failure.
+// Both return an empty descriptor after a failure.
 Fd listen_on_loopback(uint16_t& chosen_port);
 Fd connect_to_loopback(uint16_t port);
 
 class CallProxy {
  public:
   CallProxy();
-  uint16_t port() const { return port_; }  // 0: it cannot listen
+
+  // The port for the clients. 0 if the proxy cannot listen.
+  uint16_t port() const { return port_; }
+  // Sets the port of the fake, for all later connections.
   void forward_to(uint16_t port) { server_port_ = port; }
-  // Waits briefly for those that are being closed.
+  // Whether a client keeps a connection open. Waits briefly for those that are being closed.
   bool has_connections() const;
 
-  // Returns the calls since the last time. The fault applies to the next ones.
+  // Returns the calls since the last time. The fault applies to the next calls, which count from 1
+  // again. `program` is the process group that the fault may kill.
   std::vector<OutsideCall> take_calls(CallFault fault = {}, pid_t program = 0);
 
  private:
   struct Connection {
-    Fd client, server;
-    size_t call = 0;  // that waits for its answer
-    bool client_has_ended = false;
+    Fd client;
+    Fd server;
+    size_t call = 0;                // the number of the call that awaits its answer; 0: none does
+    bool client_has_ended = false;  // the client sends no more, but may still get an answer
   };
+  // Waits for traffic once, and forwards it.
   void serve();
-  // These return false if the connection must be closed.
+  // Both return false if the connection must be closed.
   bool forward(Connection& connection, bool is_answer);
   bool note(Connection& connection, bool is_answer, std::string_view bytes);
 

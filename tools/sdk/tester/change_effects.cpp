@@ -8,16 +8,20 @@
 
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
-#include "tools/sdk/tester/checks.hpp"
+#include "tools/sdk/tester/changes.hpp"
 
 namespace shoal::tester {
 namespace {
 
-// How often each value occurs in a field, by kind and path. Names, ids and positions in lists may
-// depend on the history, so the objects of a kind and the elements of a list are not told apart.
-using Counts = std::map<std::string, size_t>;
-using Values = std::map<std::pair<std::string, std::string>, Counts>;
+constexpr char contrast[] = ", unlike with an object that is created with the new value";
 
+// The values that occur in a field, each as often as it occurs.
+using Occurrences = std::multiset<std::string>;
+// Names, ids and positions in lists may depend on the history. So the objects of a kind are not
+// told apart, and neither are the elements of a list.
+using ValuesByField = std::map<FieldOfKind, Occurrences>;
+
+// "spec.ports[2].name" becomes "spec.ports[].name".
 std::string without_positions(std::string path) {
   for (size_t at = path.find('['); at != path.npos; at = path.find('[', at + 1))
     path.erase(at + 1, path.find_first_not_of("0123456789", at + 1) - at - 1);
@@ -26,151 +30,222 @@ std::string without_positions(std::string path) {
 
 // APIs differ in whether they omit such values.
 bool is_zero(std::string_view value) {
-  return value.empty() || value == "0" || value == "false" || value == "null" || value == "[]" ||
-         value == "{}" || value == "\"\"";
+  constexpr std::string_view zeros[] = {"", "0", "false", "null", "[]", "{}", "\"\""};
+  return std::ranges::count(zeros, value) > 0;
 }
 
-bool names_old_or_new(const Change& change, const std::string& text) {
-  return std::ranges::any_of(std::array{&change.from, &change.to}, [&](const Variant* variant) {
-    return variant->value.is_text() && text.find(variant->value.text()) != text.npos;
-  });
+bool contains_value(const std::string& text, const Variant& variant) {
+  return variant.value.is_text() && text.find(variant.value.text()) != text.npos;
 }
 
 bool is_autoscaled(const ObjectId& workload, const Snapshot& snapshot) {
   for (auto [id, fields] : snapshot.objects) {
+    if (id.kind != "HorizontalPodAutoscaler") continue;
     const std::string namespace_prefix = id.name.substr(0, id.name.find('/') + 1);
-    if (id.kind == "HorizontalPodAutoscaler" &&
-        fields["spec.scaleTargetRef.kind"] == workload.kind &&
-        namespace_prefix + fields["spec.scaleTargetRef.name"] == workload.name)
-      return true;
+    const ObjectId target{fields["spec.scaleTargetRef.kind"],
+                          namespace_prefix + fields["spec.scaleTargetRef.name"]};
+    if (target == workload) return true;
   }
   return false;
 }
 
-Values values_of(const Harness& harness, const Change& change, const Snapshot& snapshot) {
-  Values all;
-  const auto add = [&](const std::string& kind, const std::string& path, const std::string& value) {
-    if (!is_zero(value) && !scenario::ignores(harness.scenario, kind, path) &&
-        !scenario::ignores(harness.scenario, kind, without_positions(path)))
-      ++all[{kind, without_positions(path)}][value];
-  };
+// Whether the program is expected to keep the field in line with the spec.
+bool follows_spec(const ObjectId& id, const std::string& path, const Snapshot& snapshot) {
+  if (path == "kind" || path == "apiVersion") return false;
+  if (path.starts_with("status.") || path.starts_with("metadata.finalizers")) return false;
+  return path != "spec.replicas" || !is_autoscaled(id, snapshot);
+}
+
+size_t count_of_kind(const Snapshot& snapshot, const std::string& kind) {
+  size_t count = 0;
   for (const auto& [id, fields] : snapshot.objects)
-    for (const auto& [path, value] : fields)
-      if (path != "kind" && path != "apiVersion" && !path.starts_with("status.") &&
-          !path.starts_with("metadata.finalizers") &&
-          !(path == "spec.replicas" && is_autoscaled(id, snapshot)))
-        add(id.kind, path, value);
-  std::set<std::string> ids;  // that the fake has chosen; other resources may refer to them
-  for (const auto& [kind, resources] : snapshot.resources)
-    for (const auto& one : resources)
-      if (const std::string id = fields_of(one)["id"]; !names_old_or_new(change, id))
-        ids.insert(id);
-  for (const auto& [kind, resources] : snapshot.resources)
-    for (const auto& one : resources)
-      for (const auto& [path, value] : fields_of(one))
-        if (!ids.contains(value) || to_lower(path).find("id") == path.npos) add(kind, path, value);
-  return all;
+    if (id.kind == kind) ++count;
+  return count;
 }
 
-size_t count_in(const Counts& counts, const std::string& value) {
-  return counts.contains(value) ? counts.at(value) : 0;
+std::set<std::string> distinct(const Occurrences& values) {
+  return {values.begin(), values.end()};
 }
 
-size_t total(const Counts& counts) {
-  size_t sum = 0;
-  for (const auto& [value, count] : counts) sum += count;
-  return sum;
-}
+class EffectComparison {
+ public:
+  EffectComparison(const scenario::Scenario& scenario, const Change& change,
+                   const UpdateSnapshots& snapshots)
+      : scenario_(scenario),
+        change_(change),
+        old_(snapshots.old),
+        updated_(snapshots.updated),
+        fresh_(snapshots.fresh),
+        old_values_(values_of(old_)),
+        updated_values_(values_of(updated_)),
+        fresh_values_(values_of(fresh_)) {}
 
-size_t count_of(const Snapshot& snapshot, const std::string& kind) {
-  return size_t(
-      std::ranges::count(snapshot.objects, kind, [](auto& one) { return one.first.kind; }));
-}
-
-bool is_kept(const Harness& harness, const std::string& kind) {
-  return std::ranges::count(harness.scenario.keeps, kind, &scenario::Object::kind) > 0 ||
-         scenario::ignores(harness.scenario, kind, "");
-}
-
-// Claims hold data, and Jobs record the past. An object that has a successor under a name that does
-// not come from the spec, such as one with a hash, may be an earlier revision.
-bool stays_on_purpose(const Change& change, const ObjectId& object, const Snapshot& old,
-                      const Snapshot& updated) {
-  if (updated.desired.contains(object) || object.kind == "PersistentVolumeClaim" ||
-      object.kind == "Job")
-    return true;
-  bool has_successor = false;
-  const std::string_view from = change.from.value.text_or_empty();
-  for (const ObjectId& other : updated.created) {
-    if (other.kind != object.kind || old.created.contains(other)) continue;
-    has_successor = true;
-    for (size_t at = 0; !from.empty() && (at = object.name.find(from, at)) != from.npos; ++at)
-      if (std::string(object.name).replace(at, from.size(), change.to.value.text_or_empty()) ==
-          other.name)
-        return false;
+  std::vector<std::string> run() && {
+    find_stale_objects();
+    compare_numbers_of_resources();
+    find_stale_values();
+    find_missing_values();
+    return std::move(found_);
   }
-  return has_successor;
-}
 
-constexpr char contrast[] = ", unlike with an object that is created with the new value";
+ private:
+  ValuesByField values_of(const Snapshot& snapshot) const {
+    ValuesByField values;
+    for (const auto& [id, fields] : snapshot.objects)
+      for (const auto& [path, value] : fields)
+        if (follows_spec(id, path, snapshot)) add_value({id.kind, path}, value, values);
 
-// A bootstrap value looks like a forgotten update, so only the user can tell them apart.
-std::string stale_value_text(const std::string& kind, const std::string& path,
-                             const std::string& value, std::string_view relation) {
-  return fmt::format(
-      "{} = {} is {} one {}{}.\nIf this value is meant to be set only at creation, add to the "
-      "scenario:\n"
-      "  ignore: [{{kind: {}, field: {}}}]",
-      path, shortened(value), relation, kind, contrast, kind, json::print(json::Value(path)));
-}
+    const std::set<std::string> ids = ids_chosen_by_fake(snapshot);
+    for (const auto& [kind, resources] : snapshot.resources)
+      for (const auto& resource : resources)
+        for (const auto& [path, value] : fields_of(resource)) {
+          // Besides its own id, a resource may hold those of others.
+          const bool is_id = ids.contains(value) && to_lower(path).find("id") != path.npos;
+          if (!is_id) add_value({kind, path}, value, values);
+        }
+    return values;
+  }
+
+  void add_value(const FieldOfKind& field, const std::string& value, ValuesByField& values) const {
+    const std::string general_path = without_positions(field.path);
+    const bool is_ignored = scenario::ignores(scenario_, field.kind, field.path) ||
+                            scenario::ignores(scenario_, field.kind, general_path);
+    if (!is_ignored && !is_zero(value)) values[{field.kind, general_path}].insert(value);
+  }
+
+  // An id that contains the old or the new value comes from the spec, and not from the fake.
+  std::set<std::string> ids_chosen_by_fake(const Snapshot& snapshot) const {
+    std::set<std::string> ids;
+    for (const auto& [kind, resources] : snapshot.resources)
+      for (const auto& resource : resources) {
+        const std::string id = fields_of(resource)["id"];
+        if (!contains_value(id, change_.from) && !contains_value(id, change_.to)) ids.insert(id);
+      }
+    return ids;
+  }
+
+  bool is_kept(const std::string& kind) const {
+    return std::ranges::count(scenario_.keeps, kind, &scenario::Object::kind) > 0 ||
+           scenario::ignores(scenario_, kind, "");
+  }
+
+  bool has_surplus(const std::string& kind) const {
+    return count_of_kind(updated_, kind) > count_of_kind(fresh_, kind);
+  }
+
+  void find_stale_objects() {
+    for (const ObjectId& object : old_.created) {
+      const bool belongs_to_old_spec =
+          old_.objects.contains(object) && !fresh_.objects.contains(object);
+      const bool remains = updated_.created.contains(object) && has_surplus(object.kind);
+      if (belongs_to_old_spec && remains && !stays_on_purpose(object))
+        found_.push_back(object.title() + " still exists" + contrast);
+    }
+  }
+
+  bool stays_on_purpose(const ObjectId& object) const {
+    if (is_kept(object.kind) || updated_.desired.contains(object)) return true;
+    // Claims hold data, and Jobs record the past.
+    if (object.kind == "PersistentVolumeClaim" || object.kind == "Job") return true;
+
+    // An object may be an earlier revision if it has a successor whose name does not come from the
+    // spec, such as one with a hash.
+    bool has_successor = false;
+    for (const ObjectId& other : updated_.created) {
+      if (other.kind != object.kind || old_.created.contains(other)) continue;
+      if (is_renamed_by_change(object.name, other.name)) return false;
+      has_successor = true;
+    }
+    return has_successor;
+  }
+
+  // Whether the names differ only in that one has the old value where the other has the new one.
+  bool is_renamed_by_change(const std::string& old_name, const std::string& new_name) const {
+    const std::string_view from = change_.from.value.text_or_empty();
+    if (from.empty()) return false;
+    for (size_t at = old_name.find(from); at != from.npos; at = old_name.find(from, at + 1)) {
+      std::string renamed = old_name;
+      renamed.replace(at, from.size(), change_.to.value.text_or_empty());
+      if (renamed == new_name) return true;
+    }
+    return false;
+  }
+
+  void compare_numbers_of_resources() {
+    for (const auto& [kind, resources] : updated_.resources) {
+      const size_t now = resources.size();
+      const size_t before = old_.resources.at(kind).size();
+      const size_t wanted = fresh_.resources.at(kind).size();
+      const bool keeps_old_ones = now > wanted && before > 0;
+      const bool adds_none = now < wanted && now == before;
+      if ((keeps_old_ones || adds_none) && !is_kept(kind))
+        found_.push_back(
+            fmt::format("The outside system has {} of the kind {}{}", now, kind, contrast));
+    }
+  }
+
+  void find_stale_values() {
+    for (const auto& [field, before] : old_values_) {
+      // find_stale_objects() judges additional objects, and kept resources have old values.
+      const bool is_kept_resource = updated_.resources.contains(field.kind) && is_kept(field.kind);
+      if (has_surplus(field.kind) || is_kept_resource) continue;
+
+      const Occurrences& now = updated_values_[field];
+      const Occurrences& wanted = fresh_values_[field];
+      const bool piles_up = now.size() > wanted.size();
+      for (const auto& value : distinct(before)) {
+        const bool is_untouched = now.count(value) == before.count(value);
+        if (now.count(value) > wanted.count(value) && (is_untouched || piles_up))
+          report_value(field, value, "still in");
+      }
+    }
+  }
+
+  void find_missing_values() {
+    for (const auto& [field, wanted] : fresh_values_) {
+      const Occurrences& before = old_values_[field];
+      const Occurrences& now = updated_values_[field];
+
+      // A value that neither spec gives shows that the field depends on the history.
+      bool depends_on_history = false;
+      for (const auto& value : now)
+        if (!wanted.contains(value) && !before.contains(value)) depends_on_history = true;
+      if (depends_on_history) continue;
+
+      for (const auto& value : distinct(wanted)) {
+        const bool is_untouched = now.count(value) == before.count(value);
+        if (now.count(value) < wanted.count(value) && is_untouched)
+          report_value(field, value, "missing from");
+      }
+    }
+  }
+
+  // A bootstrap value looks like a forgotten update, so only the user can tell them apart.
+  void report_value(const FieldOfKind& field, const std::string& value, std::string_view relation) {
+    found_.push_back(
+        fmt::format("{} = {} is {} one {}{}.\n"
+                    "If this value is meant to be set only at creation, add to the scenario:\n"
+                    "  ignore: [{{kind: {}, field: {}}}]",
+                    field.path, shortened(value), relation, field.kind, contrast, field.kind,
+                    json::print(json::Value(field.path))));
+  }
+
+  const scenario::Scenario& scenario_;
+  const Change& change_;
+  const Snapshot& old_;
+  const Snapshot& updated_;
+  const Snapshot& fresh_;
+  ValuesByField old_values_;
+  ValuesByField updated_values_;
+  ValuesByField fresh_values_;
+  std::vector<std::string> found_;
+};
 
 }  // namespace
 
-std::vector<std::string> missed_effects(const Harness& harness, const Change& change,
-                                        const Snapshot& old, const Snapshot& fresh,
-                                        const Snapshot& updated) {
-  std::vector<std::string> found;
-  for (const ObjectId& object : old.created)
-    if (updated.created.contains(object) && old.objects.contains(object) &&
-        !fresh.objects.contains(object) && !is_kept(harness, object.kind) &&
-        count_of(updated, object.kind) > count_of(fresh, object.kind) &&
-        !stays_on_purpose(change, object, old, updated))
-      found.push_back(object.title() + " still exists" + contrast);
-  for (const auto& [kind, resources] : updated.resources) {
-    const size_t now = resources.size(), was = old.resources.at(kind).size(),
-                 due = fresh.resources.at(kind).size();
-    if (!is_kept(harness, kind) && (now > due ? was > 0 : now < due && now == was))
-      found.push_back(
-          fmt::format("The outside system has {} of the kind {}{}", now, kind, contrast));
-  }
-  Values before = values_of(harness, change, old), wanted = values_of(harness, change, fresh),
-         after = values_of(harness, change, updated);
-  for (const auto& [field, counts] : before) {
-    const auto& [kind, path] = field;
-    // Additional objects were judged above.
-    if (count_of(updated, kind) > count_of(fresh, kind) ||
-        (updated.resources.contains(kind) && is_kept(harness, kind)))
-      continue;
-    const bool piles_up = total(after[field]) > total(wanted[field]);
-    for (const auto& [value, count] : counts) {
-      const size_t now = count_in(after[field], value);
-      if (now > count_in(wanted[field], value) && (now == count || piles_up))
-        found.push_back(stale_value_text(kind, path, value, "still in"));
-    }
-  }
-  for (const auto& [field, counts] : wanted) {
-    // A value that neither spec gives shows that the field depends on the history.
-    if (std::ranges::any_of(after[field], [&](const auto& one) {
-          return !counts.contains(one.first) && !before[field].contains(one.first);
-        }))
-      continue;
-    for (const auto& [value, due] : counts) {
-      const size_t now = count_in(after[field], value);
-      if (now < due && now == count_in(before[field], value))
-        found.push_back(stale_value_text(field.first, field.second, value, "missing from"));
-    }
-  }
-  return found;
+std::vector<std::string> missed_effects(const scenario::Scenario& scenario, const Change& change,
+                                        const UpdateSnapshots& snapshots) {
+  return EffectComparison(scenario, change, snapshots).run();
 }
 
 }  // namespace shoal::tester

@@ -1,31 +1,69 @@
 #pragma once
-// The checks of a Run that only one property needs.
+// The parts of a Run that play an expectation or an ending. Each reports through Run::fail() and
+// the run's Outcome, and is implemented in the file of its name.
 
 #include "tools/sdk/tester/run.hpp"
 
 namespace shoal::tester {
 
-// Judges the failures of a run that has a generated object.
-class InputCheck {
+// Waits until a step `expect` is met. If it is not, looks for a more helpful finding first.
+class ExpectationCheck {
  public:
-  explicit InputCheck(Run& run) : run_(run) {}
-  void check(size_t step);
+  ExpectationCheck(Run& run, const scenario::Step& step) : run_(run), step_(step) {}
+  void play();
 
  private:
+  // Returns why the expectation is not met now; empty if it is.
+  Result<std::string> why_unmet();
+  Result<json::Array> objects_of_kind(const scenario::Object& pattern);
+  void report(std::string why);
+
+  Run& run_;
+  const scenario::Step& step_;
+};
+
+// The deletion of the primary objects must end, and must leave nothing behind.
+class DeletionCheck {
+ public:
+  explicit DeletionCheck(Run& run) : run_(run) {}
+  void play();
+
+  // Moves the clock until no object is terminating, for about a month at most.
+  void wait_for_finalizers();
+  // Fails if an object still waits for a finalizer of the program.
+  void check_finalizers();
+  // Fails if something that the program has created has outlived the primary objects.
+  void check_leftovers();
+
+ private:
+  std::vector<Stored> terminating() const;
+  void delete_other_objects(bool primary_in_use);
+  void remove_scenarios_finalizers(const Stored& object);
+  bool is_scenarios_finalizer(const json::Value& finalizer) const;
+  bool is_kept(std::string_view kind, const json::Value& object) const;
+  void report_finalizer(const Stored& object, const std::string& finalizer);
+  void check_outside_leftovers();
+
   Run& run_;
 };
 
-// Returns a copy of the attempt for each variant of the scenario's objects.
-std::vector<Attempt> with_generated_objects(const Harness& harness, Attempt attempt);
+// Judges the failures of a run that has a generated object.
+class InputCheck {
+ public:
+  explicit InputCheck(Run& run) : run_(run), generated_(*run.attempt_.generated) {}
+  // Deletes the primary objects, and checks before and afterwards.
+  void play();
+  // Checks the failures after this step.
+  void check(size_t step);
 
-// Returns the openAPIV3Schema of the object's kind, or null for a built-in kind.
-json::Value schema_of(const Harness& harness, const scenario::Object& object);
+ private:
+  bool is_ordinary_choice() const;
 
-// The properties `changes` and `names` (change_check.cpp). Each attempt stands for several runs.
-std::vector<Attempt> with_changes(Harness& harness, const Attempt& original);
-std::vector<Attempt> with_names(const Harness& harness, const Attempt& original);
+  Run& run_;
+  const Generated& generated_;
+};
 
-// Makes the update of Attempt::change, fills in Outcome::snapshots, and checks the deletion.
+// Makes the update of Attempt::change, takes the snapshots of the Outcome, and checks the deletion.
 class ChangeCheck {
  public:
   explicit ChangeCheck(Run& run) : run_(run) {}
@@ -33,26 +71,27 @@ class ChangeCheck {
 
  private:
   void await_timers();
-  void take_snapshot();
+  // Returns nothing if the run is over.
+  std::optional<Snapshot> take_snapshot();
+  void add_decisions(Snapshot& snapshot) const;
+  std::optional<controllers::FailingObject> failing_object() const;
 
   Run& run_;
 };
 
-struct ChangeVerdict {
-  std::optional<Finding> finding = {};
-  bool took_place = false;            // the API has accepted the change or the name
-  std::optional<Attempt> twins = {};  // two objects with similar names, which remain to be judged
-};
-ChangeVerdict judge_change(Harness& harness, const Attempt& attempt);
-// "spec.size of Widget a from 1 to 2"
-std::string change_text(const Change& change);
+// Changes each field of the scenario's objects, so that the program gets many different calls. It
+// checks nothing: the functions in purity.hpp repeat these calls.
+class Exploration {
+ public:
+  explicit Exploration(Run& run) : run_(run) {}
+  void play();
 
-// Returns a sentence for each trace of the old spec in the result of an update, and for each part
-// of the new spec that it lacks. `old` and `fresh` belong to objects that were created with the old
-// and with the new spec. Pure; implemented in change_effects.cpp.
-std::vector<std::string> missed_effects(const Harness& harness, const Change& change,
-                                        const Snapshot& old, const Snapshot& fresh,
-                                        const Snapshot& updated);
+ private:
+  void change_each_field(const Stored& object);
+  void add_copy(const Stored& primary);
+
+  Run& run_;
+};
 
 // Finds writes that are repeated although nothing changes.
 class RestCheck {
@@ -62,6 +101,7 @@ class RestCheck {
 
  private:
   void check_reconciles(Duration gap);
+  std::set<std::string> changes_after_touch();
   void check_timers(Duration period);
 
   Run& run_;
@@ -71,34 +111,46 @@ class RestCheck {
 class TimeCheck {
  public:
   explicit TimeCheck(Run& run) : run_(run), began_(run.cluster_.now()) {}
-  void let_months_pass();
+  // Lets months pass, and checks the timers after each jump of the clock.
+  void play();
+  // Fails if a reconcile would write something now, although no timer is about to cause one.
   void check_timers();
 
  private:
+  // Returns whether the jump has caused work.
+  bool jump_by(Duration jump);
   void check_timer(const Stored& primary);
   bool changes_more_than_status(size_t first_write) const;
 
   Run& run_;
-  const MonoTime began_;
+  const MonoTime began_;  // the end of the last step
 };
 
-// Creates a copy of a primary object, deletes it again, and fills in Outcome::twin.
+// Creates a twin of a primary object, deletes it again, and fills in Outcome::twin.
 class TwinCheck {
  public:
-  explicit TwinCheck(Run& run) : run_(run), result_(run.outcome_.twin) {}
+  explicit TwinCheck(Run& run)
+      : run_(run),
+        result_(run.outcome_.twin),
+        elsewhere_(run.attempt_.ending == Ending::twin_elsewhere) {}
   void play();
 
  private:
+  void choose_original();
   Status create();
+  void copy_other_objects(const json::Value& replaced_value);
   std::set<ObjectId> children_of(const scenario::Object& owner) const;
-  std::vector<Stored> created(size_t first_write, size_t last_write) const;
+  std::vector<Stored> created(size_t first_write, size_t end_write) const;
   void check_selectors(const std::vector<Stored>& old, const std::vector<Stored>& added);
+  void check_fights(size_t first_write);
   void check_deletion(const std::vector<Stored>& old, const Resources& resources);
   void add_conflict(const std::string& subject, const std::string& problem);
 
   Run& run_;
   TwinOutcome& result_;
-  scenario::Object original_, twin_;
+  const bool elsewhere_;       // the twin has the same name, in another namespace
+  scenario::Object original_;  // null if no primary object can be copied
+  scenario::Object twin_;
 };
 
 }  // namespace shoal::tester

@@ -1,3 +1,5 @@
+// Plans each write with the functions of the API server, and commits it to the World.
+
 #include "tools/sdk/tester/cluster.hpp"
 
 #include "actors/api/rest/apply_call.hpp"
@@ -48,6 +50,7 @@ json::Value typed_tree(const schema::Kind& kind, const schema::Box& object) {
   return tree;
 }
 
+// The API server reaches the program through a webhook, whose requests this function answers.
 webhook::Response response_to(const webhook::ReviewRequest& request,
                               const Cluster::Reviewer& reviewer) {
   if (!external::is_review_url(request.address.url))
@@ -78,22 +81,27 @@ Result<ObjectName> Cluster::name_of(const scenario::Object& object) {
   const std::string version = (is_primary(object) ? primary_ : object).api_version();
   const std::string wanted = object.kind();
   const auto kinds = world_.kinds();
-  for (const auto& kind : *kinds)
-    if (kind.kind == wanted && (version.empty() || kind.api_version == version))
+  for (const auto& kind : *kinds) {
+    const bool has_version = version.empty() || kind.api_version == version;
+    if (kind.kind == wanted && has_version)
       return ObjectName{&kind, kind.namespaced ? object.namespace_() : "", object.name()};
-  return Status(Code::not_found, "the kind " + wanted + (version.empty() ? "" : " of " + version) +
-                                     " is not served");
+  }
+  const std::string of_version = version.empty() ? "" : " of " + version;
+  return Status(Code::not_found, "the kind " + wanted + of_version + " is not served");
 }
 
 Result<api::PlannedWrite> Cluster::reviewed(const schema::Kind& kind, const Planner& plan) {
   api::WriteContext context = world_.model().context();
   context.manager.name = user_manager;
   if (!reviewer_ || kind.kind != primary_.kind()) return plan(context, kind);
-  const auto calls = context.webhook_calls =
+
+  const auto calls =
       std::make_shared<webhook::WebhookCalls>(std::make_shared<webhook::HookTable>());
+  context.webhook_calls = calls;
   const schema::KindPtr converting = custom::is_converted_by_webhook(kind)
                                          ? custom::with_converter(kind, calls->conversions())
                                          : &kind;
+
   for (size_t round = 0; round < review_rounds_max; ++round) {
     auto planned = plan(context, *converting);
     SHOAL_TRY(calls->conversions()->failure());
@@ -115,7 +123,9 @@ Result<std::vector<json::Value>> Cluster::list(const scenario::Object& pattern) 
     });
     return api::PlannedWrite();
   };
-  // A context takes a random number of the world, so it is made only where it is needed.
+
+  // Only a read of another version than the stored one needs the program. reviewed() draws a random
+  // number from the World, so other reads avoid it.
   if (name.kind->stored && reviewer_)
     SHOAL_TRY(reviewed(*name.kind, read));
   else
@@ -125,13 +135,19 @@ Result<std::vector<json::Value>> Cluster::list(const scenario::Object& pattern) 
 
 std::vector<Stored> Cluster::primaries() {
   std::vector<Stored> found;
-  const auto any = name_of(primary_);
-  if (!any.ok()) return found;
+  const auto pattern = name_of(primary_);
+  if (!pattern.ok()) return found;
+
   const objects::View now = view();
-  for (const auto& name : controllers::all_primaries({.primaries = {any->kind.get()}}, now))
-    found.push_back(
-        {name, typed_tree(*name.kind, *now.get(*name.kind, name.namespace_, name.name))});
+  for (const auto& name : controllers::all_primaries({.primaries = {pattern->kind.get()}}, now)) {
+    const auto object = now.get(*name.kind, name.namespace_, name.name);
+    found.push_back({name, typed_tree(*name.kind, *object)});
+  }
   return found;
+}
+
+Stored Cluster::at(const std::string& key) {
+  return stored_at(view(), key);
 }
 
 Status Cluster::apply(const scenario::Object& object, uint64_t seed) {
@@ -140,7 +156,10 @@ Status Cluster::apply(const scenario::Object& object, uint64_t seed) {
   call.target.namespace_ = name.namespace_;
   call.target.name = name.name;
   call.body = Bytes::copy(json::print(object.tree));
-  const api::WriteOptions options{false, api::FieldValidation::strict, user_manager, true};
+
+  const api::WriteOptions options{.field_validation = api::FieldValidation::strict,
+                                  .field_manager = user_manager,
+                                  .force = true};
   const auto plan = [&](api::WriteContext context, const schema::Kind& kind) {
     context.seed = seed;
     call.kind = &kind;
@@ -149,19 +168,20 @@ Status Cluster::apply(const scenario::Object& object, uint64_t seed) {
   return world_.model().commit(reviewed(*name.kind, plan));
 }
 
-Status Cluster::patch(const ObjectName& name, const json::Value& change, bool status) {
-  status &= name.kind->has_status;
+Status Cluster::patch(const ObjectName& name, const json::Value& change, api::Part part) {
+  if (!name.kind->has_status) part = api::Part::main;
   const auto plan = [&](api::WriteContext context,
                         const schema::Kind& kind) -> Result<api::PlannedWrite> {
     const auto old = view().get(kind, name.namespace_, name.name);
     if (!old)
       return Status(Code::not_found, std::string(kind.kind) + " " + name.name + " does not exist");
+
+    json::Value patched = patch::apply_merge_patch(typed_tree(kind, *old), change);
     SHOAL_ASSIGN(auto body, api::read_tree({kind.structure, kind.api_version, kind.kind, &kind},
-                                           patch::apply_merge_patch(typed_tree(kind, *old), change),
-                                           api::FieldValidation::strict));
-    if (status) context.manager.subresource = "status";
+                                           std::move(patched), api::FieldValidation::strict));
+    if (part == api::Part::status) context.manager.subresource = "status";
     return api::plan_update(context, view(), kind, name.namespace_, name.name,
-                            std::move(body.value), status ? api::Part::status : api::Part::main);
+                            std::move(body.value), part);
   };
   return world_.model().commit(reviewed(*name.kind, plan));
 }
@@ -183,7 +203,8 @@ Stored stored_at(const objects::View& view, const std::string& key) {
   if (key.empty()) return {};
   const auto parts = objects::split_key(key);
   const auto kind = view.find_stored_kind(parts.group, parts.plural);
-  const auto box = kind ? view.get(*kind, parts.namespace_, parts.name) : nullptr;
+  if (!kind) return {};
+  const auto box = view.get(*kind, parts.namespace_, parts.name);
   if (!box) return {};
   return {{kind, std::string(parts.namespace_), std::string(parts.name)}, typed_tree(*kind, *box)};
 }

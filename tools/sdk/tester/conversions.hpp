@@ -6,10 +6,11 @@
 
 namespace shoal::tester {
 
-// The names of the versions that the program converts, without the primary one.
+// Returns the names of the versions that the program converts, without the primary one.
 std::vector<std::string> other_versions(const external::Description& description);
 
-// Counts the objects that it has checked. The fields that none of them has become notes.
+// Adds the number of checked objects to `round_trips`. Each field that none of these objects has
+// becomes a note.
 std::optional<Finding> check_conversions(Harness& harness, size_t& round_trips);
 
 }  // namespace shoal::tester

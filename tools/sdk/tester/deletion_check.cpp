@@ -1,4 +1,4 @@
-// The deletion of the primary objects must end, and must leave nothing behind.
+// The ending `deletion`.
 
 #include <fmt/format.h>
 
@@ -6,178 +6,182 @@
 
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
-#include "tools/sdk/tester/run.hpp"
+#include "tools/sdk/tester/checks.hpp"
 
 namespace shoal::tester {
 namespace {
 
-using objects::Propagation;
+// A program may wait for a grace period before it removes its finalizer.
+constexpr Duration finalizer_jumps[] = {1min, 1h, 24h, 31 * 24h};
 
 const json::Array& finalizers_of(const json::Value& object) {
-  return json::list_at(json::at(object, "metadata"), "finalizers");
+  return json::list_at(object, {"metadata", "finalizers"});
 }
 
-bool is_terminating(const Stored& object) {
-  return json::at(object.tree, "metadata").find("deletionTimestamp") != nullptr;
-}
-
-bool is_built_in(std::string_view finalizer) {
+bool is_built_in_finalizer(std::string_view finalizer) {
   return finalizer == api::finalizer_orphan || finalizer == api::finalizer_foreground ||
          finalizer.find("kubernetes.io/") != finalizer.npos;
 }
 
 }  // namespace
 
-void Run::delete_primaries(Propagation way) {
-  orphaned_ |= way == Propagation::orphan;
-  for (const auto& primary : cluster_.primaries()) {
-    if (!applied_.contains(key_of(primary.name)) || is_terminating(primary)) continue;
-    if (!cluster_.remove(primary.name, way).ok()) continue;
-    tell("user", "delete " + id_of(primary.tree).title() +
-                     (way == Propagation::orphan       ? " (orphan)"
-                      : way == Propagation::foreground ? " (foreground)"
-                                                       : ""));
-  }
-  recorder_.note_activity();
+void DeletionCheck::play() {
+  run_.delete_primaries(objects::Propagation::background);
+  run_.settle();
+  wait_for_finalizers();
+
+  // A finalizer may protect an object for as long as another one uses it. Then the leftovers can
+  // be judged only after the other objects are gone.
+  const bool primary_in_use = !terminating().empty();
+  if (!primary_in_use) check_leftovers();
+  delete_other_objects(primary_in_use);
+  check_finalizers();
+  if (primary_in_use && terminating().empty()) check_leftovers();
 }
 
-void Run::check_deletion() {
-  delete_primaries(Propagation::background);
-  settle();
-  wait_for_finalizers();
-  // A finalizer may protect an object for as long as another one uses it.
-  const bool in_use = !terminating().empty();
-  if (!in_use) check_leftovers();
-  bool deleted = false;
-  for (const auto& key : applied_) {
-    const Stored other = stored_at(cluster_.view(), key);
-    if (over() || !other || is_terminating(other) || (!in_use && finalizers_of(other.tree).empty()))
-      continue;
-    const ObjectId id = id_of(other.tree);
+// Deletes the scenario's objects that may use a primary object, or that have a finalizer.
+void DeletionCheck::delete_other_objects(bool primary_in_use) {
+  bool deleted_any = false;
+  for (const auto& key : run_.applied_) {
+    const Stored object = run_.cluster_.at(key);
+    if (run_.over() || !object || is_terminating(object.tree)) continue;
+    if (!primary_in_use && finalizers_of(object.tree).empty()) continue;
+    const ObjectId id = id_of(object.tree);
     if (id.kind == "Namespace" || id.kind == "CustomResourceDefinition") continue;
-    if (!cluster_.remove(other.name, Propagation::background).ok()) continue;
-    tell("user", "delete " + id.title());
-    deleted = true;
+
+    const Status removed = run_.cluster_.remove(object.name, objects::Propagation::background);
+    if (!removed.ok()) continue;
+    run_.tell("user", "delete " + id.title());
+    deleted_any = true;
   }
-  if (deleted) {
-    recorder_.note_activity();
-    settle();
-    wait_for_finalizers();
-  }
-  check_finalizers();
-  if (in_use && terminating().empty()) check_leftovers();
+
+  if (!deleted_any) return;
+  run_.await_reaction();
+  wait_for_finalizers();
 }
 
 // Returns those of the scenario's and the program's objects that wait for a finalizer.
-std::vector<Stored> Run::terminating() {
-  std::set<std::string> keys = applied_;
-  for (const auto& write : recorder_.writes()) keys.insert(write.key);
+std::vector<Stored> DeletionCheck::terminating() const {
+  std::set<std::string> keys = run_.applied_;
+  for (const auto& write : run_.recorder_.writes()) keys.insert(write.key);
+
   std::vector<Stored> found;
-  for (const auto& key : keys)
-    if (Stored object = stored_at(cluster_.view(), key); object && is_terminating(object))
-      found.push_back(std::move(object));
+  for (const auto& key : keys) {
+    Stored object = run_.cluster_.at(key);
+    if (object && is_terminating(object.tree)) found.push_back(std::move(object));
+  }
   return found;
 }
 
-bool Run::is_scenarios_finalizer(const std::string& finalizer) const {
-  const auto has_it = [&](const scenario::Object& object) {
-    return std::ranges::count(finalizers_of(object.tree), json::Value(finalizer)) > 0;
-  };
-  return std::ranges::any_of(harness_.scenario.given, has_it) ||
-         std::ranges::any_of(attempt_.steps, [&](const scenario::Step& step) {
-           return step.verb != scenario::Step::Verb::expect &&
-                  std::ranges::any_of(step.objects, has_it);
-         });
-}
-
-// A program may wait for a grace period, and for finalizers that the scenario has set.
-void Run::wait_for_finalizers() {
-  for (const Duration jump : {Duration(1min), Duration(1h), Duration(24h), Duration(31 * 24h)}) {
+void DeletionCheck::wait_for_finalizers() {
+  for (const Duration jump : finalizer_jumps) {
     const auto waiting = terminating();
-    if (over() || waiting.empty()) return;
-    for (const auto& object : waiting) {
-      json::Array rest = finalizers_of(object.tree);
-      if (!std::erase_if(rest, [&](auto& one) { return is_scenarios_finalizer(one.text()); }))
-        continue;
-      tell("user", "remove the scenario's finalizer from " + id_of(object.tree).title());
-      json::Value change;
-      change.set("metadata", {}).set("finalizers", std::move(rest));
-      (void)cluster_.patch(object.name, change);
-    }
-    cluster_.world().clock().advance(jump);
-    recorder_.note_activity();
-    settle();
+    if (run_.over() || waiting.empty()) return;
+    for (const auto& object : waiting) remove_scenarios_finalizers(object);
+    run_.cluster_.world().clock().advance(jump);
+    run_.await_reaction();
   }
 }
 
-bool Run::is_kept(const Stored& object) const {
-  return std::ranges::any_of(harness_.scenario.keeps, [&](const scenario::Object& pattern) {
-    return pattern.kind() == object.name.kind->kind &&
-           scenario::mismatch(pattern, object.tree).empty();
+// Such a finalizer stands for another controller, which the simulated cluster lacks.
+void DeletionCheck::remove_scenarios_finalizers(const Stored& object) {
+  json::Array remaining = finalizers_of(object.tree);
+  std::erase_if(remaining, std::bind_front(&DeletionCheck::is_scenarios_finalizer, this));
+  if (remaining == finalizers_of(object.tree)) return;
+
+  run_.tell("user", "remove the scenario's finalizer from " + id_of(object.tree).title());
+  const json::Members metadata{{"finalizers", std::move(remaining)}};
+  (void)run_.cluster_.patch(object.name, json::Members{{"metadata", metadata}});
+}
+
+bool DeletionCheck::is_scenarios_finalizer(const json::Value& finalizer) const {
+  const auto has_it = [&](const scenario::Object& object) {
+    return std::ranges::count(finalizers_of(object.tree), finalizer) > 0;
+  };
+  const auto writes_it = [&](const scenario::Step& step) {
+    return step.verb != scenario::Step::Verb::expect && std::ranges::any_of(step.objects, has_it);
+  };
+  return std::ranges::any_of(run_.harness_.scenario.given, has_it) ||
+         std::ranges::any_of(run_.attempt_.steps, writes_it);
+}
+
+// Whether the scenario lists the object or the outside resource under `keeps`.
+bool DeletionCheck::is_kept(std::string_view kind, const json::Value& object) const {
+  return std::ranges::any_of(run_.harness_.scenario.keeps, [&](const scenario::Object& pattern) {
+    return pattern.kind() == kind && scenario::mismatch(pattern, object).empty();
   });
 }
 
-void Run::check_finalizers() {
+void DeletionCheck::check_finalizers() {
   for (const auto& object : terminating()) {
-    for (const auto& finalizer : finalizers_of(object.tree)) {
-      if (is_built_in(finalizer.text()) || is_kept(object)) continue;
-      const std::string title = id_of(object.tree).title();
-      if (const auto actor = actors_.without_rule(); !actor.empty())
-        return fail(
-            Mistake::bad_scenario,
-            fmt::format("The finalizer of {} is not removed. It may wait for {}, which never "
-                        "reports. Add a rule for it under `actors`",
-                        title, actor));
-      std::string problem = fmt::format("{} still has the finalizer {} a month after its deletion",
-                                        title, finalizer.text());
-      for (const auto& failing : relay_->report().failing)
-        if (failing.name == object.name.name)
-          problem += ". Its reconcile fails: " + failing.message;
-      return fail(Mistake::finalizer_not_removed, problem);
-    }
+    if (is_kept(object.name.kind->kind, object.tree)) continue;
+    for (const auto& finalizer : finalizers_of(object.tree))
+      if (!is_built_in_finalizer(finalizer.text()))
+        return report_finalizer(object, finalizer.text());
   }
 }
 
-void Run::check_outside_leftovers() {
-  for (const auto& [kind, all] : real_actors_.resources()) {
-    const json::Array& first = first_resources_[kind];
-    for (const auto& one : all) {
-      bool kept = all.size() <= first.size() || std::ranges::count(first, one) > 0;
-      for (const auto& pattern : harness_.scenario.keeps)
-        kept |= pattern.kind() == kind && scenario::mismatch(pattern, one).empty();
-      if (kept) continue;
-      return fail(Mistake::outside_leak, fmt::format("The {} is gone, but this {} still exists: {}",
-                                                     harness_.description.primary.kind, kind,
-                                                     shortened(json::print(one), 200)));
-    }
-  }
+void DeletionCheck::report_finalizer(const Stored& object, const std::string& finalizer) {
+  const std::string title = id_of(object.tree).title();
+  if (const auto actor = run_.actors_.without_rule(); !actor.empty())
+    return run_.fail(Mistake::bad_scenario,
+                     fmt::format("The finalizer of {} is not removed. It may wait for {}, which "
+                                 "never reports. Add a rule for it under `actors`",
+                                 title, actor));
+
+  std::string problem =
+      fmt::format("{} still has the finalizer {} a month after its deletion", title, finalizer);
+  for (const auto& failing : run_.relay_->report().failing)
+    if (failing.name == object.name.name) problem += ". Its reconcile fails: " + failing.message;
+  run_.fail(Mistake::finalizer_not_removed, problem);
 }
 
-void Run::check_leftovers() {
-  if (orphaned_) return;
-  const auto& writes = recorder_.writes();
-  for (size_t i = writes_before_steps_; i < writes.size(); ++i) {
-    if (!writes[i].creates || applied_.contains(writes[i].key)) continue;
-    const Stored object = stored_at(cluster_.view(), writes[i].key);
-    if (!object || is_terminating(object) || is_kept(object)) continue;
-    if (json::list_at(json::at(object.tree, "metadata"), "ownerReferences").empty())
-      return fail(Mistake::finalizer_missing,
-                  fmt::format("{} has no owner, and still exists after the {} is gone",
-                              writes[i].object.title(), harness_.description.primary.kind));
+void DeletionCheck::check_leftovers() {
+  if (run_.orphaned_) return;
+  const std::string& primary_kind = run_.harness_.primary_kind();
+
+  for (const Write& write : run_.recorder_.writes_from(run_.writes_before_steps_)) {
+    if (!write.creates || run_.applied_.contains(write.key)) continue;
+    const Stored object = run_.cluster_.at(write.key);
+    if (!object || is_terminating(object.tree) || has_owner(object.tree)) continue;
+    if (is_kept(write.object.kind, object.tree)) continue;
+    return run_.fail(Mistake::finalizer_missing,
+                     fmt::format("{} has no owner, and still exists after the {} is gone",
+                                 write.object.title(), primary_kind));
   }
+
   check_outside_leftovers();
-  if (!actors_.outside_work().empty())
-    return fail(Mistake::finalizer_missing,
-                fmt::format("The {} is gone, but no actor has removed what {} created outside the "
-                            "cluster",
-                            harness_.description.primary.kind, *actors_.outside_work().begin()));
-  if (!asked_for_finalizer_ && !actors_.unexplained_types().empty() && !attempt_.trial.faults)
-    fail(Mistake::bad_scenario,
-         fmt::format(
-             "Actors of the type {0} run without a finalizer. That is a mistake if they leave "
-             "something outside the cluster.\nSay which under `actors`: {{type: {0}, outside: "
-             "nothing}} or {{type: {0}, outside: creates}}",
-             *actors_.unexplained_types().begin()));
+
+  const ScriptedActors& actors = run_.actors_;
+  if (!actors.outside_work().empty())
+    return run_.fail(Mistake::finalizer_missing,
+                     fmt::format("The {} is gone, but no actor has removed what {} created outside "
+                                 "the cluster",
+                                 primary_kind, *actors.outside_work().begin()));
+
+  const bool may_leak = !run_.asked_for_finalizer_ && !actors.unexplained_types().empty();
+  if (may_leak && !run_.attempt_.trial.faults)
+    run_.fail(Mistake::bad_scenario,
+              fmt::format("Actors of the type {0} run without a finalizer. That is a mistake if "
+                          "they leave something outside the cluster.\nSay which under `actors`: "
+                          "{{type: {0}, outside: nothing}} or {{type: {0}, outside: creates}}",
+                          *actors.unexplained_types().begin()));
+}
+
+void DeletionCheck::check_outside_leftovers() {
+  for (const auto& [kind, resources] : run_.real_actors_.resources()) {
+    const json::Array& at_first = run_.first_resources_[kind];
+    if (resources.size() <= at_first.size()) continue;
+
+    for (const auto& resource : resources) {
+      const bool is_new = std::ranges::count(at_first, resource) == 0;
+      if (!is_new || is_kept(kind, resource)) continue;
+      return run_.fail(
+          Mistake::outside_leak,
+          fmt::format("The {} is gone, but this {} still exists: {}", run_.harness_.primary_kind(),
+                      kind, shortened(json::print(resource), message_bytes_max)));
+    }
+  }
 }
 
 }  // namespace shoal::tester

@@ -1,3 +1,5 @@
+// Carries out the section `outside` of a scenario.
+
 #include "tools/sdk/tester/fake_system.hpp"
 
 #include <fmt/format.h>
@@ -12,7 +14,8 @@
 namespace shoal::tester {
 namespace {
 
-constexpr off_t log_bytes_max = 1000, list_bytes_max = 8 << 20;
+constexpr off_t log_bytes_max = 1000;
+constexpr off_t list_bytes_max = 8 << 20;
 
 std::string end_of_file(const Fd& file, off_t bytes_max) {
   const off_t size = ::lseek(file.get(), 0, SEEK_END);
@@ -24,8 +27,10 @@ std::string end_of_file(const Fd& file, off_t bytes_max) {
 // Accepts a JSON list, a map that only wraps one, a map from ids to resources, and lines of text.
 json::Array resources_in(const std::string& text) {
   json::Value all = json::parse_or_null(text);
-  if (all.is_object() && all.members().size() == 1 && all.members()[0].value.is_array())
-    all = json::Value(all.members()[0].value);
+  const bool wraps_list =
+      all.is_object() && all.members().size() == 1 && all.members()[0].value.is_array();
+  if (wraps_list) all = json::Value(all.members()[0].value);
+
   json::Array found;
   const auto add = [&](const json::Value& one) {
     found.push_back(one.is_object() ? one : json::Value(json::Members{{"value", one}}));
@@ -49,14 +54,15 @@ json::Array resources_in(const std::string& text) {
 State comparable_state(const Resources& resources) {
   State state;
   for (const auto& [kind, all] : resources) {
-    std::multiset<std::pair<std::string, std::string>> sorted;
-    for (const auto& one : all)
-      for (const auto& field : fields_of(one))
-        if (field.first != "id") sorted.insert(field);
+    std::map<std::string, std::multiset<std::string>> values_by_path;
+    for (const auto& resource : all)
+      for (const auto& [path, value] : fields_of(resource))
+        if (path != "id") values_by_path[path].insert(value);
+
     Fields& fields = state[{kind, ""}];
-    for (const auto& [path, value] : sorted) {
-      std::string& values = fields[path];
-      values += (values.empty() ? "" : ", ") + value;
+    for (const auto& [path, values] : values_by_path) {
+      std::string& text = fields[path];
+      for (const auto& value : values) text += text.empty() ? value : ", " + value;
     }
     fields[count_field] = std::to_string(all.size());
   }
@@ -73,27 +79,34 @@ std::vector<std::string> FakeSystem::program_environment() const {
   constexpr std::string_view placeholder = "$PORT";
   auto all = setup_.environment;
   for (auto& variable : all)
-    for (size_t at; (at = variable.find(placeholder)) != variable.npos;)
+    for (size_t at = variable.find(placeholder); at != variable.npos;
+         at = variable.find(placeholder))
       variable.replace(at, placeholder.size(), std::to_string(proxy_.port()));
   return all;
 }
 
 Status FakeSystem::reset() {
-  if (!log_ || setup_.reset.empty()) {
-    server_.reset();
-    log_ = Fd(::memfd_create("log", MFD_CLOEXEC));
+  // Without a request that resets it, only a restart gives the server its first state.
+  const bool restarts = setup_.reset.empty();
+  if (restarts) server_.reset();
+  if (restarts || !log_) log_ = Fd(::memfd_create("log", MFD_CLOEXEC));
+  if (!server_ && !setup_.command.empty()) SHOAL_TRY(start_server());
+  return restarts ? Status() : ask("POST", setup_.reset).status();
+}
+
+Status FakeSystem::start_server() {
+  // The socket only finds a free port. It is closed at once, so that the server can take the port.
+  const bool has_port = bool(listen_on_loopback(port_));
+  if (!has_port || proxy_.port() == 0) return failure("gets no port");
+  SHOAL_ASSIGN(server_, start_shell("exec env " + setup_.command, log_));
+
+  const MonoTime deadline = system_clock().mono() + timeout_;
+  while (!connect_to_loopback(port_)) {
+    if (const auto end = server_->ended(2ms)) return failure(*end);
+    if (system_clock().mono() > deadline) return failure("does not listen on 127.0.0.1:$PORT");
   }
-  if (!server_ && !setup_.command.empty()) {
-    if (proxy_.port() == 0 || !listen_on_loopback(port_)) return failure("gets no port");
-    SHOAL_ASSIGN(server_, shell("exec env " + setup_.command, log_));
-    const MonoTime deadline = system_clock().mono() + timeout_;
-    while (!connect_to_loopback(port_)) {
-      if (const auto end = server_->ended(2ms)) return failure(*end);
-      if (system_clock().mono() > deadline) return failure("does not listen on 127.0.0.1:$PORT");
-    }
-    proxy_.forward_to(port_);
-  }
-  return setup_.reset.empty() ? Status() : ask("POST", setup_.reset).status();
+  proxy_.forward_to(port_);
+  return {};
 }
 
 Result<Resources> FakeSystem::list() {
@@ -105,8 +118,8 @@ Result<Resources> FakeSystem::list() {
   return all;
 }
 
-Result<std::unique_ptr<project::Process>> FakeSystem::shell(const std::string& command,
-                                                            const Fd& output) {
+Result<std::unique_ptr<project::Process>> FakeSystem::start_shell(const std::string& command,
+                                                                  const Fd& output) {
   const std::string script = R"(cd "$0" || exit; PATH="$0/.venv/bin:$PATH"; )" + command;
   return project::Process::start({.command = {"sh", "-c", script, folder_}},
                                  {.environment = {"PORT=" + std::to_string(port_)},
@@ -115,16 +128,17 @@ Result<std::unique_ptr<project::Process>> FakeSystem::shell(const std::string& c
 }
 
 Result<std::string> FakeSystem::ask(const std::string& method, const std::string& request) {
-  if (request.starts_with('/') && request.find(' ') == request.npos) {
+  const bool is_http_path = request.starts_with('/') && request.find(' ') == request.npos;
+  if (is_http_path) {
     const auto answer = http::Client({.port = port_, .tls = false})
                             .send({.method = method, .target = request, .timeout = timeout_});
     if (answer.ok() && answer->status / 100 == 2) return std::string(answer->body.view());
-    return failure(
-        fmt::format("fails at {} {}: {}", method, request,
-                    answer.ok() ? std::to_string(answer->status) : answer.status().message()));
+    const auto why = answer.ok() ? std::to_string(answer->status) : answer.status().message();
+    return failure(fmt::format("fails at {} {}: {}", method, request, why));
   }
+
   const Fd output(::memfd_create("output", MFD_CLOEXEC));
-  SHOAL_ASSIGN(const auto process, shell(request, output));
+  SHOAL_ASSIGN(const auto process, start_shell(request, output));
   const std::string end = process->ended(timeout_).value_or("does not end");
   if (end == "exited with code 0") return end_of_file(output, list_bytes_max);
   return failure("fails: `" + request + "` " + end);

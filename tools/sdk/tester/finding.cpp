@@ -1,3 +1,5 @@
+// The texts with which a report explains each mistake.
+
 #include "tools/sdk/tester/finding.hpp"
 
 #include <algorithm>
@@ -127,10 +129,13 @@ std::string shortened(std::string_view text, size_t bytes_max) {
 }
 
 void abbreviate_names(Finding& finding) {
+  constexpr size_t kept = 4;  // characters at each end of the padding
   const auto abbreviate = [](std::string& text) {
     for (const char* padding : {"xxxxxxxxxxxx", "-x-x-x-x-x-x"})
-      for (size_t at = 0; (at = text.find(padding, at)) != text.npos;)
-        text.replace(at + 4, text.find_first_not_of(padding, at) - at - 8, "...");
+      for (size_t at = text.find(padding); at != text.npos; at = text.find(padding, at)) {
+        const size_t length = text.find_first_not_of(padding, at) - at;
+        text.replace(at + kept, length - 2 * kept, "...");
+      }
   };
   abbreviate(finding.problem);
   for (auto& line : finding.story) abbreviate(line.what);
@@ -139,7 +144,8 @@ void abbreviate_names(Finding& finding) {
 std::string with_output(std::string message, std::string_view output) {
   if (trim(output).empty()) return message;
   message += ". Its last output:";
-  for (const auto line : split_at(trim(output), '\n')) message += "\n| " + shortened(line, 200);
+  for (const auto line : split_at(trim(output), '\n'))
+    message += "\n| " + shortened(line, message_bytes_max);
   return message;
 }
 

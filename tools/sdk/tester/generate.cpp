@@ -1,3 +1,5 @@
+// Makes variants with missing and minimal values, and has the helpers of the other generators.
+
 #include "tools/sdk/tester/generate.hpp"
 
 #include <algorithm>
@@ -26,51 +28,72 @@ json::Value least_value(const json::Value& schema, const json::Value& example) {
     return std::max<int64_t>(json::integer_at(schema, "minimum"), 0);
   if (type == "array" || example.is_array()) return json::Value::array();
   if (type != "object" && !example.is_object()) return {};
+
   json::Value least = json::Value::object();
   for (const auto& name : json::texts_at(schema, {"required"})) {
     const json::Value* known = example.find(name);
-    if (least.set(name, known ? *known : least_value(json::at(schema, {"properties", name}), {}))
-            .is_null())
-      return {};
+    json::Value field = known ? *known : least_value(json::at(schema, {"properties", name}), {});
+    if (field.is_null()) return {};
+    least.set(name, std::move(field));
   }
   return least;
 }
 
+// Returns the values that replace `value` in the variants.
 json::Array other_values(const json::Value& schema, const json::Value& value) {
-  json::Array all = json::list_at(schema, "enum");
   const std::string type = json::text_at(schema, "type");
-  if (all.empty() && (type == "string" || value.is_text())) all.emplace_back("");
-  if (all.empty()) all.push_back(least_value(schema, value));
+  const bool is_text = type == "string" || value.is_text();
+  json::Array all = json::list_at(schema, "enum");
+  if (all.empty()) all.push_back(is_text ? json::Value("") : least_value(schema, value));
   if (type == "boolean") all.emplace_back(true);
-  if (auto element = least_value(json::at(schema, "items"), {}); !element.is_null())
-    all.emplace_back(json::Array(1, element));
+
+  const json::Value element = least_value(json::at(schema, "items"), {});
+  if (!element.is_null()) all.emplace_back(json::Array(1, element));
+
   std::erase_if(all, [&](const json::Value& one) { return one.is_null() || one == value; });
   return all;
 }
 
-bool identifies_object(std::string_view path) {
+// Whether the field names the object, or is not the user's to write.
+bool is_fixed_field(std::string_view path) {
   if (path.starts_with("metadata."))
     return !path.starts_with("metadata.labels") && !path.starts_with("metadata.annotations");
   return path == "apiVersion" || path == "kind" || path == "status";
 }
 
-// The parent is a part of the root, and has its first value again afterwards.
-void add_variants(const json::Value& root, json::Value& parent, const json::Value& schema,
-                  const std::string& prefix, std::vector<Variant>& into) {
+// A struct, a map or a list in the object whose variants are made.
+struct Container {
+  json::Value* value;  // points into that object
+  const json::Value* schema;
+  std::string path;  // empty for the object itself
+
+  std::string path_of(const std::string& key) const {
+    return path.empty() ? key : path + "." + key;
+  }
+};
+
+// Adds the variants of the container's own fields. It changes them in place, takes copies of
+// `root`, and restores them.
+void add_variants(const json::Value& root, const Container& container, std::vector<Variant>& into) {
+  json::Value& parent = *container.value;
+  const json::Value& schema = *container.schema;
   const json::Value original = parent;
-  json::Value fields = original;
   const json::Value& properties = json::at(schema, "properties");
-  if (properties.is_object() &&
-      (prefix == "spec." || properties.members().size() <= added_fields_max))
-    for (const auto& property : properties.members())
-      if (!fields.find(property.key)) fields.set(property.key, {});
+  const bool is_small = properties.is_object() && properties.members().size() <= added_fields_max;
+  const bool adds_fields = is_small || container.path == "spec";
+  const json::Value fields = adds_fields ? with_all_fields(original, schema) : original;
+
   for (const auto& [key, value] : fields.members()) {
-    const std::string path = prefix + key;
-    if (identifies_object(path) || path == "metadata") continue;
-    if (!is_required(schema, key) && parent.erase(key)) into.push_back({path, {}, root});
+    const std::string path = container.path_of(key);
+    if (is_fixed_field(path) || path == "metadata") continue;
+
+    if (parent.find(key) && !is_required(schema, key)) {
+      parent.erase(key);
+      into.push_back({.path = path, .object = root});
+    }
     for (const auto& other : other_values(json::at(properties, key), value)) {
       parent.set(key, other);
-      into.push_back({path, other, root});
+      into.push_back({.path = path, .value = other, .object = root});
     }
     parent = original;
   }
@@ -79,29 +102,63 @@ void add_variants(const json::Value& root, json::Value& parent, const json::Valu
 }  // namespace
 
 std::vector<Variant> variants_of(const json::Value& object, const json::Value& schema) {
-  struct Place {
-    json::Value* value;
-    const json::Value* schema;
-    std::string path;
-  };
   json::Value root = object;
   std::vector<Variant> all;
-  for (std::deque<Place> places{{&root, &schema, ""}}; !places.empty() && all.size() < variants_max;
-       places.pop_front()) {
-    const auto [value, rules, path] = places.front();
-    if (value->is_array() && !value->elements().empty())
-      places.push_back({&value->elements()[0], &json::at(*rules, "items"), path + "[0]"});
-    if (!value->is_object() || identifies_object(path)) continue;
-    const std::string prefix = path.empty() ? "" : path + ".";
-    add_variants(root, *value, *rules, prefix, all);
-    for (auto& [key, member] : value->members()) {
-      const json::Value* own = json::at(*rules, "properties").find(key);
-      places.push_back(
-          {&member, own ? own : &json::at(*rules, "additionalProperties"), prefix + key});
+  // The search is breadth-first, so the pointers into a container are taken only after
+  // add_variants() has restored it.
+  std::deque<Container> pending{{&root, &schema, ""}};
+  while (!pending.empty() && all.size() < variants_max) {
+    const Container container = pending.front();
+    pending.pop_front();
+    json::Value& value = *container.value;
+
+    if (value.is_array() && !value.elements().empty()) {
+      const json::Value& items = json::at(*container.schema, "items");
+      pending.push_back({&value.elements()[0], &items, container.path + "[0]"});
     }
+    if (!value.is_object() || is_fixed_field(container.path)) continue;
+
+    add_variants(root, container, all);
+    for (auto& [key, member] : value.members())
+      pending.push_back(
+          {&member, &schema_of_member(*container.schema, key), container.path_of(key)});
   }
   all.resize(std::min(all.size(), variants_max));
   return all;
+}
+
+// In a definition that shoal generates, only the built-in structs have a title.
+Within inside_of(const json::Value& schema, Within parent) {
+  return schema.find("title") ? Within::built_in_struct : parent;
+}
+
+const json::Value& schema_of_member(const json::Value& schema, std::string_view key) {
+  const json::Value* field = json::at(schema, "properties").find(key);
+  return field ? *field : json::at(schema, "additionalProperties");
+}
+
+json::Value with_all_fields(json::Value value, const json::Value& schema) {
+  const json::Value& properties = json::at(schema, "properties");
+  if (!properties.is_object()) return value;
+  for (const auto& property : properties.members())
+    if (!value.find(property.key)) value.set(property.key, {});
+  return value;
+}
+
+std::vector<Cause> violations(const json::Value& object, const custom::Schema& schema) {
+  std::vector<Cause> causes;
+  custom::validate(object, nullptr, schema, causes);
+  return causes;
+}
+
+controllers::testing::Scalars changeable_scalars(json::Value& object) {
+  controllers::testing::Scalars scalars;
+  controllers::testing::find_scalars(object, "", scalars);
+  std::erase_if(scalars, [](const auto& scalar) {
+    const auto& [path, value] = scalar;
+    return path == ".kind" || path == ".apiVersion";
+  });
+  return scalars;
 }
 
 }  // namespace shoal::tester

@@ -2,6 +2,7 @@
 // Harness holds what all runs of one test share: the scenario, the program's process, and the
 // record of its calls. Not thread safe.
 
+#include <algorithm>
 #include <deque>
 #include <functional>
 #include <set>
@@ -14,51 +15,84 @@
 
 namespace shoal::tester {
 
+// One process has given two different decisions for the same input.
+struct Contradiction {
+  size_t first = 0;  // the position of the earlier call in Harness::calls
+  Call second;
+};
+
 struct Harness {
   Launch launch;
   scenario::Scenario scenario;
   uint64_t seed = 1;
-  MonoTime deadline{};  // real time
 
+  // prepare() sets these three. `manifests` installs the program, and lacks the Controller, whose
+  // spec is `spec`.
   external::Description description = {};
-  std::vector<json::Value> manifests = {};  // without the Controller
+  std::vector<json::Value> manifests = {};
   external::ControllerSpec spec = {};
 
-  std::unique_ptr<Session> session = {};  // answers the calls of all runs; null after a failure
-  // The calls of `session` that had different inputs, in order, and up to a limit.
+  // The process that answers the reconciles of all runs. Null after it has failed, until revive().
+  std::unique_ptr<Session> session = {};
+  // The calls that `session` has answered, in their order. Each input occurs once, and the number
+  // is limited. A new session begins with an empty record.
   std::vector<Call> calls = {};
-  std::unordered_map<size_t, size_t> call_by_input = {};  // by a hash
-  // The first call that had the input of calls[first], but another decision.
-  std::optional<std::pair<size_t, Call>> contradiction = {};
-  std::deque<std::unique_ptr<Session>> spares = {};  // started early, since that takes time
+  // The positions in `calls`, by the hash of the input.
+  std::unordered_map<size_t, size_t> call_by_input = {};
+  // The first contradiction of `session`, if there was one.
+  std::optional<Contradiction> contradiction = {};
+  // Processes that have not been called yet. They are started ahead, because a start takes time.
+  std::deque<std::unique_ptr<Session>> spares = {};
 
-  std::unique_ptr<FakeSystem> fake = {};        // null without the section `outside`
-  std::unique_ptr<Session> actor_session = {};  // runs the real actors; null until one starts
-  bool reuses_actor_session = true;             // in the next run
-  bool calls_fake_at_start = false;             // then a spare would disturb a run
+  // Null if the scenario lacks the section `outside`.
+  std::unique_ptr<FakeSystem> fake = {};
+  // The process that runs the real actors. Null until an actor starts, and after a kill.
+  std::unique_ptr<Session> actor_session = {};
+  // Whether a run takes over `actor_session` from the one before. See Baseline::judge().
+  bool reuses_actor_session = true;
+  // Whether the program calls the fake when it starts. A spare would then disturb a run.
+  bool calls_fake_at_start = false;
 
-  std::unique_ptr<Session> review_session = {};  // null if the API does not ask the program
-  std::optional<Finding> review_failure = {};    // it explains whatever else has gone wrong
+  // The process for conversions, defaults and validation. Null if the program offers none of them.
+  std::unique_ptr<Session> review_session = {};
+  // The first failure of `review_session`. It explains whatever else has gone wrong, and all later
+  // reviews fail.
+  std::optional<Finding> review_failure = {};
 
+  // Remarks for the report that are not findings.
   std::set<std::string> notes = {};
-  bool cut_short = false;  // a check was left out for lack of time
-  // Whether `changes` has updated a spec, and whether it could compare the result of one.
-  bool changed_spec = false, compared_change = false;
+  // Whether a check was left out for lack of time. The test then cannot pass.
+  bool cut_short = false;
+  // Whether the property `changes` has updated a spec, and whether it could compare the result of
+  // such an update. The first without the second makes the test incomplete.
+  bool changed_spec = false;
+  bool compared_change = false;
 
-  // Set by the current run.
+  // Deletes the primary objects in the middle of the current run. Valid only during a run.
   std::function<void(objects::Propagation)> delete_early = {};
 
-  // Starts the program, and derives the manifests from its description.
+  // Starts the program, and derives the manifests from its description. Call it first.
   std::optional<Finding> prepare();
-  // Replaces a session that has failed.
+  // Replaces `session` if it has failed.
   Status revive();
   // Returns a process that has not been called yet.
   Result<std::unique_ptr<Session>> fresh_session();
-  // The error is that of the session, which also sets review_failure.
-  Result<external::Reviewed> review(const external::Review& request);
   void start_spares();
+  // Asks `review_session`, which must exist. An error also sets `review_failure`.
+  Result<external::Reviewed> review(const external::Review& request);
+  // Adds a call of `session` to `calls`, or compares it with the earlier one of the same input.
   void record(Call call);
-  Duration time_left() const { return deadline - system_clock().mono(); }
+
+  const std::string& primary_kind() const { return description.primary.kind; }
+  bool skips(std::string_view property) const {
+    return std::ranges::count(scenario.skip, property) > 0;
+  }
+  // The real time until the test must end. It may be negative.
+  Duration time_left() const { return launch.deadline - system_clock().mono(); }
+  // Returns the objects that are given, followed by those that the steps apply.
+  std::vector<scenario::Object> applied_objects(std::span<const scenario::Step> steps) const;
+  // Returns the openAPIV3Schema of the object's kind, or null for a built-in kind.
+  json::Value schema_of(const scenario::Object& object) const;
 };
 
 }  // namespace shoal::tester

@@ -15,23 +15,36 @@ namespace shoal::tester {
 class Relay {
  public:
   struct Listener {
+    // The program has finished a reconcile.
     std::function<void(const Call&)> decided;
+    // An actor has got a message from the controller, or has sent one.
     std::function<void()> actor_acted;
+    // A real actor has worked.
     std::function<void()> actor_stepped;
     // The session has failed at this request. Nothing more is relayed.
     std::function<void(const external::Reconcile&, const Status&)> failed;
   };
-  // Each reconcile waits for `delay` of simulated time.
+
+  // Starts the controller in the World. Each reconcile waits for `delay` of simulated time.
   Relay(Harness& harness, controllers::testing::World& world, ScriptedActors& actors,
         RealActors& real_actors, Duration delay, Listener listener);
   ~Relay();
 
+  // What shoald would show in the status of the Controller, such as the failing objects.
   controllers::ControllerReport report() const { return link_->report(); }
 
  private:
+  struct Waiting {
+    MonoTime due;
+    external::Reconcile request;
+  };
+
+  // Does one piece of work. Returns false if there is none.
   bool step();
   void take(external::ToProgram message);
+  void begin_reconcile();
   void pass_on(Result<Session::Answer> answer);
+  Call close_call();
   void abandon();
 
   Harness& harness_;
@@ -40,9 +53,15 @@ class Relay {
   RealActors& real_actors_;
   Duration delay_;
   Listener listener_;
+
+  // The messages of the controller that step() has not looked at yet.
   std::deque<external::ToProgram> sent_;
-  std::deque<std::pair<MonoTime, external::Reconcile>> waiting_;  // with the time when it is due
-  std::optional<Call> open_;                                      // it waits for objects
+  // The reconciles that the program has not got yet, the oldest first.
+  std::deque<Waiting> waiting_;
+  // The reconcile that waits for the objects of its last read. While it is set, no other reconcile
+  // begins, and no real actor works.
+  std::optional<Call> open_;
+  // The id under which the controller knows `open_`.
   uint64_t open_id_ = 0;
   std::shared_ptr<controllers::ProgramLink> link_;
 };

@@ -1,6 +1,7 @@
 #pragma once
 // ScriptedActors simulates the long-lived actors of a program according to the rules of the
 // scenario, in place of the real ones. It tracks what they would leave in the outside world.
+// All times are simulated.
 
 #include <map>
 #include <set>
@@ -21,8 +22,8 @@ class ScriptedActors {
 
   // Accepts any message for the program, and acts on those that concern actors.
   void handle(const external::ToProgram& message, MonoTime now);
-  // Returns a message of an actor that is due.
-  std::optional<external::FromProgram> next(MonoTime now);
+  // Removes and returns a message of an actor that is due.
+  std::optional<external::FromProgram> take_message(MonoTime now);
   // The actor reports this until its config changes. Returns false if it does not run.
   bool set_report(const std::string& path, const json::Value& report, MonoTime now);
 
@@ -33,27 +34,35 @@ class ScriptedActors {
   const std::set<std::string>& outside_work() const { return outside_work_; }
   // The types of actors that have run without a rule that says what they do there.
   const std::set<std::string>& unexplained_types() const { return unexplained_types_; }
+  // The types of all actors that have run.
   const std::set<std::string>& played_types() const { return played_types_; }
 
  private:
   struct Running {
-    std::string path, type;
+    std::string path;  // NAMESPACE/OBJECT/NAME
+    std::string type;
     json::Value config = {};
-    uint64_t config_number = 0;
-    std::optional<MonoTime> due = {};
+    uint64_t config_number = 0;        // a report names the config that it answers
+    std::optional<MonoTime> due = {};  // when the actor reports next; unset once it has
   };
+  // The report of a step `report`. It replaces that of the rule while the actor has this config.
   struct SetReport {
-    json::Value config, report;
+    json::Value config;
+    json::Value report;
   };
   void configure(Running& actor, const std::string& config, uint64_t number, MonoTime now);
+  // Does the work of an actor that is due, and returns its report. Null: it does not report.
+  json::Value act(const Running& actor);
   void remove_work(const std::string& path);
 
   const scenario::Scenario& scenario_;
   Story& story_;
-  std::map<uint64_t, Running> running_;
-  std::vector<uint64_t> stopped_;             // their ends are not reported yet
+  std::map<uint64_t, Running> running_;       // by id
+  std::vector<uint64_t> stopped_;             // the ids of actors whose end is not reported yet
   std::map<std::string, SetReport> reports_;  // by path; they outlast restarts
-  std::set<std::string> outside_work_, played_types_, unexplained_types_;
+  std::set<std::string> outside_work_;
+  std::set<std::string> played_types_;
+  std::set<std::string> unexplained_types_;
 };
 
 }  // namespace shoal::tester

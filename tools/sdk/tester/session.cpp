@@ -1,3 +1,5 @@
+// Speaks the protocol of external controllers (docs/reference/controller-protocol.md).
+
 #include "tools/sdk/tester/session.hpp"
 
 #include <fcntl.h>
@@ -8,6 +10,7 @@
 #include <cstdio>
 
 #include "actors/controllers/external/framing.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/codec/mail/mail.hpp"
 #include "tools/sdk/project/describe.hpp"
 
@@ -29,33 +32,48 @@ external::Objects refused_read() {
   return objects;
 }
 
+bool ends_work_of_actor(const external::FromProgram& message, uint64_t id) {
+  if (const auto* idle = std::get_if<external::ActorIdle>(&message)) return idle->id == id;
+  if (const auto* ended = std::get_if<external::ActorEnded>(&message)) return ended->id == id;
+  return false;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Session>> Session::start(const Launch& launch) {
   int ends[2];
   if (::pipe2(ends, O_CLOEXEC) != 0) return Status(Code::internal, "cannot create a pipe");
+  Fd read_end(ends[0]);
+  const Fd write_end(ends[1]);
+
   std::unique_ptr<Session> session(new Session(launch));
-  auto process = project::Process::start(launch.program, {.session = true,
-                                                          .environment = launch.environment,
-                                                          .stdout_fd = ends[1],
-                                                          .stderr_fd = ends[1]});
-  ::close(ends[1]);
-  // A child of the program may keep the pipe open, so the thread does not rely on its end.
-  session->reader_ = std::jthread([self = session.get(), fd = ends[0]](std::stop_token stop) {
-    pollfd input{fd, POLLIN, 0};
-    do {
-      if (::poll(&input, 1, output_poll_ms) > 0 && !(input.revents & POLLIN)) break;
-      if (input.revents & POLLIN) self->keep_output(fd);
-    } while (!stop.stop_requested());
-    ::close(fd);
-  });
-  if (!process.ok()) return process.status();
-  session->process_ = std::move(*process);
+  SHOAL_ASSIGN(session->process_,
+               project::Process::start(launch.program, {.session = true,
+                                                        .environment = launch.environment,
+                                                        .stdout_fd = write_end.get(),
+                                                        .stderr_fd = write_end.get()}));
+  session->reader_ =
+      std::jthread([self = session.get(), pipe = std::move(read_end)](std::stop_token stop) {
+        self->read_output(stop, pipe.get());
+      });
   return session;
 }
 
+// The process ends first, so that the reader still passes on its last output.
 Session::~Session() {
   process_.reset();
+}
+
+// A child of the program may keep the pipe open, so the loop does not rely on the end of the pipe.
+void Session::read_output(std::stop_token stop, int pipe) {
+  pollfd input{.fd = pipe, .events = POLLIN};
+  do {
+    const int ready = ::poll(&input, 1, output_poll_ms);
+    if (input.revents & POLLIN)
+      keep_output(pipe);
+    else if (ready > 0)
+      return;  // all writers have closed the pipe
+  } while (!stop.stop_requested());
 }
 
 void Session::keep_output(int fd) {
@@ -68,32 +86,42 @@ void Session::keep_output(int fd) {
   if (output_.size() > output_bytes_max) output_.erase(0, output_.size() - output_bytes_max);
 }
 
-// Stops the program, and adds the end of its output to the error.
-Status Session::explained(const Status& error) {
+Status Session::stop_with(const Status& error) {
   process_->stop({});
-  reader_ = {};
+  reader_ = {};  // waits until the thread has read the last output
   if (error.code() == Code::timeout && system_clock().mono() >= launch_.deadline)
     return {Code::too_many_requests, "The time is up while the test waits for the program"};
   return {error.code(), with_output(error.message(), output_)};
 }
 
+Status Session::failed_in(const std::string& work, const Status& status) {
+  if (status.code() == Code::timeout) {
+    const double seconds = double(launch_.answer_timeout / 1ms) / 1000;
+    return stop_with(
+        {Code::timeout, fmt::format("The program has not finished {} in {:g} s", work, seconds)});
+  }
+  if (status.code() == Code::unavailable) {
+    const std::string end = process_->ended(1s).value_or("closed its session");
+    return stop_with({Code::unavailable, "The program " + end + " during " + work});
+  }
+  return stop_with({Code::invalid, "The program has sent a bad message: " + status.message()});
+}
+
 Result<external::Description> Session::greet() {
   if (description_) return *description_;
-  auto hello = project::read_hello(
-      *process_, launch_.program,
-      std::min<Duration>(launch_.answer_timeout, launch_.deadline - system_clock().mono()));
+
+  const Duration timeout =
+      std::min<Duration>(launch_.answer_timeout, launch_.deadline - system_clock().mono());
+  auto hello = project::read_hello(*process_, launch_.program, timeout);
   if (!hello.ok()) {
-    const bool silent = hello.status().code() == Code::timeout;
-    const Code code = silent              ? Code::timeout
-                      : process_->ended() ? Code::unavailable
-                                          : Code::invalid;
-    return explained({code, hello.status().message()});
+    Code code = hello.status().code();
+    if (code != Code::timeout) code = process_->ended() ? Code::unavailable : Code::invalid;
+    return stop_with({code, hello.status().message()});
   }
-  const external::Welcome welcome{
-      external::protocol_version, "n1", {}, external::message_bytes_max};
+
   // The first reconcile notices if the program has ended meanwhile.
-  for (const auto& message : {external::ToProgram(welcome), external::ToProgram(external::Lead{1})})
-    (void)send(message);
+  (void)send(external::Welcome{external::protocol_version, "n1", {}, external::message_bytes_max});
+  (void)send(external::Lead{1});
   description_ = std::move(hello->description);
   return *description_;
 }
@@ -102,75 +130,74 @@ Status Session::send(const external::ToProgram& message) {
   return process_->send(mail::encode(message).bytes.view(), launch_.answer_timeout);
 }
 
+void Session::start_timeout() {
+  deadline_ = system_clock().mono() + launch_.answer_timeout;
+}
+
 Result<external::FromProgram> Session::receive() {
   const Duration left = std::min(deadline_, launch_.deadline) - system_clock().mono();
-  auto bytes = left > 0s ? process_->receive(left) : Status(Code::timeout, "");
-  return bytes.ok() ? mail::decode<external::FromProgram>(*bytes) : bytes.status();
+  if (left <= 0s) return Status(Code::timeout, "");
+  SHOAL_ASSIGN(const auto bytes, process_->receive(left));
+  return mail::decode<external::FromProgram>(bytes);
 }
 
 Result<std::vector<external::FromProgram>> Session::run_actor(const external::ToProgram& message,
                                                               uint64_t id,
                                                               const std::string& path) {
-  deadline_ = system_clock().mono() + launch_.answer_timeout;
+  const std::string work = "a handler of the actor " + path;
+  start_timeout();
+  if (const Status sent = send(message); !sent.ok()) return failed_in(work, sent);
+
   std::vector<external::FromProgram> answers;
-  Status status = send(message);
-  while (status.ok() && answers.size() < actor_answers_max) {
-    auto got = receive();
-    status = got.status();
-    if (!got.ok()) break;
-    answers.push_back(*got);
-    const auto* idle = std::get_if<external::ActorIdle>(&*got);
-    const auto* ended = std::get_if<external::ActorEnded>(&*got);
-    if ((idle && idle->id == id) || (ended && ended->id == id)) return answers;
+  while (answers.size() < actor_answers_max) {
+    auto answer = receive();
+    if (!answer.ok()) return failed_in(work, answer.status());
+    answers.push_back(std::move(*answer));
+    if (ends_work_of_actor(answers.back(), id)) return answers;
   }
-  return failed_in("a handler of the actor " + path,
-                   status.ok() ? Status(Code::invalid, "an actor sends without end") : status);
+  return failed_in(work, {Code::invalid, "an actor sends without end"});
 }
 
+// Sends a message of the open reconcile, and waits for its next read or its decision.
 Result<Session::Answer> Session::ask(const external::ToProgram& message) {
-  Status status = send(message);
-  while (status.ok()) {
-    auto got = receive();
-    status = got.status();
-    if (!got.ok()) break;
-    auto* read = std::get_if<external::Read>(&*got);
-    auto* decision = std::get_if<external::Decision>(&*got);
+  const std::string work = "a reconcile";
+  if (const Status sent = send(message); !sent.ok()) return failed_in(work, sent);
+
+  for (;;) {
+    auto answer = receive();
+    if (!answer.ok()) return failed_in(work, answer.status());
+    auto* read = std::get_if<external::Read>(&*answer);
+    auto* decision = std::get_if<external::Decision>(&*answer);
     if (!read && !decision) continue;
-    if (std::exchange(read ? read->reconcile : decision->reconcile, 0) == id_)
-      return read ? Answer(std::move(*read)) : Answer(std::move(*decision));
-    status = {Code::invalid, "it answers a reconcile that is not open"};
+
+    uint64_t& answered_id = read ? read->reconcile : decision->reconcile;
+    if (answered_id != id_)
+      return failed_in(work, {Code::invalid, "it answers a reconcile that is not open"});
+    answered_id = 0;
+    return read ? Answer(std::move(*read)) : Answer(std::move(*decision));
   }
-  return failed_in("a reconcile", status);
 }
 
 Result<external::Reviewed> Session::review(external::Review request) {
-  request.id = ++id_;
-  deadline_ = system_clock().mono() + launch_.answer_timeout;
-  Status status = send(std::move(request));
-  while (status.ok()) {
-    auto got = receive();
-    status = got.status();
-    auto* reviewed = got.ok() ? std::get_if<external::Reviewed>(&*got) : nullptr;
+  const std::string work = "a call for conversion, defaults or validation";
+  ++id_;
+  request.id = id_;
+  start_timeout();
+  if (const Status sent = send(std::move(request)); !sent.ok()) return failed_in(work, sent);
+
+  for (;;) {
+    auto answer = receive();
+    if (!answer.ok()) return failed_in(work, answer.status());
+    auto* reviewed = std::get_if<external::Reviewed>(&*answer);
     if (reviewed && reviewed->id == id_) return std::move(*reviewed);
   }
-  return failed_in("a call for conversion, defaults or validation", status);
-}
-
-Status Session::failed_in(const std::string& work, const Status& status) {
-  if (status.code() == Code::timeout)
-    return explained({Code::timeout, fmt::format("The program has not finished {} in {:g} s", work,
-                                                 double(launch_.answer_timeout / 1ms) / 1000)});
-  if (status.code() == Code::unavailable)
-    return explained(
-        {Code::unavailable,
-         "The program " + process_->ended(1s).value_or("closed its session") + " during " + work});
-  return explained({Code::invalid, "The program has sent a bad message: " + status.message()});
 }
 
 Result<Session::Answer> Session::begin(external::Reconcile request) {
   if (!description_) SHOAL_TRY(greet());
-  request.id = ++id_;
-  deadline_ = system_clock().mono() + launch_.answer_timeout;
+  ++id_;
+  request.id = id_;
+  start_timeout();
   return ask(std::move(request));
 }
 
@@ -187,12 +214,12 @@ Status Session::abandon() {
 }
 
 Result<Call> Session::replay(const Call& call) {
-  Call again{call.request, call.reads};
+  Call again{.request = call.request, .reads = call.reads};
   SHOAL_ASSIGN(Answer answer, begin(call.request));
   while (const auto* read = std::get_if<external::Read>(&answer)) {
     external::Objects objects = refused_read();
-    for (const auto& [recorded, result] : call.reads)
-      if (same_read(recorded, *read)) objects = result;
+    for (const AnsweredRead& recorded : call.reads)
+      if (same_read(recorded.read, *read)) objects = recorded.objects;
     if (objects.error == refused_read().error) again.other_read = *read;
     SHOAL_ASSIGN(answer, resume(std::move(objects)));
   }
@@ -201,11 +228,16 @@ Result<Call> Session::replay(const Call& call) {
 }
 
 Finding finding_of(const Status& error) {
-  return {error.code() == Code::timeout             ? Mistake::hang
-          : error.code() == Code::unavailable       ? Mistake::crash
-          : error.code() == Code::too_many_requests ? Mistake::out_of_time
-                                                    : Mistake::nonsense,
-          error.message()};
+  switch (error.code()) {
+    case Code::timeout:
+      return {Mistake::hang, error.message()};
+    case Code::unavailable:
+      return {Mistake::crash, error.message()};
+    case Code::too_many_requests:
+      return {Mistake::out_of_time, error.message()};
+    default:
+      return {Mistake::nonsense, error.message()};
+  }
 }
 
 }  // namespace shoal::tester

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -14,16 +15,39 @@
 namespace shoal::tester {
 
 struct ObjectId {
-  std::string kind, name;
+  std::string kind;  // also "actor", or a kind of the outside system
+  std::string name;  // NAMESPACE/NAME, or only NAME in the default namespace; empty: the whole kind
   std::string title() const { return name.empty() ? kind : kind + " " + name; }
   auto operator<=>(const ObjectId&) const = default;
 };
-using Fields = std::map<std::string, std::string>;  // by path
+// The leaves of an object as texts, by their paths, such as spec.ports[0].name.
+using Fields = std::map<std::string, std::string>;
 using State = std::map<ObjectId, Fields>;
+
+// A field in all objects of a kind.
+struct FieldOfKind {
+  std::string kind;
+  std::string path;
+  auto operator<=>(const FieldOfKind&) const = default;
+};
 
 ObjectId id_of(const json::Value& object);
 Fields fields_of(const json::Value& object);
+bool is_terminating(const json::Value& object);
+bool has_owner(const json::Value& object);
+// Returns the object as its user would write it: without a status, and without what the server adds
+// to the metadata.
+json::Value as_written(json::Value object);
+// The object must have metadata.
+void set_name(json::Value& object, json::Value name);
 
+// A state holds an actor like an object whose only field is its config.
+ObjectId id_of_actor(const ObjectId& owner, const external::DesiredActor& actor);
+Fields fields_of_actor(const external::DesiredActor& actor);
+
+// Returns the children that the decision lists. A plan or an error lists none.
+std::set<ObjectId> desired_children(const external::Decision& decision);
+// Returns the explicit writes of the decision.
 std::span<const external::Unit> units_of(const external::Decision& decision);
 // Returns the values that the decision puts into Secrets, except those that its inputs contain.
 // The keys look like "data.key of Secret a".
@@ -31,23 +55,29 @@ Fields new_secrets(const Call& call);
 
 struct Difference {
   ObjectId object;
-  std::string field;                       // empty: only one state has the object
-  std::optional<std::string> left, right;  // unset: that state lacks the field or the object
+  // The path of the field. Empty if only one state has the object.
+  std::string field;
+  // The values in the two states. One is unset if that state lacks the field or the object.
+  std::optional<std::string> left;
+  std::optional<std::string> right;
 };
 // Omits what the scenario ignores.
 std::vector<Difference> differences(const State& left, const State& right,
                                     const scenario::Scenario& scenario);
 
+struct Disagreement {
+  // Whether the decisions ask for objects of the same kind under different names.
+  bool of_names = false;
+  // What each decision does differently, such as "asks for ConfigMap a".
+  std::string left;
+  std::string right;
+};
 // Compares two decisions for the same input. Events, the text of an error and the time of the next
 // reconcile do not count. Decisions that put different new values into a Secret always agree.
-struct Disagreement {
-  bool of_names = false;    // they ask for objects of the same kind under different names
-  std::string left, right;  // "asks for ConfigMap a"
-};
 std::optional<Disagreement> disagreement(const Call& left, const Call& right,
                                          const scenario::Scenario& scenario);
 
-// "reconcile Website blog (2 children) with spec {...}"
+// Returns a text such as "reconcile Website blog (2 children) with the spec {...}".
 std::string describe(const external::Reconcile& request);
 
 }  // namespace shoal::tester

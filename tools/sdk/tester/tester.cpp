@@ -1,3 +1,6 @@
+// The course of a test: the run without faults, the attempts of each property, and the search for a
+// shorter story if one of them fails.
+
 #include "tools/sdk/tester/tester.hpp"
 
 #include <fmt/format.h>
@@ -7,6 +10,7 @@
 #include "schema/base/shrink.hpp"
 #include "tools/sdk/tester/conversions.hpp"
 #include "tools/sdk/tester/property.hpp"
+#include "tools/sdk/tester/purity.hpp"
 
 namespace shoal::tester {
 namespace {
@@ -15,22 +19,38 @@ namespace {
 // story.
 constexpr int timeout_parts = 30;
 constexpr Duration answer_timeout_min = 8s;
+// The checks end this long before the timeout, which leaves time to stop the processes.
 constexpr Duration exit_reserve = 300ms;
 
-// Decides whether fewer steps still show a finding.
-class Shrinker {
+// Looks for a shorter story of a finding, by removing steps and objects from the scenario.
+class StoryShrinker {
  public:
-  Shrinker(Harness& harness, const Property& property, Finding finding, MonoTime until)
-      : harness_(harness), property_(property), best_(std::move(finding)), until_(until) {}
+  StoryShrinker(Harness& harness, const Property& property, Finding finding)
+      : harness_(harness),
+        property_(property),
+        best_(std::move(finding)),
+        until_(system_clock().mono() + harness.launch.answer_timeout) {}
+
+  // Whether a search can help with the finding.
+  static bool suits(const Property& property, Mistake mistake) {
+    // Each repetition of a hang takes the whole time of the search. Without some of the steps
+    // before it, any expectation fails.
+    if (mistake == Mistake::hang || mistake == Mistake::unmet_expectation) return false;
+    const bool generates_steps =
+        property.name == "inputs" || property.name == "changes" || property.name == "names";
+    return blames_program(mistake) && !generates_steps;
+  }
 
   Finding run() && {
     // A step relies on the ones before it, so the search begins with the shortest failing prefix.
     Steps steps;
     for (const auto& step : harness_.scenario.steps) {
       steps.push_back(step);
-      if (steps.size() < harness_.scenario.steps.size() && still_fails(steps)) break;
+      const bool is_whole = steps.size() == harness_.scenario.steps.size();
+      if (is_whole || still_fails(steps)) break;
     }
-    steps = shrink_list(steps, std::bind_front(&Shrinker::still_fails, this), {.from_end = true});
+    const auto fails = std::bind_front(&StoryShrinker::still_fails, this);
+    steps = shrink_list(steps, fails, {.from_end = true});
 
     for (size_t i = 0; i < steps.size(); ++i) {
       const auto fails_with = [&](const std::vector<scenario::Object>& objects) {
@@ -46,152 +66,182 @@ class Shrinker {
  private:
   bool has_time() const { return system_clock().mono() < until_ && !harness_.cut_short; }
 
-  // A reconcile may fail for another reason once a step is missing.
-  bool accept(const std::optional<Finding>& found) {
-    if (!found || harness_.cut_short || found->mistake != best_.mistake) return false;
-    if (found->mistake == Mistake::failing_reconcile && found->problem != best_.problem)
-      return false;
-    if (found->story.size() <= best_.story.size()) best_ = *found;
-    return true;
+  bool is_same_mistake(const std::optional<Finding>& found) const {
+    if (harness_.cut_short || !is_mistake(found, best_.mistake)) return false;
+    // A reconcile may fail for another reason once a step is missing.
+    return found->mistake != Mistake::failing_reconcile || found->problem == best_.problem;
+  }
+
+  std::optional<Finding> reproduce(Steps steps) {
+    Baseline baseline(harness_, std::move(steps));
+    if (const auto& found = baseline.outcome().finding)
+      return is_same_mistake(found) ? found : std::nullopt;
+
+    for (const auto& attempt : property_.attempts(baseline)) {
+      if (!has_time()) break;
+      const auto found = baseline.judge(attempt).finding;
+      if (is_same_mistake(found)) return found;
+    }
+    return std::nullopt;
   }
 
   bool still_fails(Steps steps) {
     if (!has_time()) return false;
-    Baseline baseline(harness_, std::move(steps));
-    if (baseline.outcome().finding) return accept(baseline.outcome().finding);
-    for (const auto& attempt : property_.attempts(baseline))
-      if (has_time() && accept(baseline.judge(attempt))) return true;
-    return false;
+    const auto found = reproduce(std::move(steps));
+    if (found && found->story.size() <= best_.story.size()) best_ = *found;
+    return found.has_value();
   }
 
   Harness& harness_;
   const Property& property_;
-  Finding best_;
-  MonoTime until_;
+  Finding best_;          // the one with the shortest story so far
+  const MonoTime until_;  // in real time; no attempt begins later
 };
 
+// Tests the chosen properties, up to the first finding, and fills in the verdict.
 class Search {
  public:
   Search(Harness& harness, const Options& options, Verdict& verdict)
       : harness_(harness), options_(options), verdict_(verdict) {}
 
   void run() {
-    if (is_chosen("conversions") && !conversions_hold()) return;
+    // The conversions come first, because a scenario for an old version fails if its conversion
+    // does.
+    if (is_chosen("conversions")) {
+      report("conversions", check_conversions(harness_, round_trips_));
+      if (verdict_.finding || harness_.review_failure) return;
+    }
+
     Baseline baseline(harness_, harness_.scenario.steps);
     const MonoTime first_calls = system_clock().mono();
-    verdict_.baseline_story = baseline.outcome().story;
-    verdict_.notes = baseline.outcome().notes;
-    if (baseline.outcome().follows_time)
-      verdict_.notes.push_back(
-          "The controller writes on a schedule, so runs with faults are judged by the expectations "
-          "and the deletion, and their objects are not compared");
     plan(baseline);
-    if (conclude(properties().front(), baseline.outcome().finding)) return;
-    if (conclude(properties().front(), check_use_of_fake(baseline))) return;
-    // The properties take turns, so that each gets its share if the time is short.
-    size_t rounds = 0;
-    for (const auto& [property, attempts] : chosen_) rounds = std::max(rounds, attempts.size());
-    for (size_t round = 0; round < rounds; ++round)
-      for (size_t i = 0; i < chosen_.size(); ++i)
-        if (round < chosen_[i].second.size() && run_one(baseline, i, round)) return;
-    if (is_chosen("state") && harness_.session && !impure(find_predictable_secret(harness_)))
-      impure(replay_shuffled(harness_, first_calls + 1s));
+    judge_baseline(baseline.outcome());
+    if (verdict_.finding) return;
+
+    const bool made_all_attempts = make_attempts(baseline);
+    if (!made_all_attempts || !is_chosen("state") || !harness_.session) return;
+    report("state", find_predictable_secret(harness_));
+    if (!verdict_.finding) report("state", replay_shuffled(harness_, first_calls + 1s));
   }
 
  private:
-  // This comes first, because a scenario for an old version fails if its conversion does.
-  bool conversions_hold() {
-    verdict_.finding = check_conversions(harness_, round_trips_);
-    if (verdict_.finding) verdict_.failed_property = "conversions";
-    return !verdict_.finding && !harness_.review_failure;
+  struct Chosen {
+    const Property* property;
+    std::vector<Attempt> attempts;
+  };
+
+  bool is_chosen(std::string_view name) const {
+    if (name == "scenario" || name == options_.only) return true;
+    if (!options_.only.empty() || harness_.skips(name)) return false;
+    if (name == "conversions") return !other_versions(harness_.description).empty();
+    if (name == "outside-calls") return !harness_.description.actor_types.empty();
+    return true;
   }
 
-  // Returns whether the search is over.
-  bool run_one(Baseline& baseline, size_t position, size_t round) {
-    const auto& [property, attempts] = chosen_[position];
-    auto finding = baseline.judge(attempts[round]);
-    if (harness_.cut_short) return true;  // a further run might have explained the finding
-    Verdict::Tested& tested = verdict_.tested[position];
-    if (baseline.took_place() || finding) {
-      ++tested.runs;
-    } else {
-      --tested.planned;
-      if (attempts[round].call_fault.call > 0)
-        harness_.notes.insert("The calls of the actors vary, so some were not interrupted");
+  void plan(const Baseline& baseline) {
+    for (const auto& property : properties()) {
+      if (!is_chosen(property.name)) continue;
+      chosen_.push_back({&property, property.attempts(baseline)});
+
+      size_t runs_so_far = 0;
+      if (property.name == "scenario") runs_so_far = 1;
+      if (property.name == "conversions") runs_so_far = round_trips_;
+      verdict_.tested.push_back({.property = std::string(property.name),
+                                 .summary = std::string(property.summary),
+                                 .runs = harness_.cut_short ? 0 : runs_so_far,
+                                 .planned = runs_so_far + chosen_.back().attempts.size()});
     }
-    if (conclude(*property, std::move(finding))) return true;
-    return property->name == "state" && impure(replay_backwards(harness_, harness_.calls.size()));
   }
 
-  std::optional<Finding> check_use_of_fake(const Baseline& baseline) {
+  void judge_baseline(const Outcome& outcome) {
+    verdict_.baseline_story = outcome.story;
+    verdict_.notes = outcome.notes;
+    if (outcome.follows_time)
+      verdict_.notes.push_back(
+          "The controller writes on a schedule, so runs with faults are judged by the expectations "
+          "and the deletion, and their objects are not compared");
+
+    const Property& scenario = properties().front();
+    conclude(scenario, outcome.finding);
+    if (!verdict_.finding) conclude(scenario, check_use_of_fake(outcome));
+  }
+
+  std::optional<Finding> check_use_of_fake(const Outcome& outcome) {
     const auto& outside = harness_.scenario.outside;
     if (!outside) return std::nullopt;
-    if (!outside->command.empty() && baseline.outcome().outside.calls == 0)
+    if (!outside->command.empty() && outcome.outside.calls == 0)
       return Finding{Mistake::bad_scenario,
                      "No actor has called the fake outside system. Pass 127.0.0.1:$PORT to the "
                      "program under `env`, and remove the rules under `actors`"};
-    if (!baseline.outcome().changed_resources)
+    if (!outcome.added_resources)
       harness_.notes.insert(
           "No list under `outside.kinds` has changed its length, so duplicates and leaks were not "
           "checked");
     return std::nullopt;
   }
 
-  bool is_chosen(std::string_view name) const {
-    if (name == "scenario" || name == options_.only) return true;
-    if (name == "conversions" && other_versions(harness_.description).empty()) return false;
-    return options_.only.empty() && std::ranges::count(harness_.scenario.skip, name) == 0 &&
-           (name != "outside-calls" || !harness_.description.actor_types.empty());
+  // The properties take turns, so that each gets its share if the time is short. Returns false if a
+  // finding or the lack of time has ended that.
+  bool make_attempts(Baseline& baseline) {
+    size_t rounds = 0;
+    for (const Chosen& chosen : chosen_) rounds = std::max(rounds, chosen.attempts.size());
+
+    for (size_t round = 0; round < rounds; ++round)
+      for (size_t i = 0; i < chosen_.size(); ++i) {
+        const auto& [property, attempts] = chosen_[i];
+        if (round >= attempts.size()) continue;
+        const Baseline::Judged judged = baseline.judge(attempts[round]);
+        if (harness_.cut_short) return false;  // a further run might have explained a finding
+
+        count(attempts[round], judged, verdict_.tested[i]);
+        conclude(*property, judged.finding);
+        if (!verdict_.finding && property->name == "state")
+          report("state", replay_backwards(harness_));
+        if (verdict_.finding) return false;
+      }
+    return true;
   }
 
-  void plan(const Baseline& baseline) {
-    for (const auto& property : properties()) {
-      if (!is_chosen(property.name)) continue;
-      const size_t baseline_runs = property.name == "conversions" ? round_trips_
-                                   : chosen_.empty()              ? 1
-                                                                  : 0;
-      chosen_.emplace_back(&property, property.attempts(baseline));
-      verdict_.tested.push_back({std::string(property.name), std::string(property.summary),
-                                 harness_.cut_short ? 0 : baseline_runs,
-                                 baseline_runs + chosen_.back().second.size()});
+  void count(const Attempt& attempt, const Baseline::Judged& judged, Verdict::Tested& tested) {
+    if (judged.took_place || judged.finding) {
+      ++tested.runs;
+      return;
     }
+    --tested.planned;
+    if (attempt.interrupts_call())
+      harness_.notes.insert("The calls of the actors vary, so some were not interrupted");
   }
 
-  bool impure(std::optional<Finding> finding) {
-    if (!finding) return false;
-    verdict_.finding = std::move(finding);
-    verdict_.failed_property = "state";
-    return true;
+  // Reports what a run has found, if anything. A program that is not a function of its input can
+  // cause any other finding, so that is checked first.
+  void conclude(const Property& property, std::optional<Finding> finding) {
+    if (harness_.contradiction) report("state", explain_contradiction(harness_));
+    if (!finding) return;
+    const bool can_replay = harness_.session && !harness_.calls.empty();
+    if (!verdict_.finding && can_replay) report("state", replay_backwards(harness_));
+
+    if (verdict_.finding) {
+      if (finding->mistake == Mistake::never_settles)
+        verdict_.finding->problem += ", so the object never settles: " + finding->problem;
+      return;
+    }
+
+    if (StoryShrinker::suits(property, finding->mistake))
+      finding = StoryShrinker(harness_, property, std::move(*finding)).run();
+    report(property.name, std::move(finding));
   }
 
-  // Returns whether the search is over. A program that is not a function of its input can cause any
-  // other finding, so that is checked first.
-  bool conclude(const Property& property, std::optional<Finding> finding) {
-    if (harness_.contradiction) impure(explain_contradiction(harness_));
-    if (finding && !verdict_.finding && harness_.session && !harness_.calls.empty())
-      impure(replay_backwards(harness_, harness_.calls.size()));
-    if (verdict_.finding && finding && finding->mistake == Mistake::never_settles)
-      verdict_.finding->problem += ", so the object never settles: " + finding->problem;
-    if (verdict_.finding || !finding) return verdict_.finding.has_value();
-    // Without some of the steps before it, any expectation fails.
-    const Mistake mistake = finding->mistake;
-    const bool generates_steps =
-        property.name == "inputs" || property.name == "changes" || property.name == "names";
-    if (blames_program(mistake) && mistake != Mistake::hang &&
-        mistake != Mistake::unmet_expectation && !generates_steps)
-      finding = Shrinker(harness_, property, std::move(*finding),
-                         system_clock().mono() + harness_.launch.answer_timeout)
-                    .run();
+  void report(std::string_view property, std::optional<Finding> finding) {
+    if (!finding) return;
     verdict_.finding = std::move(finding);
-    verdict_.failed_property = property.name;
-    return true;
+    verdict_.failed_property = property;
   }
 
   Harness& harness_;
   const Options& options_;
   Verdict& verdict_;
-  std::vector<std::pair<const Property*, std::vector<Attempt>>> chosen_;  // as Verdict::tested
-  size_t round_trips_ = 0;
+  std::vector<Chosen> chosen_;  // in the order of Verdict::tested
+  size_t round_trips_ = 0;      // that check_conversions() has made
 };
 
 std::string shell_word(const std::string& word) {
@@ -202,7 +252,7 @@ std::string shell_word(const std::string& word) {
   return quoted + "'";
 }
 
-// State may come from the calls of any property.
+// Kept state may come from the calls of any property, so its command must run the same ones.
 std::string repeat_command(const Options& options, const std::string& property) {
   const std::string only = property == "state" ? options.only : property;
   return fmt::format("shoal controller test {}{} --seed {}{}",
@@ -211,39 +261,38 @@ std::string repeat_command(const Options& options, const std::string& property) 
                      options.seed, only.empty() ? "" : " --only " + only);
 }
 
-}  // namespace
-
-Result<Verdict> test(const Options& options) {
-  const MonoTime began = system_clock().mono();
+std::vector<std::string_view> property_names() {
   std::vector<std::string_view> names;
   for (const auto& property : properties()) names.push_back(property.name);
-  if (!options.only.empty() && !std::ranges::count(names, options.only))
-    return Status(Code::bad_request,
-                  fmt::format("--only must be one of {}", fmt::join(names, ", ")));
-  SHOAL_ASSIGN(auto program, project::find_program(options.program));
-  SHOAL_ASSIGN(auto scenario,
-               scenario::load(options.scenario.empty() ? program.folder + "/scenario.yaml"
-                                                       : options.scenario));
-  names.erase(names.begin());
+  return names;
+}
+
+Status check_only(const std::string& only) {
+  const auto names = property_names();
+  if (only.empty() || std::ranges::count(names, only) > 0) return {};
+  return {Code::bad_request, fmt::format("--only must be one of {}", fmt::join(names, ", "))};
+}
+
+Status check_skip(const scenario::Scenario& scenario) {
+  auto names = property_names();
+  std::erase(names, "scenario");
   for (const auto& name : scenario.skip)
-    if (!std::ranges::count(names, name))
-      return Status(Code::bad_request, fmt::format("`skip` may list {}", fmt::join(names, ", ")));
-  const MonoTime deadline = began + options.timeout - exit_reserve;
-  const Duration answer_timeout = std::max(options.timeout / timeout_parts, answer_timeout_min);
-  Harness harness{{std::move(program), answer_timeout, options.verbose, deadline},
-                  std::move(scenario),
-                  options.seed,
-                  deadline};
-  Verdict verdict;
-  verdict.finding = harness.prepare();
-  verdict.controller = harness.description.name;
-  if (!verdict.finding) Search(harness, options, verdict).run();
-  if (const auto& failure = harness.review_failure;
-      failure && (blames_program(failure->mistake) || !verdict.finding ||
-                  !blames_program(verdict.finding->mistake))) {
-    verdict.finding = failure;
+    if (std::ranges::count(names, name) == 0)
+      return {Code::bad_request, fmt::format("`skip` may list {}", fmt::join(names, ", "))};
+  return {};
+}
+
+// Adds the findings and the notes that belong to no single run.
+void complete_verdict(const Harness& harness, const Options& options, Verdict& verdict) {
+  // A failed review explains whatever else has gone wrong. But if it has only run out of time, it
+  // must not hide a mistake of the program.
+  const auto& review_failure = harness.review_failure;
+  const bool has_mistake = verdict.finding && blames_program(verdict.finding->mistake);
+  if (review_failure && (blames_program(review_failure->mistake) || !has_mistake)) {
+    verdict.finding = review_failure;
     verdict.failed_property = options.only;
   }
+
   if (!verdict.finding && harness.cut_short)
     verdict.finding =
         Finding{Mistake::out_of_time, "Nothing was found, but not all checks were made"};
@@ -251,10 +300,37 @@ Result<Verdict> test(const Options& options) {
     verdict.finding = Finding{Mistake::nothing_compared, "An ignored update would not be found"};
     verdict.failed_property = "changes";
   }
-  verdict.notes.insert(verdict.notes.end(), harness.notes.begin(), harness.notes.end());
-  for (const auto& name : harness.scenario.skip)
-    if (options.only.empty()) verdict.notes.push_back("The scenario skips the property " + name);
   if (verdict.finding) verdict.repeat = repeat_command(options, verdict.failed_property);
+
+  verdict.notes.insert(verdict.notes.end(), harness.notes.begin(), harness.notes.end());
+  if (!options.only.empty()) return;
+  for (const auto& name : harness.scenario.skip)
+    verdict.notes.push_back("The scenario skips the property " + name);
+}
+
+}  // namespace
+
+Result<Verdict> test(const Options& options) {
+  const MonoTime began = system_clock().mono();
+  SHOAL_TRY(check_only(options.only));
+  SHOAL_ASSIGN(auto program, project::find_program(options.program));
+  const std::string file =
+      options.scenario.empty() ? program.folder + "/scenario.yaml" : options.scenario;
+  SHOAL_ASSIGN(auto scenario, scenario::load(file));
+  SHOAL_TRY(check_skip(scenario));
+
+  const Launch launch{
+      .program = std::move(program),
+      .answer_timeout = std::max(options.timeout / timeout_parts, answer_timeout_min),
+      .verbose = options.verbose,
+      .deadline = began + options.timeout - exit_reserve};
+  Harness harness{.launch = launch, .scenario = std::move(scenario), .seed = options.seed};
+
+  Verdict verdict;
+  verdict.finding = harness.prepare();
+  verdict.controller = harness.description.name;
+  if (!verdict.finding) Search(harness, options, verdict).run();
+  complete_verdict(harness, options, verdict);
   verdict.took = system_clock().mono() - began;
   return verdict;
 }

@@ -1,3 +1,5 @@
+// Observes the proposals and the commits of a World.
+
 #include "tools/sdk/tester/write_recorder.hpp"
 
 #include <fmt/format.h>
@@ -9,7 +11,9 @@
 namespace shoal::tester {
 namespace {
 
+// A line of the story shows this many fields of an update, each with short values.
 constexpr size_t changes_shown_max = 3;
+constexpr size_t changed_value_bytes_max = 40;
 
 bool is_event(const std::string& key) {
   return objects::split_key(key).plural == "events";
@@ -24,8 +28,9 @@ Fields own_fields(json::Value tree) {
 
 std::string difference_text(const Difference& change) {
   if (!change.right) return change.field + " is removed";
-  return fmt::format("{} = {}{}", change.field, shortened(*change.right, 40),
-                     change.left ? " (was " + shortened(*change.left, 40) + ")" : "");
+  std::string text = change.field + " = " + shortened(*change.right, changed_value_bytes_max);
+  if (change.left) text += " (was " + shortened(*change.left, changed_value_bytes_max) + ")";
+  return text;
 }
 
 }  // namespace
@@ -39,8 +44,10 @@ WriteRecorder::WriteRecorder(Cluster& cluster, const scenario::Scenario& scenari
                               const objects::View& before) {
     for (const auto& key : keys) {
       if (is_event(key)) continue;
-      if (writer == user_) committed(key, before);
-      foreign_commits_ += writer != user_;
+      if (writer == user_)
+        committed(key, before);
+      else
+        ++foreign_commits_;
     }
   };
   observer.crashed = [this] {
@@ -54,62 +61,76 @@ WriteRecorder::~WriteRecorder() {
   cluster_.world().set_observer({});
 }
 
-void WriteRecorder::proposed(uint64_t n, const log::Transaction& transaction, Fate fate) {
+void WriteRecorder::proposed(uint64_t number, const log::Transaction& transaction, Fate fate) {
   const auto& writes = transaction.writes;
   if (!writes.empty() && is_event(writes.front().key)) return;
   const bool was_at_rest = cluster_.now() - active_at_ >= quiet;
   note_activity();
+
   if (transaction.user != user_ || writes.empty()) return;
-  timer_has_written_ |= was_at_rest;
-  proposals_.push_back(n);
+  if (was_at_rest) timer_has_written_ = true;
+  proposals_.push_back(number);
+
   if (fate == Fate::commit) return;
   std::vector<std::string> names;
   for (const auto& write : writes) {
     const auto parts = objects::split_key(write.key);
     names.push_back(fmt::format("{}/{}", parts.plural, parts.name));
   }
-  story_.push_back(
-      {"fault", fmt::format("the write of {} {}", fmt::join(names, ", "),
-                            fate == Fate::conflict ? "is refused with a conflict"
-                                                   : "is delayed, and its outcome is lost")});
+  const char* effect =
+      fate == Fate::conflict ? "is refused with a conflict" : "is delayed, and its outcome is lost";
+  story_.push_back({"fault", fmt::format("the write of {} {}", fmt::join(names, ", "), effect)});
 }
 
 void WriteRecorder::committed(const std::string& key, const objects::View& before) {
   wrote_at_ = cluster_.now();
-  const Stored old = stored_at(before, key), next = stored_at(cluster_.view(), key);
+  const Stored old = stored_at(before, key);
+  const Stored next = cluster_.at(key);
   if (!old && !next) return;
-  Write write{key, id_of((next ? next : old).tree), !old};
+
+  Write write{.key = key, .object = id_of(next ? next.tree : old.tree), .creates = !old};
   const std::string title = write.object.title();
-  if (!next && json::at(old.tree, "metadata").find("deletionTimestamp")) {
+  if (old && next)
+    record_update(old, next, write);
+  else if (next)
+    story_.push_back({"controller", "creates " + title});
+  else if (is_terminating(old.tree))
     story_.push_back({"controller", "removes its finalizer, and " + title + " is gone"});
-  } else if (!old || !next) {
-    story_.push_back({"controller", (next ? "creates " : "deletes ") + title});
-  } else {
-    std::vector<std::string> shown;
-    for (const auto& change : differences({{write.object, own_fields(old.tree)}},
-                                          {{write.object, own_fields(next.tree)}}, scenario_)) {
-      write.fields.push_back(change.field);
-      if (shown.size() < changes_shown_max) shown.push_back(difference_text(change));
-    }
-    if (write.fields.size() > shown.size()) shown.push_back("...");
-    story_.push_back({"controller", fmt::format("changes {}{}{}", title, shown.empty() ? "" : ": ",
-                                                fmt::join(shown, ", "))});
-  }
+  else
+    story_.push_back({"controller", "deletes " + title});
+
   write.ignored =
       old && next ? write.fields.empty() : scenario::ignores(scenario_, write.object.kind, "");
   writes_.push_back(std::move(write));
 }
 
+// Fills in Write::fields, and tells the story of the update.
+void WriteRecorder::record_update(const Stored& old, const Stored& next, Write& write) {
+  const State before = {{write.object, own_fields(old.tree)}};
+  const State after = {{write.object, own_fields(next.tree)}};
+  std::vector<std::string> shown;
+  for (const auto& change : differences(before, after, scenario_)) {
+    write.fields.push_back(change.field);
+    if (shown.size() < changes_shown_max) shown.push_back(difference_text(change));
+  }
+  if (write.fields.size() > shown.size()) shown.push_back("...");
+
+  story_.push_back({"controller", fmt::format("changes {}{}{}", write.object.title(),
+                                              shown.empty() ? "" : ": ", fmt::join(shown, ", "))});
+}
+
 void WriteRecorder::note_actors(const ObjectId& owner,
                                 const std::vector<external::DesiredActor>& actors) {
   for (const auto& actor : actors) {
-    Write write{"", {"actor", owner.name + "/" + actor.name}};
-    Fields fields = fields_of(json::Members{{"config", json::parse_or_null(actor.config)}});
-    Fields& known = configs_.try_emplace(write.object, fields).first->second;
-    for (const auto& change :
-         differences({{write.object, known}}, {{write.object, fields}}, scenario_))
+    const ObjectId id = id_of_actor(owner, actor);
+    const Fields config = fields_of_actor(actor);
+    configs_.try_emplace(id, config);  // the first config is not a change
+
+    Write write{.object = id};
+    for (const auto& change : differences({{id, configs_[id]}}, {{id, config}}, scenario_))
       write.fields.push_back(change.field);
-    known = std::move(fields);
+    configs_[id] = config;
+
     if (write.fields.empty()) continue;
     wrote_at_ = cluster_.now();
     writes_.push_back(std::move(write));
@@ -119,28 +140,36 @@ void WriteRecorder::note_actors(const ObjectId& owner,
 State WriteRecorder::state(std::set<std::string> keys) {
   for (const auto& primary : cluster_.primaries()) keys.insert(key_of(primary.name));
   for (const auto& write : writes_) keys.insert(write.key);
-  std::multiset<std::pair<ObjectId, Fields>> sorted;
+
+  // Generated names differ between runs, so such objects are named by their prefix.
+  std::map<ObjectId, std::multiset<Fields>> objects_by_id;
   for (const auto& key : keys) {
-    Stored stored = stored_at(cluster_.view(), key);
+    Stored stored = cluster_.at(key);
     if (!stored) continue;
     ObjectId id = id_of(stored.tree);
-    const auto prefix = json::text_at(json::at(stored.tree, "metadata"), "generateName");
-    if (!prefix.empty()) id.name = prefix + "*";
+    const auto prefix = json::text_at(stored.tree, {"metadata", "generateName"});
+    const bool has_generated_name = !prefix.empty();
+    if (has_generated_name) id.name = prefix + "*";
+
     // Other controllers write the status of children.
     if (!cluster_.is_primary({stored.tree})) stored.tree.erase("status");
     Fields fields = own_fields(std::move(stored.tree));
     std::erase_if(fields, [&](const auto& field) {
-      return controllers::testing::may_differ(field.first, !prefix.empty()) ||
-             controllers::testing::records_the_past(field.first);
+      const auto& [path, value] = field;
+      return controllers::testing::may_differ(path, has_generated_name) ||
+             controllers::testing::records_the_past(path);
     });
-    sorted.emplace(std::move(id), std::move(fields));
+    objects_by_id[id].insert(std::move(fields));
   }
+
+  // Objects with the same prefix are numbered in the order of their content.
   State state;
-  for (const auto& [id, fields] : sorted) {
-    ObjectId unique = id;
-    for (int n = 2; state.contains(unique); ++n) unique.name = fmt::format("{} ({})", id.name, n);
-    state[unique] = fields;
-  }
+  for (const auto& [id, objects] : objects_by_id)
+    for (const Fields& fields : objects) {
+      ObjectId unique = id;
+      for (int n = 2; state.contains(unique); ++n) unique.name = fmt::format("{} ({})", id.name, n);
+      state[unique] = fields;
+    }
   return state;
 }
 
