@@ -176,9 +176,9 @@ Status Cluster::patch(const ObjectName& name, const json::Value& change, api::Pa
     if (!old)
       return Status(Code::not_found, std::string(kind.kind) + " " + name.name + " does not exist");
 
-    json::Value patched = patch::apply_merge_patch(typed_tree(kind, *old), change);
+    const json::Value patched = patch::apply_merge_patch(typed_tree(kind, *old), change);
     SHOAL_ASSIGN(auto body, api::read_tree({kind.structure, kind.api_version, kind.kind, &kind},
-                                           std::move(patched), api::FieldValidation::strict));
+                                           patched, api::FieldValidation::strict));
     if (part == api::Part::status) context.manager.subresource = "status";
     return api::plan_update(context, view(), kind, name.namespace_, name.name,
                             std::move(body.value), part);
