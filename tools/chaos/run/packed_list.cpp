@@ -26,7 +26,7 @@ struct Packer {
   template <class T>
   void put(const T& value) {
     if constexpr (HasFields<T>)
-      fields(value, [this](std::string_view, const auto& field) { this->put(field); });
+      for_each_field(value, [this](std::string_view, const auto& field) { this->put(field); });
     else
       number(static_cast<uint64_t>(value));
   }
@@ -70,7 +70,7 @@ struct Unpacker {
   template <class T>
   void get(T& value) {
     if constexpr (HasFields<T>)
-      fields(value, [this](std::string_view, auto& field) { this->get(field); });
+      for_each_field(value, [this](std::string_view, auto& field) { this->get(field); });
     else
       value = static_cast<T>(number());
   }

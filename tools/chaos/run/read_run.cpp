@@ -60,7 +60,7 @@ class RunReader {
                           run_file_version)};
     rest.erase("format");
     rest.erase("version");
-    fields(run, [&](std::string_view name, auto&) {
+    for_each_field(run, [&](std::string_view name, auto&) {
       if (!rest.find(name)) fail("the field " + quoted_excerpt(name) + " is missing");
     });
     get(run, rest);
@@ -129,13 +129,13 @@ class RunReader {
   template <class T>
   void get_record(T& record, const json::Value& tree) {
     // The writer omits false and 0, also where they are not the default of the struct.
-    fields(record, [](std::string_view, auto& field) {
+    for_each_field(record, [](std::string_view, auto& field) {
       if constexpr (std::is_arithmetic_v<std::decay_t<decltype(field)>>) field = {};
     });
     if (!require(tree.is_object())) return;
     for (const json::Member& member : tree.members()) {
       bool known = false;
-      fields(record, [&](std::string_view name, auto& field) {
+      for_each_field(record, [&](std::string_view name, auto& field) {
         if (known || name != member.key) return;
         known = true;
         field_ = name;

@@ -5,10 +5,12 @@
 // All times are on the runner's monotonic clock, and count from the start of the run. Lists are in
 // the order in which their records became complete. Pure. Not thread safe.
 
+#include <array>
 #include <cstddef>
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "actors/chaos/checkers/api_watch.hpp"
@@ -235,8 +237,8 @@ struct DeathRecord {
 struct Deaths {
   std::vector<DeathRecord> all;
   uint64_t missed = 0;          // there were too many to record
-  uint64_t nodes = 0;           // that report their crashes
   uint64_t simulated_pods = 0;  // ready pods of the application whose deaths are not recorded
+  uint64_t nodes = 0;           // that report their crashes
 };
 
 struct ReadyCount {
@@ -299,43 +301,66 @@ enum class RunEnd : uint8_t {
 };
 
 struct Run {
-  std::string name;     // of the preset or the game day
-  std::string cluster;  // the context or the server
-  std::string version;  // of shoal
-  uint64_t seed = 0;
-  WallTime started;
-  Duration planned{0};  // the time in which faults are injected
-  json::Value plan;     // as --dry-run prints it; only shown
+  std::string name;     // the name of the preset or the game day
+  std::string cluster;  // the name of the local cluster or the context, or else HOST:PORT
+  std::string version;  // the version of shoal that the cluster runs
+  uint64_t seed = 0;    // repeats the plan and its choices
+  WallTime started;     // the moment from which all other times count
+  Duration planned{0};  // for how long faults were to be injected
+  Duration elapsed{0};  // the time that the record covers; it is updated while the run grows
+  RunEnd end = RunEnd::running;
+  std::string end_reason;  // a sentence; empty unless the run was interrupted or aborted
+  json::Value plan;        // the plan as --dry-run prints it, and what a replay needs
   std::vector<RunNode> nodes;
-  // Parts of the workload that cannot run on this cluster: the reason, by the ID of the property
+
+  // Why this cluster cannot run a part of the workload, by the ID of the affected property
   // (report.hpp). For example, simulated pods cannot answer requests.
   std::map<std::string, std::string> unavailable;
-  // Properties that cannot hold, because a check could not be set up: the reason, by the same ID.
+  // Why a check could not be set up, by the ID of the property. Such a property cannot hold.
   std::map<std::string, std::string> doubts;
 
-  std::vector<FaultRecord> faults;
-  PackedList<Call> calls;
-  History history;
-  std::vector<WatchRecord> watches;
-  std::vector<Sample> samples;  // by ascending `asked`
-  std::vector<NodeVerdict> verdicts;
-  std::vector<PodLifetime> lifetimes;
-  std::vector<ProbeRecord> probes;
-  DatabaseHistory database;
+  std::vector<FaultRecord> faults;  // in the order in which they were requested
   std::vector<Convergence> convergences;
-  Period baseline;  // in which the application was measured before the first fault
+  Period baseline;  // when the application was measured, before the first fault
   std::vector<WorkloadRecord> workloads;
-  // By node, or "" for any node: a pod or a claim that can write to a folder of the host.
+  // A pod or a claim that can write to a folder of the host, by node. The key "" means any node.
   std::map<std::string, std::string> host_paths;
   Deaths deaths;
   std::vector<LateWrites> late_writes;
-  std::vector<Period> overloads;  // in which the runner's machine was short of CPU time
-  std::vector<Alert> alerts;
-
-  Duration elapsed{0};  // keep it up to date while the run grows
-  RunEnd end = RunEnd::running;
-  std::string end_reason;  // a sentence, unless it completed
+  std::vector<Period> overloads;  // when the runner's machine was short of CPU time
+  std::vector<Alert> alerts;      // at most one for each property
+  std::vector<NodeVerdict> verdicts;
+  std::vector<PodLifetime> lifetimes;
+  std::vector<Sample> samples;  // by ascending `asked`
+  std::vector<ProbeRecord> probes;
+  PackedList<Call> calls;
+  History history;
+  std::vector<WatchRecord> watches;
+  DatabaseHistory database;
 };
+
+// The names of the values of each enum in run.json, in the order of the values.
+constexpr std::array<std::string_view, 7> enum_names(ApiVerb) {
+  return {"get", "list", "create", "update", "patch", "delete", "deletecollection"};
+}
+constexpr std::array<std::string_view, 4> enum_names(WatchStepKind) {
+  return {"listed", "withState", "event", "expired"};
+}
+constexpr std::array<std::string_view, 3> enum_names(DeathKind) {
+  return {"process", "actor", "container"};
+}
+constexpr std::array<std::string_view, 7> enum_names(DeathCause) {
+  return {"other", "killed", "exited", "hung", "outOfMemory", "aborted", "crashed"};
+}
+constexpr std::array<std::string_view, 4> enum_names(RunEnd) {
+  return {"running", "completed", "interrupted", "aborted"};
+}
+constexpr std::array<std::string_view, 3> enum_names(DatabaseVerb) {
+  return {"write", "read", "finalRead"};
+}
+constexpr std::array<std::string_view, 4> enum_names(CommandEnd) {
+  return {"ok", "failed", "unanswered", "broken"};
+}
 
 // Later attempts of a probe are not recorded, which leaves the run inconclusive.
 inline constexpr size_t probe_results_max = 500'000;

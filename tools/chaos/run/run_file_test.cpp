@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "schema/base/files.hpp"
 #include "schema/base/json/parse.hpp"
 #include "tools/chaos/run/fields.hpp"
 
@@ -16,7 +17,7 @@ struct Filler {
   template <class T>
   void operator()(std::string_view, T& value) {
     if constexpr (HasFields<T>)
-      fields(value, *this);
+      for_each_field(value, *this);
     else if constexpr (std::is_enum_v<T> || std::same_as<T, bool>)
       value = static_cast<T>(1);
     else if constexpr (std::same_as<T, std::string>)
@@ -77,6 +78,22 @@ TEST(RunFile, is_json_and_keeps_every_field_in_pieces_of_any_size) {
     EXPECT_EQ(run->calls[1].answer.items.size(), 2u);
     EXPECT_EQ(text_of(*run), text);
   }
+}
+
+// Version 0.1.0 wrote this file, with a value in every field. Never rewrite it.
+TEST(RunFile, the_format_is_that_of_the_first_release) {
+  const std::string released = read_file("testdata/run_of_0.1.0.json");
+  const auto run = read_run(released);
+  ASSERT_TRUE(run.ok()) << run.status().message();
+  EXPECT_TRUE(run->version.ends_with("\n3"));
+  EXPECT_EQ(run->faults[0].seen_active, Moment(27ns));
+  EXPECT_EQ(text_of(*run), released);
+}
+
+TEST(RunFile, a_call_does_not_repeat_the_namespace) {
+  chaos::Run run;
+  run.calls.push_back({.id = 1, .request = {.namespace_ = "shop"}});
+  EXPECT_EQ(text_of(run).find("shop"), std::string::npos);
 }
 
 TEST(RunFile, every_truncation_is_refused) {

@@ -18,7 +18,7 @@ class RunWriter {
     out_.text(run_file_format);
     out_.plain_key("version");
     put(run_file_version);
-    fields(run, [this](std::string_view name, const auto& field) {
+    for_each_field(run, [this](std::string_view name, const auto& field) {
       this->new_line(true);
       out_.plain_key(name);
       this->put(field);
@@ -61,7 +61,7 @@ class RunWriter {
   void put(const T& value) {
     if constexpr (HasFields<T>) {
       out_.begin_object();
-      fields(value, [this](std::string_view name, const auto& field) {
+      for_each_field(value, [this](std::string_view name, const auto& field) {
         if (is_omitted(field)) return;
         out_.plain_key(name);
         this->put(field);

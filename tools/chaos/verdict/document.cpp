@@ -3,7 +3,6 @@
 
 #include "schema/base/json/writer.hpp"
 #include "schema/model/api/time.hpp"
-#include "tools/chaos/run/fields.hpp"
 #include "tools/chaos/verdict/wording.hpp"
 
 namespace shoal::chaos {
