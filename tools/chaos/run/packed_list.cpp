@@ -1,3 +1,8 @@
+// The encoding of the records in a PackedList. It exists only in memory, so it may change freely.
+//
+// A number has seven bits in each byte, the lowest first. A text, a list or a map begins with its
+// size, and an optional value with 0 or 1. A record is the sequence of its fields.
+
 #include "tools/chaos/run/packed_list.hpp"
 
 #include "tools/chaos/run/fields.hpp"
@@ -6,23 +11,30 @@ namespace shoal::chaos {
 namespace {
 
 constexpr size_t block_bytes = 1 << 20;
+constexpr unsigned more_bytes_flag = 0x80;  // set in each byte of a number except for the last
+constexpr size_t packed_number_bytes_max = 10;
+constexpr size_t spare_bytes = 256;  // saves most fields a call of resize()
 
-// Numbers have seven bits in each byte. Texts and lists begin with their size.
+// Appends values to `out`.
 struct Packer {
   std::string& out;
-  size_t used = out.size();  // the rest of `out` is free space
+  size_t used = out.size();  // the rest of `out` is free space, which the destructor removes
 
   ~Packer() { out.resize(used); }
+
   [[gnu::always_inline]] char* space_for(size_t bytes) {
-    if (out.size() - used < bytes) out.resize(used + bytes + 256);
+    if (out.size() - used < bytes) out.resize(used + bytes + spare_bytes);
     return out.data() + used;
   }
+
   [[gnu::always_inline]] void number(uint64_t value) {
-    char* next = space_for(10);
-    for (; value >= 0x80; value >>= 7) *next++ = static_cast<char>(value | 0x80);
+    char* next = space_for(packed_number_bytes_max);
+    for (; value >= more_bytes_flag; value >>= 7)
+      *next++ = static_cast<char>(value | more_bytes_flag);
     *next++ = static_cast<char>(value);
     used = next - out.data();
   }
+
   template <class T>
   void put(const T& value) {
     if constexpr (HasFields<T>)
@@ -57,16 +69,17 @@ struct Packer {
 
 // Reads only bytes that a Packer has written, into a record with default values.
 struct Unpacker {
-  const char* next;
+  const char* next;  // the first byte that has not been read
 
   [[gnu::always_inline]] uint64_t number() {
     uint64_t value = 0;
     for (int shift = 0;; shift += 7) {
       const auto byte = static_cast<unsigned char>(*next++);
-      value |= uint64_t{byte & 0x7fu} << shift;
-      if (byte < 0x80) return value;
+      value |= uint64_t{byte & ~more_bytes_flag} << shift;
+      if (byte < more_bytes_flag) return value;
     }
   }
+
   template <class T>
   void get(T& value) {
     if constexpr (HasFields<T>)
@@ -90,7 +103,8 @@ struct Unpacker {
   }
   template <class T>
   void get(std::optional<T>& value) {
-    if (number()) get(value.emplace());
+    const bool present = number() != 0;
+    if (present) get(value.emplace());
   }
   template <class T>
   void get(std::vector<T>& list) {
@@ -107,8 +121,9 @@ void PackedList<Record>::push_back(const Record& record) {
     if (!blocks_.empty()) blocks_.back().shrink_to_fit();
     blocks_.emplace_back();
   }
-  places_.push_back(
-      {static_cast<uint32_t>(blocks_.size() - 1), static_cast<uint32_t>(blocks_.back().size())});
+
+  places_.push_back({.block = static_cast<uint32_t>(blocks_.size() - 1),
+                     .offset = static_cast<uint32_t>(blocks_.back().size())});
   Packer{blocks_.back()}.put(record);
 }
 

@@ -20,11 +20,14 @@ class PackedList {
 
  private:
   struct Place {
-    uint32_t block = 0;
-    uint32_t offset = 0;
+    uint32_t block = 0;   // an index into `blocks_`
+    uint32_t offset = 0;  // where the record begins in that block, in bytes
   };
+
+  // The encoded records. No record spans two blocks. Separate blocks let the list grow without
+  // copying all of it.
   std::vector<std::string> blocks_;
-  std::deque<Place> places_;
+  std::deque<Place> places_;  // one for each record, in their order
 };
 
 }  // namespace shoal::chaos

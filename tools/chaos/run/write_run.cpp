@@ -1,3 +1,5 @@
+// Writes run.json.
+
 #include "schema/base/json/writer.hpp"
 #include "tools/chaos/run/fields.hpp"
 #include "tools/chaos/run/run_file.hpp"
@@ -5,7 +7,7 @@
 namespace shoal::chaos {
 namespace {
 
-constexpr size_t piece_bytes = 1 << 16;
+constexpr size_t piece_bytes = 1 << 16;  // the sink gets pieces of at least this size
 
 // Writes a line for each field of the Run, and for each element of its lists.
 class RunWriter {
@@ -19,7 +21,8 @@ class RunWriter {
     out_.plain_key("version");
     put(run_file_version);
     for_each_field(run, [this](std::string_view name, const auto& field) {
-      this->new_line(true);
+      out_.put(',');
+      this->new_line();
       out_.plain_key(name);
       this->put(field);
     });
@@ -28,23 +31,25 @@ class RunWriter {
     sink_(out_.view());
   }
 
-  void write_lines(const PackedList<Call>& calls) {
+  void write_calls(const PackedList<Call>& calls) {
     for (size_t i = 0; i < calls.size(); ++i) {
       put(calls[i]);
-      new_line(false);
+      new_line();
     }
     sink_(out_.view());
   }
 
  private:
-  void new_line(bool after_value) {
-    if (after_value) out_.put(',');
+  // The writer adds no comma after a line break, so callers that need one put it before.
+  void new_line() {
     out_.put('\n');
     if (out_.size() < piece_bytes) return;
+
     sink_(out_.view());
     out_.clear();
   }
 
+  // Below the top level, a field that is 0, false or empty is left out.
   template <class T>
   static bool is_omitted(const T& value) {
     if constexpr (HasFields<T> || std::is_enum_v<T>)
@@ -99,18 +104,21 @@ class RunWriter {
   template <class List>
   void put_list(const List& list) {
     using Element = std::decay_t<decltype(list[0])>;
+    // Objects and nodes stay on the line of the call or the sample that contains them.
     constexpr bool own_lines = HasFields<Element> && !std::same_as<Element, ApiObject> &&
                                !std::same_as<Element, NodeState>;
+
     out_.begin_array();
     for (size_t i = 0; i < list.size(); ++i) {
-      if (own_lines) new_line(i > 0);
+      if (own_lines && i > 0) out_.put(',');
+      if (own_lines) new_line();
       put(list[i]);
     }
     out_.end_array();
   }
 
   const TextSink& sink_;
-  json::Writer out_;
+  json::Writer out_;  // the text that the sink has not received yet
 };
 
 }  // namespace
@@ -120,7 +128,7 @@ void write_run(const Run& run, const TextSink& sink) {
 }
 
 void export_history(const Run& run, const TextSink& sink) {
-  RunWriter(sink).write_lines(run.calls);
+  RunWriter(sink).write_calls(run.calls);
 }
 
 }  // namespace shoal::chaos
