@@ -1,3 +1,5 @@
+// Applies the objects of an application with server-side apply, and polls until they are ready.
+
 #include "tools/chaos/install/applier.hpp"
 
 #include <fmt/format.h>
@@ -14,9 +16,11 @@ namespace {
 
 constexpr Duration install_poll_gap = 250ms;
 constexpr Duration install_request_timeout = 30s;  // webhooks may be slow
-constexpr Duration setup_delay_max = 30s;
-// A program that crashes at its start is ready for a moment, and an operator needs time to react.
-constexpr Duration ready_for = 1s, ready_with_operators_for = 5s;
+constexpr Duration setup_delay_max = 30s;  // the longest wait for pods before the setup runs
+// The application must stay ready for this long. A program that crashes at its start is ready for
+// a moment, and an operator needs time to react.
+constexpr Duration ready_for = 1s;
+constexpr Duration ready_with_operators_for = 5s;
 // A missing image or kind gets this long. It covers two retries of a pull.
 constexpr Duration missing_part_patience = 40s;
 constexpr Duration install_progress_gap = 10s;
@@ -24,9 +28,10 @@ constexpr Duration install_progress_gap = 10s;
 constexpr const char* local_nodes_range = "10.77.0.0/16";
 
 struct AwaitedKind {
-  const char *kind, *path;
+  const char* kind;
+  const char* path;  // lists the objects of all namespaces
 };
-// Pods come first, because they know the reasons.
+// Pods come first, because their status best explains a delay.
 constexpr AwaitedKind awaited_kinds[] = {{"Pod", "/api/v1/pods"},
                                          {"Deployment", "/apis/apps/v1/deployments"},
                                          {"StatefulSet", "/apis/apps/v1/statefulsets"},
@@ -36,6 +41,35 @@ constexpr AwaitedKind awaited_kinds[] = {{"Pod", "/api/v1/pods"},
 bool has_custom_group(const std::string& api_version) {
   const std::string group = api_version.substr(0, api_version.find('/'));
   return group.find('.') != std::string::npos && !group.ends_with(".k8s.io");
+}
+
+// A pod that begins before its Service or its ConfigMap would have to start again.
+enum class ApplyOrder { definitions, other_objects, workloads };
+
+ApplyOrder apply_order_of(const json::Value& object) {
+  const std::string kind = json::text_at(object, "kind");
+  if (kind == "Namespace" || kind == "CustomResourceDefinition") return ApplyOrder::definitions;
+  const bool runs_pods = std::ranges::count(awaited_kinds, kind, &AwaitedKind::kind) > 0;
+  return runs_pods ? ApplyOrder::workloads : ApplyOrder::other_objects;
+}
+
+// Returns a NetworkPolicy that admits the callers of a run. It selects the same pods as `policy`,
+// so that no other pod becomes isolated.
+json::Value companion_policy(const json::Value& policy) {
+  return json::parse_or_null(fmt::format(
+      R"({{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy",)"
+      R"("metadata":{{"name":"shoal-chaos-{}","namespace":"{}"}},"spec":{{"podSelector":{},)"
+      R"("ingress":[{{"from":[{{"ipBlock":{{"cidr":"{}"}}}},)"
+      R"({{"namespaceSelector":{{"matchLabels":{{"{}":"true"}}}}}}]}}]}}}})",
+      json::text_at(policy, {"metadata", "uid"}), json::text_at(policy, {"metadata", "namespace"}),
+      json::print(json::at(policy, {"spec", "podSelector"})), local_nodes_range, workload_label));
+}
+
+// A missing image tells the user more than another error, and an error more than a delay.
+bool tells_more(const Unreadiness& one, const Unreadiness& other) {
+  if (other.sentence.empty()) return true;
+  if (one.lacks_image != other.lacks_image) return one.lacks_image;
+  return one.troubled && !other.troubled;
 }
 
 }  // namespace
@@ -51,15 +85,11 @@ Applier::Applier(Connections& connections, const json::Array& objects, std::stri
                     json::Members{{"apiVersion", "v1"},
                                   {"kind", "Namespace"},
                                   {"metadata", json::Members{{"name", this->namespace_}}}});
-  // A pod that begins before its Service or its ConfigMap would have to start again.
-  std::ranges::stable_sort(remaining_, {}, [](const json::Value& object) {
-    const std::string kind = json::text_at(object, "kind");
-    if (kind == "Namespace" || kind == "CustomResourceDefinition") return 0;
-    return std::ranges::count(awaited_kinds, kind, &AwaitedKind::kind) ? 2 : 1;
-  });
+  std::ranges::stable_sort(remaining_, {}, apply_order_of);
 }
 
-Status Applier::apply(const json::Value& object) {
+// Asks the API's discovery for the resource of the object's kind.
+Result<std::string> Applier::path_of(const json::Value& object) {
   const std::string api_version = json::text_at(object, "apiVersion");
   const std::string kind = json::text_at(object, "kind");
   const std::string base = (api_version == "v1" ? "/api/" : "/apis/") + api_version;
@@ -70,31 +100,43 @@ Status Applier::apply(const json::Value& object) {
            json::text_at(each, "name").find('/') == std::string::npos;
   });
   if (resource == resources.end())
-    return {Code::not_found, "the cluster has no such kind in " + api_version +
-                                 "; install its definition with -f or --setup"};
+    return Status(Code::not_found, "the cluster has no such kind in " + api_version +
+                                       "; install its definition with -f or --setup");
+
   const json::Value& metadata = json::at(object, "metadata");
   std::string home = json::text_at(metadata, "namespace");
   home = "/namespaces/" + http::percent_encode(home.empty() ? namespace_ : home, false);
-  const std::string path =
-      fmt::format("{}{}/{}/{}", base, json::is_true_at(*resource, {"namespaced"}) ? home : "",
-                  json::text_at(*resource, "name"),
-                  http::percent_encode(json::text_at(metadata, "name"), false));
-  const Reply reply = connections_.send_any(
-      {"PATCH", path + "?fieldManager=shoal-chaos&force=true&fieldValidation=Strict",
-       json::print(object), "application/apply-patch+yaml", install_request_timeout},
-      "", true);
+  return fmt::format("{}{}/{}/{}", base, json::is_true_at(*resource, {"namespaced"}) ? home : "",
+                     json::text_at(*resource, "name"),
+                     http::percent_encode(json::text_at(metadata, "name"), false));
+}
+
+Status Applier::apply(const json::Value& object) {
+  SHOAL_ASSIGN(const std::string path, path_of(object));
+  const Request request{
+      .method = "PATCH",
+      .target = path + "?fieldManager=shoal-chaos&force=true&fieldValidation=Strict",
+      .body = json::print(object),
+      .content_type = "application/apply-patch+yaml",
+      .timeout = install_request_timeout};
+  const Reply reply = connections_.send_any(request, /*preferred=*/"", /*idempotent=*/true);
   if (!reply.ok()) return reply.error();
+
   for (const std::string& warning : reply.warnings) control_.say("warning: " + warning);
-  if (has_custom_group(api_version)) custom_.push_back({kind, path});
+  if (has_custom_group(json::text_at(object, "apiVersion")))
+    custom_.push_back({.kind = json::text_at(object, "kind"), .path = path});
   return {};
 }
 
+// Tries each remaining object once. It fails only if a later attempt cannot succeed either.
 Status Applier::apply_remaining() {
+  const json::Array objects = std::exchange(remaining_, {});
   refusal_.clear();
-  for (const json::Value& object : std::exchange(remaining_, {})) {
+  for (const json::Value& object : objects) {
     if (control_.interrupted()) break;
     const Status status = apply(object);
     if (status.ok()) continue;
+
     const std::string refusal =
         fmt::format("cannot apply the {} {}: {}", json::text_at(object, "kind"),
                     json::text_at(object, {"metadata", "name"}), status.message());
@@ -106,40 +148,31 @@ Status Applier::apply_remaining() {
   return control_.interrupted() ? interrupted_installation() : Status();
 }
 
-// Each policy gets a companion for the same pods, so that no other pod becomes isolated.
 Status Applier::admit_callers() {
   const Reply reply = connections_.send_any(
       {.target = "/apis/networking.k8s.io/v1/networkpolicies", .timeout = install_request_timeout});
   if (!reply.ok()) return reply.error();
+
   const json::Value list = json::parse_or_null(reply.body);
   for (const json::Value& policy : json::list_at(list, "items")) {
-    if (!std::ranges::count(json::texts_at(policy, {"spec", "policyTypes"}), "Ingress")) continue;
-    SHOAL_TRY(apply(json::parse_or_null(fmt::format(
-        R"({{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy",)"
-        R"("metadata":{{"name":"shoal-chaos-{}","namespace":"{}"}},"spec":{{"podSelector":{},)"
-        R"("ingress":[{{"from":[{{"ipBlock":{{"cidr":"{}"}}}},)"
-        R"({{"namespaceSelector":{{"matchLabels":{{"{}":"true"}}}}}}]}}]}}}})",
-        json::text_at(policy, {"metadata", "uid"}),
-        json::text_at(policy, {"metadata", "namespace"}),
-        json::print(json::at(policy, {"spec", "podSelector"})), local_nodes_range,
-        workload_label))));
+    const auto types = json::texts_at(policy, {"spec", "policyTypes"});
+    if (std::ranges::count(types, "Ingress") > 0) SHOAL_TRY(apply(companion_policy(policy)));
   }
   return {};
 }
 
-// Returns the most telling reason to wait.
+// Returns the most telling reason to wait, and updates `namespaces_`.
 Unreadiness Applier::observe() {
   Unreadiness worst;
   const auto consider = [&](const Unreadiness& state) {
-    if (worst.sentence.empty() ||
-        std::tie(state.lacks_image, state.troubled) > std::tie(worst.lacks_image, worst.troubled))
-      worst = state;
+    if (tells_more(state, worst)) worst = state;
   };
   const auto get = [&](const std::string& path) {
     const Reply reply = connections_.send_any({.target = path, .timeout = install_request_timeout});
     if (!reply.ok()) consider({fmt::format("cannot read {}: {}", path, reply.failure())});
     return reply.ok() ? json::parse_or_null(reply.body) : json::Value();
   };
+
   namespaces_.clear();
   for (const auto& [kind, path] : awaited_kinds) {
     const json::Value list = get(path);
@@ -155,35 +188,47 @@ Unreadiness Applier::observe() {
 
 Status Applier::prepare_for_setup() {
   SHOAL_TRY(apply_remaining());
+
   const MonoTime limit = system_clock().mono() + setup_delay_max;
-  for (; system_clock().mono() < limit; std::this_thread::sleep_for(install_poll_gap)) {
+  while (system_clock().mono() < limit) {
     const Unreadiness state = observe();
     if (state.sentence.empty() || state.troubled) break;
     SHOAL_TRY(apply_remaining());
+    std::this_thread::sleep_for(install_poll_gap);
   }
   return {};
 }
 
 Result<std::vector<std::string>> Applier::finish(MonoTime deadline) {
   control_.say("waiting until the application is ready");
-  MonoTime unready = system_clock().mono(), hopeful = unready, told = unready;
+  MonoTime last_unready = system_clock().mono();
+  MonoTime last_starting = last_unready;  // when an object was unready without lacking an image
+  MonoTime last_message = last_unready;
+
   for (;; std::this_thread::sleep_for(install_poll_gap)) {
     SHOAL_TRY(apply_remaining());
     const Unreadiness state = observe();
     const MonoTime now = system_clock().mono();
+
     std::string reason = state.sentence.empty() ? refusal_ : state.sentence;
     if (reason.empty() && namespaces_.empty()) reason = "no pod runs";
-    if (!reason.empty()) unready = now;
-    if (!state.sentence.empty() && !state.lacks_image) hopeful = now;
-    if (now - unready >= (custom_.empty() ? ready_for : ready_with_operators_for)) break;
-    if (reason.empty()) continue;
-    if (now - hopeful > missing_part_patience) return Status(Code::conflict, reason);
+    if (reason.empty()) {
+      const Duration required = custom_.empty() ? ready_for : ready_with_operators_for;
+      if (now - last_unready >= required) break;
+      continue;
+    }
+
+    last_unready = now;
+    if (!state.sentence.empty() && !state.lacks_image) last_starting = now;
+    if (now - last_starting > missing_part_patience) return Status(Code::conflict, reason);
     if (now > deadline)
       return Status(Code::conflict, "the application is not ready within --timeout: " + reason);
-    if (now - told < install_progress_gap) continue;
-    control_.say("still waiting: " + reason);
-    told = now;
+    if (now - last_message >= install_progress_gap) {
+      control_.say("still waiting: " + reason);
+      last_message = now;
+    }
   }
+
   SHOAL_TRY(admit_callers());
   return std::vector(namespaces_.begin(), namespaces_.end());
 }

@@ -12,9 +12,10 @@
 namespace shoal::chaos {
 
 struct InstallControl {
-  std::function<void(const std::string&)> say;  // a line of progress
+  std::function<void(const std::string&)> say;  // shows a line of progress
   std::function<bool()> interrupted;            // polled during all waits
 };
+
 inline Status interrupted_installation() {
   return {Code::unavailable, "the installation was interrupted"};
 }
@@ -35,21 +36,26 @@ class Applier {
   Result<std::vector<std::string>> finish(MonoTime deadline);
 
  private:
-  struct Applied {
-    std::string kind, path;
+  struct CustomResource {
+    std::string kind;
+    std::string path;  // in the API
   };
+
+  Result<std::string> path_of(const json::Value& object);
   Status apply(const json::Value& object);
   Status apply_remaining();
   Status admit_callers();
   Unreadiness observe();
 
   Connections& connections_;
-  const std::string namespace_;
+  const std::string namespace_;  // for objects that name none
   const InstallControl& control_;
-  json::Array remaining_;
-  std::string refusal_;               // why the first of `remaining_` could not be applied
-  std::vector<Applied> custom_;       // the custom resources, whose operators may create pods later
-  std::set<std::string> namespaces_;  // that had running pods at the last observe()
+
+  json::Array remaining_;  // the objects that have not been applied, in the order of the attempts
+  std::string refusal_;    // why the first of `remaining_` was refused; empty if none was
+  // The custom resources that have been applied. Their operators may create pods later.
+  std::vector<CustomResource> custom_;
+  std::set<std::string> namespaces_;  // those that had running pods at the last observe()
 };
 
 }  // namespace shoal::chaos

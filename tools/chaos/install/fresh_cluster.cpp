@@ -1,3 +1,5 @@
+// Starts a local cluster through a keeper process, and installs the application in it.
+
 #include "tools/chaos/install/fresh_cluster.hpp"
 
 #include <fmt/format.h>
@@ -17,6 +19,9 @@
 
 namespace shoal::chaos {
 namespace {
+
+constexpr size_t cluster_suffix_length = 5;
+constexpr Duration setup_poll_gap = 50ms;
 
 // Prints a line when the cluster is up, and removes it at the end of its input. The output of shoal
 // is collected, so that a closed terminal or pipe cannot end it halfway.
@@ -41,10 +46,12 @@ Result<std::string> FreshCluster::reserve() {
   if (geteuid() != 0)
     return Status(Code::forbidden, "a local cluster with containers needs root; use sudo");
   SHOAL_TRY(local::check_container_programs());
-  const std::string name = "chaos-" + Random(Seed::from_kernel()).suffix(5);
-  const char* path = std::getenv("PATH");
-  setenv("PATH", fmt::format("{}:{}", local::executable_folder(), path ? path : "/bin").c_str(), 1);
-  setenv("KUBECONFIG", kubeconfig_path(name).c_str(), 1);
+
+  const std::string name = "chaos-" + Random(Seed::from_kernel()).suffix(cluster_suffix_length);
+  const char* old_path = std::getenv("PATH");
+  const std::string path = local::executable_folder() + ":" + (old_path ? old_path : "/bin");
+  setenv("PATH", path.c_str(), /*replace=*/1);
+  setenv("KUBECONFIG", kubeconfig_path(name).c_str(), /*replace=*/1);
   return name;
 }
 
@@ -53,32 +60,37 @@ Status FreshCluster::bring_up(const std::string& name, int64_t nodes) {
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
     return local::errno_status("cannot start the cluster");
   lifeline_.reset(ends[0]);
-  {
-    const Fd theirs(ends[1]);
-    SHOAL_ASSIGN(keeper_,
-                 node::spawn_program({.command = {"/bin/sh", "-c", keeper_script, shoal_program(),
-                                                  name, std::to_string(nodes)},
-                                      .files = {theirs.get(), theirs.get(), 2},
-                                      .leads = node::Spawn::Leads::session}));
-  }
-  // `shoal up` has time limits of its own.
-  if (char line = 0; TEMP_FAILURE_RETRY(read(lifeline_.get(), &line, 1)) != 1)
-    return {Code::unavailable, "the cluster did not start"};
+  Fd keepers_end(ends[1]);
+
+  SHOAL_ASSIGN(keeper_,
+               node::spawn_program({.command = {"/bin/sh", "-c", keeper_script, shoal_program(),
+                                                name, std::to_string(nodes)},
+                                    .files = {keepers_end.get(), keepers_end.get(), STDERR_FILENO},
+                                    .leads = node::Spawn::Leads::session}));
+  keepers_end.reset();  // lets the read below return if the keeper exits
+
+  // This wait needs no time limit, because `shoal up` has its own.
+  char newline = 0;
+  const ssize_t count = TEMP_FAILURE_RETRY(read(lifeline_.get(), &newline, 1));
+  if (count != 1) return {Code::unavailable, "the cluster did not start"};
   SHOAL_ASSIGN(kubeconfig_, read_whole_file(kubeconfig_path(name)));
   return {};
 }
 
-// Its output goes to stderr, because stdout is reserved for the summary.
+// The output of the command goes to stderr, because stdout is reserved for the summary.
 Status FreshCluster::run_setup(const std::string& command, MonoTime deadline,
                                const InstallControl& control) {
-  SHOAL_ASSIGN(setup_, node::spawn_program({.command = {"/bin/sh", "-c", command},
-                                            .files = {node::null_device, 2, 2},
-                                            .leads = node::Spawn::Leads::session}));
+  SHOAL_ASSIGN(setup_,
+               node::spawn_program({.command = {"/bin/sh", "-c", command},
+                                    .files = {node::null_device, STDERR_FILENO, STDERR_FILENO},
+                                    .leads = node::Spawn::Leads::session}));
+
   siginfo_t end{};
-  client::poll_until(deadline - system_clock().mono(), 50ms, [&] {
+  client::poll_until(deadline - system_clock().mono(), setup_poll_gap, [&] {
     waitid(P_PID, setup_, &end, WEXITED | WNOHANG | WNOWAIT);
     return end.si_pid != 0 || control.interrupted();
   });
+
   if (control.interrupted()) return interrupted_installation();
   if (end.si_pid == 0)
     return {Code::conflict, "the command of --setup has not ended; raise --timeout"};
@@ -96,6 +108,7 @@ Result<std::unique_ptr<FreshCluster>> FreshCluster::start(const std::string& nam
   control.say("starting the local cluster " + name);
   SHOAL_TRY(cluster->bring_up(name, installation.nodes));
   if (control.interrupted()) return interrupted_installation();
+
   for (const std::string& archive : installation.images) {
     control.say("pushing " + archive);
     const auto pushed = remote::output_of(
@@ -104,6 +117,7 @@ Result<std::unique_ptr<FreshCluster>> FreshCluster::start(const std::string& nam
     if (control.interrupted()) return interrupted_installation();
     if (!pushed.ok()) return Status(Code::conflict, pushed.status().message());
   }
+
   const MonoTime deadline = system_clock().mono() + installation.timeout;
   SHOAL_ASSIGN(const auto connections, Connections::open(cluster->kubeconfig_, name));
   Applier applier(*connections, objects, installation.namespace_, control);

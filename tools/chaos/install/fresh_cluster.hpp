@@ -38,9 +38,13 @@ class FreshCluster {
   Status bring_up(const std::string& name, int64_t nodes);
   Status run_setup(const std::string& command, MonoTime deadline, const InstallControl& control);
 
-  pid_t keeper_ = 0;  // removes the cluster when `lifeline_` is closed
-  Fd lifeline_;
-  pid_t setup_ = 0;  // leads a process group; it is not reaped before the group is killed
+  // The process that creates the cluster, and removes it when `lifeline_` is closed. 0 if it has
+  // not been started.
+  pid_t keeper_ = 0;
+  Fd lifeline_;  // a socket that is the keeper's stdin and stdout
+  // The shell of the setup command, or 0. It leads a process group, and is not reaped before that
+  // group is killed, so that no other process can get its ID.
+  pid_t setup_ = 0;
   std::string kubeconfig_;
   std::vector<std::string> namespaces_;
 };

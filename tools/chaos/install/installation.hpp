@@ -11,14 +11,14 @@
 namespace shoal::chaos {
 
 struct Installation {
-  std::vector<std::string> manifests;  // files, folders, or - for stdin
-  std::vector<std::string> images;     // archives
-  std::string setup;                   // a shell command; may be empty
-  std::string namespace_ = "default";  // of objects that name none
-  std::string game_day;                // a file that is no manifest, also if it lies among them
-  std::string folder;                  // from which relative paths count
-  int64_t nodes = 3;
-  Duration timeout = 5min;  // until the application is ready
+  std::vector<std::string> manifests;  // the arguments of -f: files, folders, or - for stdin
+  std::vector<std::string> images;     // the files of --image, as `docker save` writes them
+  std::string setup;                   // the shell command of --setup; empty if there is none
+  std::string namespace_ = "default";  // for objects that name none
+  std::string game_day;     // the game day's file; it is skipped in a folder of manifests
+  std::string folder;       // the folder in which relative paths begin
+  int64_t nodes = 3;        // the size of the cluster
+  Duration timeout = 5min;  // how long the application may take to become ready
 
   bool empty() const { return manifests.empty() && setup.empty(); }
 };
