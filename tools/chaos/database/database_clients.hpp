@@ -16,10 +16,10 @@ namespace shoal::chaos {
 
 struct DatabaseSetup {
   DatabaseCommands commands;
-  std::string key_prefix;          // unique, and safe in a shell
-  MonoTime origin;                 // of the run
-  Duration length{0};              // of the run; the clients of a long one are slower
-  Duration recovery{0};            // for how long the final calls may fail
+  std::string key_prefix;          // unique to the run, and safe in a shell without quotes
+  MonoTime origin;                 // the start of the run, from which the recorded times count
+  Duration length{0};              // the planned length of the run; a long one has slower clients
+  Duration recovery{0};            // for how long calls may fail after a step or at the end
   std::stop_token abandoned = {};  // ends all commands and waits
 };
 
@@ -31,28 +31,31 @@ class DatabaseClients {
   bool start();
   // Waits until each writer and reader has succeeded again. Returns false like start().
   bool await_recovery();
-  // Stops the clients. With `verify`, waits until they can write again, and reads all keys.
-  void finish(bool verify);
+  // Stops the clients. Unless the run is abandoned, it then waits until they can write again, and
+  // reads each key that has an acknowledged write.
+  void finish();
   DatabaseHistory history() const;
 
  private:
-  using ClientWork = std::function<void(CommandShell&, uint64_t client)>;
+  using ClientWork = std::function<void(CommandShell& writer, uint64_t client)>;
 
   Duration now() const { return system_clock().mono() - setup_.origin; }
   DatabaseCall perform(CommandShell& shell, DatabaseCall call) const;
-  DatabaseCall record(DatabaseCall call);
-  DatabaseCall first_write(uint64_t client);
-  void report(const std::string& problem);
-  bool goes_on(const std::stop_token& stop);
-  bool may_retry(const DatabaseCall& call, Duration deadline) const;
+  void record(const DatabaseCall& call);
+  DatabaseCall write_to_new_key(uint64_t client);
+  void report_problem(const std::string& problem);
+  bool pause_between_calls(const std::stop_token& stop);
+  bool pause_before_retry(const DatabaseCall& failed, Duration deadline) const;
   void in_each_client(const ClientWork& work);
   std::optional<DatabaseCall> await_write(CommandShell& shell, uint64_t client, Duration patience);
   DatabaseCall await_value(CommandShell& shell, DatabaseCall read, Duration stale_until,
                            Duration patience);
+  void try_commands(CommandShell& writer, uint64_t client);
   void keep_writing(uint64_t client, const std::stop_token& stop);
   void keep_reading(uint64_t client, const std::stop_token& stop);
 
   const DatabaseSetup setup_;
+  // The shells, by client. Each is used by one thread at a time.
   std::deque<CommandShell> writers_, readers_;  // by client
   mutable std::mutex mutex_;
   DatabaseHistory history_;

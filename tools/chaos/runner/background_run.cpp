@@ -106,7 +106,7 @@ Status Runner::prepare_and_run() {
     run_steps({plan_, request_.force, std::move(cluster), *connections_, control_, injector,
                *halt_monitor, *workload, database_});
   }
-  if (database_) database_->finish(!control_.halted().stop_requested());
+  if (database_) database_->finish();
   halt_monitor.reset();
   finish(injector, *workload);
   return {};

@@ -64,7 +64,7 @@ void StepRunner::await_recovery() {
                  fmt::format("there was no recovery within {}: {}",
                              duration_text(plan.day.limits.recovery), fmt::join(remaining, "; ")));
   else if (database && !database->await_recovery()) {
-    database->finish(!control.halted().stop_requested());  // reads may still show lost writes
+    database->finish();  // reads may still show lost writes
     control.halt(RunEnd::aborted, "the database, or a command for it, no longer works");
   } else if (const Duration took = control.now() - began; took >= remarkable_recovery)
     control.say("     steady after " + tenths_text(took));
