@@ -7,10 +7,11 @@
 
 namespace shoal::chaos {
 
-// For example "cut n1 from n2 and n3 for 5s".
+// For example "cut n1 off from n2, n3 for 5s".
 std::string describe_fault(const live::FaultSpec& spec);
-// For example "cut the leader from a follower for 5s".
+// For example "cut the leader off from a follower for 5s".
 std::string describe_template(const FaultTemplate& fault);
+// Joins the faults of a step with " + ", or returns "wait 5s".
 std::string describe_step(const GameStep& step);
 
 // Returns seconds with one decimal, such as "12.0s".

@@ -1,3 +1,5 @@
+// Reads the values of a YAML map, and words the errors about them.
+
 #include "tools/chaos/plan/fields.hpp"
 
 #include <fmt/format.h>
@@ -17,10 +19,11 @@ size_t YamlFields::line() const {
 
 Status YamlFields::error(std::string_view key, std::string_view why) const {
   std::vector<std::string> path = path_;
-  if (has(key))
+  if (has(key)) {  // an unknown key of the user may contain a dot
     path.emplace_back(key);
-  else
+  } else {
     for (const auto part : split_at(key, '.')) path.emplace_back(part);
+  }
   return {Code::bad_request, fmt::format("line {}: {}", yaml::line_of(text_, path), why)};
 }
 
@@ -46,6 +49,7 @@ Result<std::vector<YamlFields>> YamlFields::list(const std::string& key) const {
   const json::Value* found = value_->find(key);
   if (!found || !found->is_array() || found->elements().empty())
     return error(key, key + " must be a list with at least one entry");
+
   std::vector<YamlFields> entries;
   for (const auto& element : found->elements()) {
     std::vector<std::string> path = path_;
@@ -58,8 +62,8 @@ Result<std::vector<YamlFields>> YamlFields::list(const std::string& key) const {
 Status YamlFields::read(std::string_view key, std::string& into) const {
   if (!has(key)) return {};
   into = value_->find(key)->text_or_empty();
-  return into.empty() ? error(key, fmt::format("{} must be a text that is not empty", key))
-                      : Status();
+  if (into.empty()) return error(key, fmt::format("{} must be a text that is not empty", key));
+  return {};
 }
 
 Status YamlFields::read(std::string_view key, bool& into) const {
@@ -74,10 +78,13 @@ Status YamlFields::read(std::string_view key, bool& into) const {
 Status YamlFields::read(std::string_view key, std::vector<std::string>& into) const {
   const json::Value* found = value_->find(key);
   if (!found) return {};
+
+  const json::Array elements = found->is_array() ? found->elements() : json::Array{*found};
   into.clear();
-  for (const auto& element : found->is_array() ? found->elements() : json::Array{*found})
-    into.emplace_back(element.text_or_empty());
-  if (!into.empty() && !std::ranges::count(into, std::string())) return {};
+  for (const auto& element : elements) into.emplace_back(element.text_or_empty());
+
+  const bool has_empty_text = std::ranges::count(into, std::string()) > 0;
+  if (!into.empty() && !has_empty_text) return {};
   return error(key, fmt::format("{} must be a text, or a list of texts, and not empty", key));
 }
 

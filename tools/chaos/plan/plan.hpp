@@ -13,17 +13,17 @@ namespace shoal::chaos {
 
 struct ChaosPlan {
   GameDay day;
-  uint64_t seed = 0;
-  std::vector<std::string> left_out;  // steps of a preset, each with its reason
+  uint64_t seed = 0;  // determines the order of the steps, the pauses and the choices
+  std::vector<std::string> left_out;  // the steps and probes that cannot run, each with its reason
   bool explores = false;  // the steps are drawn while it runs (tools/chaos/search/explorer.hpp)
   bool attacks_target = false;  // most of the drawn faults hit the user's pods
   bool spares_pods = false;     // a step that kills a pod was left out
 };
 
 struct PlannedStep {
-  const GameStep* step = nullptr;  // belongs to the plan
-  uint64_t choice = 0;             // for choose_targets()
-  Duration pause{0};               // before the step
+  const GameStep* step = nullptr;  // points into the plan
+  uint64_t choice = 0;             // the random number for choose_targets()
+  Duration pause{0};               // the time to wait before the step
 };
 
 // Returns the step with this index, from 0. A plan with a length repeats its steps without an end.

@@ -1,5 +1,5 @@
 #pragma once
-// Chooses the targets of a step. Pure.
+// Chooses the targets of a step from an inventory of the cluster. Pure.
 
 #include <string>
 #include <vector>
@@ -11,24 +11,29 @@ namespace shoal::chaos {
 
 struct InventoryNode {
   std::string name;
-  std::string role;     // Leader, Voter, Learner, Worker or Witness, if it has answered
-  std::string problem;  // empty if it is healthy; otherwise such as "is stalled"
-  bool allows_faults = true;
-  std::vector<std::string> shards;
-  schema::Labels labels;
-  std::string stopped_at, stopped_by;  // of the last `shoal chaos stop` that has reached it
+  std::string role;           // Leader, Voter, Learner, Worker or Witness, if it has answered
+  std::string problem;        // empty if it is healthy; otherwise a phrase such as "is stalled"
+  bool allows_faults = true;  // its shoald runs with --allow-faults
+  std::vector<std::string> shards;  // the controller shards that it hosts, such as "deployment-0"
+  schema::Labels labels;            // of its Node; read only if a step selects nodes by labels
+  // When the last `shoal chaos stop` reached it, and who sent that. Both are empty if none has.
+  std::string stopped_at;
+  std::string stopped_by;
 };
 
 struct InventoryActor {
-  std::string path;
-  std::string type;
+  std::string path;   // begins with the name of its node, as in "n1/raft"
+  std::string type;   // its kind, as `shoal tree` shows it
   bool busy = false;  // it probably gets a message during a short fault
 };
 
 struct InventoryPod {
-  std::string namespace_, name, uid, node;
+  std::string namespace_;
+  std::string name;
+  std::string uid;
+  std::string node;
   schema::Labels labels;
-  bool ready = true;
+  bool ready = true;            // it has the condition Ready
   std::string controller = {};  // the kind of its owner; empty if nothing would replace it
   // A new installation has a pod of the same name, as with StatefulSets and most operators.
   bool has_fixed_name = false;
@@ -36,34 +41,37 @@ struct InventoryPod {
 
 // A PodDisruptionBudget.
 struct InventoryBudget {
-  std::string name;    // NAMESPACE/NAME
-  int64_t needed = 0;  // ready pods
-  std::vector<InventoryPod> ready;
+  std::string name;                 // NAMESPACE/NAME
+  int64_t needed = 0;               // how many of its pods must stay ready
+  std::vector<InventoryPod> ready;  // those of its pods that are ready now
 };
 
 // The cluster at one moment. Each list is sorted by name, so that a seed repeats its choices.
 struct ClusterInventory {
-  std::vector<InventoryNode> nodes;
-  std::vector<InventoryActor> actors;
-  std::vector<InventoryPod> pods;  // only running ones
-  bool local = false;              // a cluster of `shoal up`, whose nodes can be powered off
-  std::string current_namespace = "default";
-  std::string workload_namespace;
+  std::vector<InventoryNode> nodes;    // all members
+  std::vector<InventoryActor> actors;  // read only if a step selects actors or their hosts
+  std::vector<InventoryPod> pods;      // the running pods that the steps select
+  bool local = false;                  // a cluster of `shoal up`, whose nodes can be powered off
+  std::string current_namespace = "default";  // for selectors that name none
+  std::string workload_namespace;  // of the run's own pods; empty until the workload runs
   std::vector<InventoryBudget> budgets;
   bool disposable = false;  // the cluster was made for this run, so budgets limit only evictions
-  size_t missing_pods = 0;  // that were ready before the first fault, and are not now
+  size_t missing_pods = 0;  // how many pods were ready before the first fault, and are not now
 };
 
+// A fault with one chosen target.
 struct FaultTarget {
-  live::FaultSpec spec;  // complete
-  std::string actor_type;
-  Duration after{0};
+  live::FaultSpec spec;       // complete, with its node and its actor, pod or peers
+  std::string actor_type;     // the kind of spec.actor; empty without one
+  Duration after{0};          // its delay from the beginning of the step
   bool may_be_voter = false;  // another seed or leader could select a voter
   size_t fault = 0;           // the index in GameStep::faults
-  // Set if a pod was selected, also for a fault of its node.
-  std::string namespace_ = {}, pod = {};
+  // The pod that the selector has matched, also if the fault hits its node. Otherwise empty.
+  std::string namespace_ = {};
+  std::string pod = {};
 };
 
+// Returns the namespace in which the selector looks for pods.
 std::string namespace_of(const TargetSelector& select, const ClusterInventory& cluster);
 
 // Returns the names that select these pods in another installation, too. They are sorted.

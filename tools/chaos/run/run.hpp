@@ -39,7 +39,7 @@ struct FaultRecord {
   std::string actor_type;          // groups actors in the recovery table, for example "raft"
   std::vector<std::string> peers;  // the other ends of the affected links; empty means all nodes
   bool partial = false;            // a CutLink in one direction, or with less than 100% loss
-  std::string description;         // for example "cut n1 from n2 and n3 for 5s"
+  std::string description;         // for example "cut n1 off from n2, n3 for 5s"
 
   Duration requested{0};  // before the request was sent; the fault cannot have begun earlier
   Duration duration{0};   // how long it was to last
