@@ -12,17 +12,22 @@
 
 namespace shoal::chaos {
 
+// A run alternates between injecting and recovering. Otherwise its phase only advances.
 enum class RunPhase { preparing, injecting, recovering, cleaning_up, finished };
 std::string_view name_of(RunPhase phase);  // "preparing", ..., "cleaning up", "finished"
 
+// A snapshot of the progress of a run.
 struct RunState {
   RunPhase phase = RunPhase::preparing;
-  Duration elapsed{};              // since the first step
-  Duration length{};               // planned
+  Duration elapsed{};              // since the first step; it stops when the cleanup begins
+  Duration length{};               // the planned length; 0 until the plan is fitted to the cluster
   std::vector<std::string> lines;  // the newest lines of progress, at most 200, oldest first
-  uint64_t lines_total = 0;        // including those that were dropped
-  std::string leader;
-  uint64_t faults = 0, requests = 0, failed_requests = 0, violations = 0;
+  uint64_t lines_total = 0;        // the number of all lines, including those that were dropped
+  std::string leader;              // the node that leads the cluster; empty if that is unknown
+  uint64_t faults = 0;             // the number of faults that have a record
+  uint64_t requests = 0;           // how many requests the workload has made
+  uint64_t failed_requests = 0;    // how many of them have failed
+  uint64_t violations = 0;         // how many properties are violated in `report`
   // The report document as JSON. Empty until the workload runs; then renewed every few seconds.
   std::string report;
   // Set when the phase is finished and the run could not begin. There is no report then. The code

@@ -1,3 +1,5 @@
+// Builds the requests for Fault objects, and decodes their answers.
+
 #include "tools/chaos/runner/fault_api.hpp"
 
 #include <fmt/format.h>
@@ -15,12 +17,13 @@ constexpr Duration fault_read_timeout = 3s;
 constexpr Duration fault_write_timeout = 5s;
 constexpr Duration fault_hurried_timeout = 1s;
 
+// All these requests can be repeated safely, because each names its fault.
 Reply send_to_node(Connections& connections, const std::string& node, const Request& request) {
   if (std::ranges::count(connections.routes(), node)) return connections.send(node, request);
-  return connections.send_any(request, "", true);
+  return connections.send_any(request, /*preferred=*/"", /*idempotent=*/true);
 }
 
-// With these selectors, only the node of the fault is asked.
+// Sends a GET or a DELETE for one fault. With these field selectors, the API asks only its node.
 Result<live::Fault> select_fault(Connections& connections, const std::string& node,
                                  const std::string& name, Request request) {
   request.target =
@@ -28,6 +31,7 @@ Result<live::Fault> select_fault(Connections& connections, const std::string& no
   const Reply reply = send_to_node(connections, node, request);
   if (!reply.ok() || misses_node(reply, node))
     return Status(Code::unavailable, node + " did not answer");
+
   const auto faults = faults_in(reply.body);
   if (faults.empty()) return Status(Code::not_found, node + " has no fault " + name);
   return faults.front();
@@ -41,17 +45,19 @@ Reply post_fault(Connections& connections, const std::string& name, const std::s
   fault.metadata.name = name;
   fault.metadata.labels[run_label] = run;
   fault.spec = spec;
+
   json::Writer body;
-  schema::encode_json_object({"shoal.dev/v1alpha1", "Fault", ""}, live::Fault::descriptor(), &fault,
-                             body);
+  schema::encode_json_object({.api_version = "shoal.dev/v1alpha1", .kind = "Fault"},
+                             live::Fault::descriptor(), &fault, body);
   const std::string target = std::string(faults_path) + (dry_run ? "?dryRun=All" : "");
-  return send_to_node(connections, spec.node,
-                      {"POST", target, body.take(), "", fault_write_timeout});
+  return send_to_node(
+      connections, spec.node,
+      {.method = "POST", .target = target, .body = body.take(), .timeout = fault_write_timeout});
 }
 
 Status refusal_of(const Reply& reply) {
   const json::Value status = json::parse_or_null(reply.body);
-  const auto& causes = json::list_at(json::at(status, "details"), "causes");
+  const auto& causes = json::list_at(status, {"details", "causes"});
   if (causes.empty()) return reply.error();
   return {reply.error().code(), json::text_at(causes.front(), "message")};
 }
@@ -67,7 +73,9 @@ Result<live::Fault> end_fault(Connections& connections, const std::string& node,
   if (hurry.stop_requested()) request = {.method = "DELETE", .timeout = fault_hurried_timeout};
   const auto ended = select_fault(connections, node, name, request);
   // A fault that was over before is not in the answer.
-  return ended.status().code() == Code::not_found ? get_fault(connections, node, name, {}) : ended;
+  return ended.status().code() == Code::not_found
+             ? get_fault(connections, node, name, /*cancel=*/{})
+             : ended;
 }
 
 bool misses_node(const Reply& reply, const std::string& node) {
@@ -80,9 +88,11 @@ bool misses_node(const Reply& reply, const std::string& node) {
 std::vector<live::Fault> faults_in(const std::string& list) {
   std::vector<live::Fault> faults;
   const json::Value tree = json::parse_or_null(list);
-  for (const auto& item : json::list_at(tree, "items"))
-    if (live::Fault fault; schema::decode_json_tree(item, live::Fault::descriptor(), &fault).ok())
-      faults.push_back(std::move(fault));
+  for (const auto& item : json::list_at(tree, "items")) {
+    live::Fault fault;
+    const Status status = schema::decode_json_tree(item, live::Fault::descriptor(), &fault);
+    if (status.ok()) faults.push_back(std::move(fault));
+  }
   return faults;
 }
 

@@ -12,9 +12,10 @@
 namespace shoal::chaos {
 
 inline constexpr const char* faults_path = "/apis/shoal.dev/v1alpha1/faults";
+// The label of a Fault that has the ID of its run.
 inline constexpr const char* run_label = "shoal.dev/run";
 
-// `run` is the value of the fault's run_label.
+// Creates a fault. `run` is the value of its run_label. With `dry_run`, the node only checks it.
 Reply post_fault(Connections& connections, const std::string& name, const std::string& run,
                  const live::FaultSpec& spec, bool dry_run = false);
 // Returns why a node has refused a fault, without the name that the runner has made up.

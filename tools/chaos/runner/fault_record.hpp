@@ -6,6 +6,7 @@
 
 namespace shoal::chaos {
 
+// Returns the record of a fault whose request is about to be sent.
 FaultRecord new_fault_record(const std::string& name, const FaultTarget& target, Duration now);
 
 // Returns when the fault was armed, on the run's clock. The node's wall clock gives an estimate,

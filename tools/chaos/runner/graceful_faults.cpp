@@ -1,3 +1,5 @@
+// The requests and the waits of each graceful fault.
+
 #include "tools/chaos/runner/graceful_faults.hpp"
 
 #include <fmt/format.h>
@@ -17,41 +19,65 @@ namespace {
 constexpr Duration graceful_poll_gap = 250ms;
 constexpr Duration request_patience = 45s;  // another fault may have taken the quorum away
 constexpr const char* drained_label = "shoal.dev/chaos-drained";
+constexpr const char* restarted_annotation = "shoal.dev/restarted-by";
+constexpr Duration grace_period_max = 1h;
 
 // The label tells a cordon of a run from one of an administrator.
-Request cordon_request(const std::string& node, bool cordoned) {
-  const char* patch = R"({{"metadata":{{"labels":{{"{}":{}}}}},"spec":{{"unschedulable":{}}}}})";
-  return {
-      "PATCH", "/api/v1/nodes/" + node,
-      fmt::format(fmt::runtime(patch), drained_label, cordoned ? "\"true\"" : "null", cordoned)};
+Request cordon_request(const std::string& node) {
+  return {.method = "PATCH",
+          .target = "/api/v1/nodes/" + node,
+          .body = fmt::format(
+              R"({{"metadata":{{"labels":{{"{}":"true"}}}},"spec":{{"unschedulable":true}}}})",
+              drained_label)};
+}
+
+Request uncordon_request(const std::string& node) {
+  return {.method = "PATCH",
+          .target = "/api/v1/nodes/" + node,
+          .body = fmt::format(
+              R"({{"metadata":{{"labels":{{"{}":null}}}},"spec":{{"unschedulable":false}}}})",
+              drained_label)};
+}
+
+std::string api_path_of(const live::FaultPod& pod) {
+  return core_path(pod.namespace_, "pods/" + pod.name);
 }
 
 // With the uid, a repeated request cannot hit a successor of the same name.
-Request removal_request(const live::FaultPod& pod, bool evicts) {
-  const std::string path = core_path(pod.namespace_, "pods/" + pod.name);
-  const json::Value options = json::Members{{"preconditions", json::Members{{"uid", pod.uid}}}};
-  if (!evicts) return {"DELETE", path, json::print(options)};
-  return {"POST", path + "/eviction",
-          json::print(json::Members{{"apiVersion", "policy/v1"},
-                                    {"kind", "Eviction"},
-                                    {"metadata", json::Members{{"name", pod.name}}},
-                                    {"deleteOptions", options}})};
+json::Value delete_options_for(const live::FaultPod& pod) {
+  return json::Members{{"preconditions", json::Members{{"uid", pod.uid}}}};
+}
+
+Request deletion_request(const live::FaultPod& pod) {
+  return {
+      .method = "DELETE", .target = api_path_of(pod), .body = json::print(delete_options_for(pod))};
+}
+
+Request eviction_request(const live::FaultPod& pod) {
+  const json::Value eviction = json::Members{{"apiVersion", "policy/v1"},
+                                             {"kind", "Eviction"},
+                                             {"metadata", json::Members{{"name", pod.name}}},
+                                             {"deleteOptions", delete_options_for(pod)}};
+  return {
+      .method = "POST", .target = api_path_of(pod) + "/eviction", .body = json::print(eviction)};
 }
 
 // A drain leaves alone what nothing would replace elsewhere, and the pods that measure the run.
-bool is_drained(const json::Value& pod) {
+bool drain_evicts(const json::Value& pod) {
   const std::string owner = json::text_at(controller_reference(pod), "kind");
-  const std::string phase = json::text_at(pod, {"status", "phase"});
-  return !owner.empty() && owner != "DaemonSet" && owner != "Node" && phase != "Succeeded" &&
-         phase != "Failed" && json::at(pod, {"metadata", "deletionTimestamp"}).is_null() &&
-         !json::text_at(pod, {"metadata", "namespace"}).starts_with(workload_namespace_prefix);
+  const bool can_move = !owner.empty() && owner != "DaemonSet" && owner != "Node";
+  const bool measures_run =
+      json::text_at(pod, {"metadata", "namespace"}).starts_with(workload_namespace_prefix);
+  return can_move && !measures_run && !is_ended_or_terminating(pod);
 }
 
 Duration grace_period_of(const json::Value& pod_spec) {
-  return 1s *
-         std::clamp<int64_t>(json::integer_at(pod_spec, "terminationGracePeriodSeconds"), 0, 3600);
+  const int64_t seconds = json::integer_at(pod_spec, "terminationGracePeriodSeconds");
+  return 1s * std::clamp<int64_t>(seconds, 0, grace_period_max / 1s);
 }
 
+// One graceful fault while it is carried out. The references are the arguments of
+// inject_graceful_fault().
 struct GracefulFault {
   const FaultTarget& target;
   Connections& connections;
@@ -60,14 +86,17 @@ struct GracefulFault {
   const std::function<void()>& announce;
   bool may_have_written = false;  // a write was sent, and got no clear answer
 
-  // Repeats the request until the API decides.
+  // Repeats the request until the API accepts or refuses it, or request_patience has passed.
   Reply insist(const Request& request, const std::stop_token& stop) {
-    for (const Duration limit = control.now() + request_patience;;) {
+    const Duration limit = control.now() + request_patience;
+    for (;;) {
       const Reply reply = connections.send_any(request);
       const bool decided = reply.status > 0 && reply.status < 500;
-      may_have_written |= !decided && reply.sent && request.method != "GET";
-      if (decided || control.now() > limit || !sleep_unless_stopped(graceful_poll_gap, stop))
-        return reply;
+      if (decided) return reply;
+
+      if (reply.sent && request.method != "GET") may_have_written = true;
+      if (control.now() > limit) return reply;
+      if (!sleep_unless_stopped(graceful_poll_gap, stop)) return reply;
     }
   }
 
@@ -85,56 +114,65 @@ struct GracefulFault {
     return {};
   }
 
-  // Returns false if `deadline` has passed first, or the run was halted. `done` may move it.
-  bool await(const Duration& deadline, const std::function<bool()>& done) {
-    while (!done())
-      if (control.now() > deadline || !sleep_unless_stopped(graceful_poll_gap, control.halted()))
-        return false;
-    return true;
+  // Pauses between two polls. Returns false if the deadline has passed or the run is halted.
+  bool pause_until_next_poll(Duration deadline) {
+    if (control.now() > deadline) return false;
+    return sleep_unless_stopped(graceful_poll_gap, control.halted());
   }
 
-  // A slow shutdown belongs to the fault, and must not use up the time for the recovery. Sets
-  // `terminates` if the pod was seen to shut down.
-  bool await_removal(const live::FaultPod& pod, bool& terminates) {
+  // The last state in which a pod was seen.
+  enum class Removal { untouched, terminating, gone };
+
+  // A slow shutdown belongs to the fault, and must not use up the time for the recovery. So this
+  // waits for the grace period of the pod, in addition to the duration of the fault.
+  Removal await_removal(const live::FaultPod& pod) {
     const Duration without_grace = control.now() + record.duration;
     Duration deadline = without_grace;
-    return await(deadline, [&] {
-      const Reply reply =
-          connections.send_any({.target = core_path(pod.namespace_, "pods/" + pod.name)});
-      if (!reply.ok()) return reply.status == 404;
+    Removal seen = Removal::untouched;
+    do {
+      const Reply reply = connections.send_any({.target = api_path_of(pod)});
+      if (reply.status == 404) return Removal::gone;
+      if (!reply.ok()) continue;
+
       const json::Value object = json::parse_or_null(reply.body);
-      terminates |= !json::at(object, {"metadata", "deletionTimestamp"}).is_null();
+      if (json::text_at(object, {"metadata", "uid"}) != pod.uid) return Removal::gone;
+      if (!json::at(object, {"metadata", "deletionTimestamp"}).is_null())
+        seen = Removal::terminating;
       deadline = without_grace + grace_period_of(json::at(object, "spec"));
-      return json::text_at(object, {"metadata", "uid"}) != pod.uid;
-    });
+    } while (pause_until_next_poll(deadline));
+    return seen;
   }
 
-  void end(bool had_effect, const std::string& evidence) {
+  void end(const std::string& evidence) {
+    SHOAL_CHECK(record.began, "a graceful fault begins before it ends");
     record.ended = control.now();
-    record.had_effect = had_effect;
     record.evidence = evidence + " after " + tenths_text(*record.ended - *record.began);
   }
 
   Status remove_pod() {
     const live::FaultPod& pod = *target.spec.pod;
-    SHOAL_TRY(begin_with(removal_request(pod, target.spec.type == "EvictPod")));
-    bool terminates = false;
-    const bool gone = await_removal(pod, terminates);
-    end(gone || terminates, gone ? "the pod was gone" : "the pod was still there");
+    const bool evicts = target.spec.type == "EvictPod";
+    SHOAL_TRY(begin_with(evicts ? eviction_request(pod) : deletion_request(pod)));
+
+    const Removal removal = await_removal(pod);
+    record.had_effect = removal != Removal::untouched;
+    end(removal == Removal::gone ? "the pod was gone" : "the pod was still there");
     return {};
   }
 
   // Returns the path of the Deployment, StatefulSet or DaemonSet of the pod.
   Result<std::string> find_workload() {
     const live::FaultPod& pod = *target.spec.pod;
-    SHOAL_ASSIGN(json::Value object, get(core_path(pod.namespace_, "pods/" + pod.name)));
-    for (int level = 0; level < 2; ++level) {
+    SHOAL_ASSIGN(json::Value object, get(api_path_of(pod)));
+    constexpr int levels_max = 2;  // a ReplicaSet, and its Deployment
+    for (int level = 0; level < levels_max; ++level) {
       const json::Value owner = controller_reference(object);
       if (json::text_at(owner, "apiVersion") != "apps/v1") break;
       const std::string kind = to_lower(json::text_at(owner, "kind"));
       const std::string path =
           apps_path(pod.namespace_, kind + "s/" + json::text_at(owner, "name"));
       SHOAL_ASSIGN(object, get(path));
+
       if (json::is_true_at(object, {"spec", "paused"}) ||
           json::text_at(object, {"spec", "updateStrategy", "type"}) == "OnDelete")
         return Status(Code::conflict, "its " + kind + " is paused, or has the strategy OnDelete");
@@ -143,62 +181,75 @@ struct GracefulFault {
     return Status(Code::not_found, "the pod belongs to no Deployment, StatefulSet or DaemonSet");
   }
 
-  // Each pod gets the duration of the fault, besides the time that its workload grants it.
-  bool await_rollout(const std::string& path, json::Value& workload) {
+  // Returns the last state of the workload that it has read, or null. Each new pod gets the duration
+  // of the fault, besides the time that its workload grants it.
+  json::Value await_rollout(const std::string& path) {
     Duration deadline = control.now() + record.duration;
     int64_t most_updated = -1;
-    return await(deadline, [&] {
+    json::Value workload;
+    do {
       const Reply reply = connections.send_any({.target = path});
-      if (!reply.ok()) return false;
+      if (!reply.ok()) continue;
       workload = json::parse_or_null(reply.body);
-      const json::Value &spec = json::at(workload, "spec"), &status = json::at(workload, "status");
+      if (is_rolled_out(workload)) break;
+
+      const json::Value& spec = json::at(workload, "spec");
+      const json::Value& status = json::at(workload, "status");
+      const bool is_current =
+          json::at(status, "observedGeneration") == json::at(workload, {"metadata", "generation"});
       const int64_t updated = json::integer_at(status, "updatedReplicas",
                                                json::integer_at(status, "updatedNumberScheduled"));
-      if (updated > most_updated && json::at(status, "observedGeneration") ==
-                                        json::at(workload, {"metadata", "generation"})) {
+      if (is_current && updated > most_updated) {
         most_updated = updated;
-        deadline = control.now() + record.duration +
-                   1s * json::integer_at(spec, "minReadySeconds") +
-                   grace_period_of(json::at(spec, {"template", "spec"}));
+        const Duration granted = 1s * json::integer_at(spec, "minReadySeconds") +
+                                 grace_period_of(json::at(spec, {"template", "spec"}));
+        deadline = control.now() + record.duration + granted;
       }
-      return is_rolled_out(workload);
-    });
+    } while (pause_until_next_poll(deadline));
+    return workload;
   }
 
   Status restart_workload() {
     SHOAL_ASSIGN(const std::string path, find_workload());
-    SHOAL_TRY(begin_with(
-        {"PATCH", path,
-         R"({"spec":{"template":{"metadata":{"annotations":{"shoal.dev/restarted-by":")" +
-             record.name + R"("}}}}})"}));
-    json::Value workload;
-    const bool complete = await_rollout(path, workload);
+    const std::string patch =
+        fmt::format(R"({{"spec":{{"template":{{"metadata":{{"annotations":{{"{}":"{}"}}}}}}}}}})",
+                    restarted_annotation, record.name);
+    SHOAL_TRY(begin_with({.method = "PATCH", .target = path, .body = patch}));
+    const json::Value workload = await_rollout(path);
+
     // An operator may take the annotation away again.
     const json::Value& annotations =
         json::at(workload, {"spec", "template", "metadata", "annotations"});
-    if (json::text_at(annotations, "shoal.dev/restarted-by") != record.name) {
-      end(false, "the restart was undone");
-    } else if (complete || control.halted().stop_requested()) {
-      end(true, complete ? "the rollout was complete" : "the run stopped waiting for the rollout");
+    record.had_effect = json::text_at(annotations, restarted_annotation) == record.name;
+    if (!record.had_effect) {
+      end("the restart was undone");
+    } else if (is_rolled_out(workload)) {
+      end("the rollout was complete");
+    } else if (control.halted().stop_requested()) {
+      end("the run stopped waiting for the rollout");
     } else {
-      end(true, fmt::format("the rollout of {} was stuck", path.substr(path.rfind('/') + 1)));
+      end(fmt::format("the rollout of {} was stuck", path.substr(path.rfind('/') + 1)));
       record.counters[stuck_rollout_counter] = 1;
       control.halt(RunEnd::aborted, record.evidence);
     }
     return {};
   }
 
-  // An eviction that a budget refuses is tried again in the next round.
+  // Makes one round of evictions, and adds the evicted pods to `evicted`. An eviction that a budget
+  // refuses is tried again in the next round.
   void evict_from_node(std::vector<live::FaultPod>& evicted) {
-    const std::string pods = "pods?fieldSelector=spec.nodeName%3D" + record.node;
-    const auto items =
-        list_items(connections, target.namespace_.empty() ? "/api/v1/" + pods
-                                                          : core_path(target.namespace_, pods));
-    for (const auto& pod : items.ok() ? *items : json::Array()) {
+    const std::string query = "pods?fieldSelector=spec.nodeName%3D" + record.node;
+    const std::string path =
+        target.namespace_.empty() ? "/api/v1/" + query : core_path(target.namespace_, query);
+    const auto pods = list_items(connections, path);
+    if (!pods.ok()) return;
+
+    for (const json::Value& pod : *pods) {
+      if (!drain_evicts(pod)) continue;
       const auto field = [&](const char* key) { return json::text_at(pod, {"metadata", key}); };
-      if (!is_drained(pod)) continue;
       const live::FaultPod named{field("namespace"), field("name"), field("uid")};
-      if (connections.send_any(removal_request(named, true)).ok()) evicted.push_back(named);
+      const Reply reply = connections.send_any(eviction_request(named));
+      if (reply.ok()) evicted.push_back(named);
     }
   }
 
@@ -206,22 +257,25 @@ struct GracefulFault {
     SHOAL_ASSIGN(const json::Value node, get("/api/v1/nodes/" + record.node));
     if (json::is_true_at(node, {"spec", "unschedulable"}))
       return {Code::conflict, record.node + " is already cordoned"};
-    SHOAL_TRY(begin_with(cordon_request(record.node, true)));
-    std::vector<live::FaultPod> pods;
-    await(*record.began + record.duration, [&] {
-      evict_from_node(pods);
-      return false;
-    });
-    for (bool terminates = false; const live::FaultPod& pod : pods) await_removal(pod, terminates);
-    const int64_t evicted = std::ssize(pods);
-    record.counters["evictedPods"] = evicted;
-    if (const Reply reply = insist(cordon_request(record.node, false), control.hurried());
-        reply.ok())
-      end(evicted > 0, fmt::format("evicted {} of its pods, and uncordoned the node", evicted));
-    else
+    SHOAL_TRY(begin_with(cordon_request(record.node)));
+
+    std::vector<live::FaultPod> evicted;
+    do {
+      evict_from_node(evicted);
+    } while (pause_until_next_poll(*record.began + record.duration));
+    for (const live::FaultPod& pod : evicted) await_removal(pod);
+    record.counters["evictedPods"] = std::ssize(evicted);
+
+    // A halted run must uncordon the node too, so only hurry() ends the attempts.
+    const Reply reply = insist(uncordon_request(record.node), control.hurried());
+    if (reply.ok()) {
+      record.had_effect = !evicted.empty();
+      end(fmt::format("evicted {} of its pods, and uncordoned the node", evicted.size()));
+    } else {
       control.halt(RunEnd::aborted,
                    fmt::format("cannot uncordon {0}: {1}; run `kubectl uncordon {0}`", record.node,
                                reply.failure()));
+    }
     return {};
   }
 };
@@ -239,9 +293,12 @@ Status inject_graceful_fault(const FaultTarget& target, Connections& connections
 void end_abandoned_drains(Connections& connections, const ProgressCallback& say) {
   const auto nodes =
       list_items(connections, std::string("/api/v1/nodes?labelSelector=") + drained_label);
-  for (const auto& node : nodes.ok() ? *nodes : json::Array()) {
+  if (!nodes.ok()) return;
+
+  for (const json::Value& node : *nodes) {
     const std::string name = json::text_at(node, {"metadata", "name"});
-    const Reply reply = connections.send_any(cordon_request(name, false), "", true);
+    const Reply reply =
+        connections.send_any(uncordon_request(name), /*preferred=*/"", /*idempotent=*/true);
     say(reply.ok() ? "uncordoned " + name + ", which an earlier run was draining"
                    : fmt::format("cannot uncordon {}: {}", name, reply.failure()));
   }

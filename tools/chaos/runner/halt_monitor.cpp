@@ -1,9 +1,10 @@
+// Polls the members of the cluster for events that the run has not caused.
+
 #include "tools/chaos/runner/halt_monitor.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 #include "tools/chaos/runner/inventory.hpp"
 #include "tools/chaos/runner/run_control.hpp"
@@ -34,8 +35,9 @@ HaltMonitor::HaltMonitor(Connections& connections, RunControl& control, const In
 void HaltMonitor::check_stops(const std::vector<InventoryNode>& nodes) const {
   for (const auto& node : nodes) {
     const auto before = std::ranges::find(before_, node.name, &InventoryNode::name);
-    if (before != before_.end() && before->problem.empty() && !node.stopped_at.empty() &&
-        node.stopped_at != before->stopped_at)
+    // A node that was unhealthy then may not have reported an earlier stop.
+    if (before == before_.end() || !before->problem.empty()) continue;
+    if (!node.stopped_at.empty() && node.stopped_at != before->stopped_at)
       control_.halt(RunEnd::interrupted, node.stopped_by + " stopped its faults");
   }
 }
@@ -52,35 +54,47 @@ void HaltMonitor::check_kills() const {
 
 // Neither the cluster nor the runner reaches the node, and no fault explains that.
 bool HaltMonitor::is_gone(const InventoryNode& node, const std::stop_token& stop) const {
-  return !node.problem.empty() && !injector_.has_hit(node.name) &&
-         std::ranges::count(connections_.routes(), node.name) &&
-         connections_.send(node.name, {.target = "/version", .stop = stop}).status == 0;
+  if (node.problem.empty() || injector_.has_hit(node.name)) return false;
+  const bool has_route = std::ranges::count(connections_.routes(), node.name) > 0;
+  if (!has_route) return false;
+
+  const Reply reply = connections_.send(node.name, {.target = "/version", .stop = stop});
+  return reply.status == 0;
 }
 
-void HaltMonitor::watch(const std::stop_token& stop) const {
-  std::map<std::string, Duration> gone_since;
-  Duration answered = control_.now();
+void HaltMonitor::check_silence(const InventoryNode& node, Duration now,
+                                const std::stop_token& stop) {
+  if (!is_gone(node, stop)) {
+    gone_since_.erase(node.name);
+    return;
+  }
+
+  gone_since_.try_emplace(node.name, now);
+  if (now - gone_since_[node.name] > cluster_silence_max)
+    control_.halt(RunEnd::aborted,
+                  fmt::format("it lost the node {}, which has been silent for {} without a fault",
+                              node.name, duration_text(cluster_silence_max)));
+}
+
+void HaltMonitor::watch(const std::stop_token& stop) {
+  Duration last_answer = control_.now();
   while (sleep_unless_stopped(halt_check_gap, stop) && !control_.halted().stop_requested()) {
     check_kills();
+
     const auto nodes = fetch_members(connections_, stop);
     if (nodes.ok()) {
-      answered = control_.now();
+      last_answer = control_.now();
       check_stops(*nodes);
-      for (const auto& node : *nodes)
-        if (!is_gone(node, stop))
-          gone_since.erase(node.name);
-        else if (answered - gone_since.emplace(node.name, answered).first->second >
-                 cluster_silence_max)
-          control_.halt(
-              RunEnd::aborted,
-              fmt::format("it lost the node {}, which has been silent for {} without a fault",
-                          node.name, duration_text(cluster_silence_max)));
-    } else if (control_.now() - std::max(answered, injector_.silent_until()) >
-               cluster_silence_max) {
+      for (const InventoryNode& node : *nodes) check_silence(node, last_answer, stop);
+      continue;
+    }
+
+    // The silence counts only from the end of a fault that can explain it.
+    const Duration silent_since = std::max(last_answer, injector_.silent_until());
+    if (control_.now() - silent_since > cluster_silence_max)
       control_.halt(RunEnd::aborted,
                     fmt::format("it lost the cluster: no node has answered for {} ({})",
                                 duration_text(cluster_silence_max), nodes.status().message()));
-    }
   }
 }
 

@@ -2,6 +2,7 @@
 // HaltMonitor halts a run after an external event: `shoal chaos stop` has reached a node, somebody
 // has killed a node, or no node answers any more. It has a thread of its own.
 
+#include <map>
 #include <thread>
 
 #include "tools/chaos/runner/injector.hpp"
@@ -21,14 +22,17 @@ class HaltMonitor {
 
  private:
   bool is_gone(const InventoryNode& node, const std::stop_token& stop) const;
-  void watch(const std::stop_token& stop) const;
+  void check_silence(const InventoryNode& node, Duration now, const std::stop_token& stop);
+  void watch(const std::stop_token& stop);
 
   Connections& connections_;
   RunControl& control_;
   const Injector& injector_;
-  const std::vector<InventoryNode> before_;
-  const std::string local_cluster_;
-  const std::vector<std::string> killed_before_;
+  const std::vector<InventoryNode> before_;       // the nodes before the run
+  const std::string local_cluster_;               // its name; empty if the cluster is not local
+  const std::vector<std::string> killed_before_;  // the nodes that were killed before the run
+  // Since which time of the run is_gone() has held for a node. Only the thread uses it.
+  std::map<std::string, Duration> gone_since_;
   std::jthread thread_;
 };
 

@@ -31,22 +31,25 @@ class Injector {
  private:
   // Belongs to the thread of one fault.
   struct Injection {
-    uint64_t number = 0;
-    FaultRecord record;
-    std::optional<Duration> armed;  // set when the node has reported the fault
+    uint64_t number = 0;  // from 1; the progress shows it as #1
+    FaultRecord record;   // other threads see it only after publish()
+    // When the node armed the fault, on the run's clock. Empty until the node has reported it.
+    std::optional<Duration> armed;
   };
 
   Status inject_one(const FaultTarget& target);
+  Status carry_out(Injection& injection, const FaultTarget& target);
   Status create(Injection& injection, const live::FaultSpec& spec);
   void follow(Injection& injection);
   bool poll(Injection& injection);
   Status power_cycle(Injection& injection);
   void publish(const Injection& injection);
+  void say(const Injection& injection, const std::string& text);
 
   Connections& connections_;
   RunControl& control_;
   const std::string local_cluster_;
-  std::atomic<uint64_t> numbers_ = 0;
+  std::atomic<uint64_t> last_number_ = 0;  // of an Injection
   std::atomic<Duration> silent_until_{};
 
   mutable std::mutex mutex_;

@@ -1,8 +1,11 @@
+// Lists Peers, Nodes, Actors, Pods and PodDisruptionBudgets, and converts them to an inventory.
+
 #include "tools/chaos/runner/inventory.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "actors/net/http/uri.hpp"
@@ -14,7 +17,8 @@ namespace {
 
 constexpr Duration members_timeout = 3s;  // a node waits a second for those that do not answer
 constexpr Duration inventory_timeout = 10s;
-constexpr double messages_at_start = 20;  // a busy actor has handled one more each second
+// An actor counts as busy if it has handled this many messages, and one more each second.
+constexpr double messages_at_start = 20;
 
 Result<json::Array> items_of(const Reply& reply) {
   if (!reply.ok()) return reply.error();
@@ -25,29 +29,33 @@ Result<json::Array> items_of(const Reply& reply) {
 
 schema::Labels labels_in(const json::Value& object) {
   schema::Labels labels;
-  if (const auto& map = json::at(json::at(object, "metadata"), "labels"); map.is_object())
+  const json::Value& map = json::at(object, {"metadata", "labels"});
+  if (map.is_object())
     for (const auto& label : map.members()) labels[label.key] = label.value.text_or_empty();
   return labels;
 }
 
 std::string name_in(const json::Value& object) {
-  return json::text_at(json::at(object, "metadata"), "name");
+  return json::text_at(object, {"metadata", "name"});
+}
+
+std::string problem_of_peer(const json::Value& status) {
+  const std::string health = json::text_at(status, "health");
+  if (health == "Stalled") return "is stalled";
+  if (health == "WrongClock") return "has a wrong clock";
+  if (health == "Dead") return "is dead";
+  return json::is_true_at(status, {"connected"}) ? "" : "does not answer";
 }
 
 InventoryNode node_of_peer(const json::Value& peer) {
   const json::Value& status = json::at(peer, "status");
-  InventoryNode node{name_in(peer), json::text_at(status, "role")};
-  const std::string health = json::text_at(status, "health");
-  if (json::at(status, "connected") != json::Value(true)) node.problem = "does not answer";
-  if (health == "Stalled") node.problem = "is stalled";
-  if (health == "WrongClock") node.problem = "has a wrong clock";
-  if (health == "Dead") node.problem = "is dead";
-  node.allows_faults = json::at(status, "faultsAllowed") == json::Value(true);
-  for (const auto& shard : json::list_at(status, "controllers"))
-    node.shards.emplace_back(shard.text_or_empty());
-  node.stopped_at = json::text_at(status, "faultsStoppedAt");
-  node.stopped_by = json::text_at(status, "faultsStoppedBy");
-  return node;
+  return {.name = name_in(peer),
+          .role = json::text_at(status, "role"),
+          .problem = problem_of_peer(status),
+          .allows_faults = json::is_true_at(status, {"faultsAllowed"}),
+          .shards = json::texts_at(status, {"controllers"}),
+          .stopped_at = json::text_at(status, "faultsStoppedAt"),
+          .stopped_by = json::text_at(status, "faultsStoppedBy")};
 }
 
 Status fetch_labels(Connections& connections, ClusterInventory& cluster) {
@@ -65,7 +73,9 @@ Status fetch_actors(Connections& connections, ClusterInventory& cluster) {
     const json::Value& status = json::at(item, "status");
     const bool busy = json::number_at(status, {"handled"}) >
                       messages_at_start + json::number_at(status, {"ageSeconds"});
-    cluster.actors.push_back({json::text_at(status, "path"), json::text_at(status, "kind"), busy});
+    cluster.actors.push_back({.path = json::text_at(status, "path"),
+                              .type = json::text_at(status, "kind"),
+                              .busy = busy});
   }
   std::ranges::sort(cluster.actors, {}, &InventoryActor::path);
   return {};
@@ -73,10 +83,11 @@ Status fetch_actors(Connections& connections, ClusterInventory& cluster) {
 
 // A pod in a crash loop has the phase Running too, but its node would refuse a fault.
 bool runs_a_container(const json::Value& pod) {
-  for (const auto& container : json::list_at(pod, {"status", "containerStatuses"}))
-    if (json::at(container, "state").find("running"))
-      return json::text_at(pod, {"status", "phase"}) == "Running";
-  return false;
+  if (json::text_at(pod, {"status", "phase"}) != "Running") return false;
+  return std::ranges::any_of(json::list_at(pod, {"status", "containerStatuses"}),
+                             [](const json::Value& container) {
+                               return json::at(container, "state").find("running") != nullptr;
+                             });
 }
 
 InventoryPod inventory_pod(const json::Value& item) {
@@ -92,6 +103,7 @@ InventoryPod inventory_pod(const json::Value& item) {
           .has_fixed_name = controller == "StatefulSet" || !metadata.find("generateName")};
 }
 
+// Adds the running pods that match the selector to cluster.pods, each only once.
 Status fetch_pods(Connections& connections, const std::string& namespace_,
                   const std::string& selector, ClusterInventory& cluster) {
   SHOAL_ASSIGN(const auto items,
@@ -99,11 +111,10 @@ Status fetch_pods(Connections& connections, const std::string& namespace_,
                                                    http::percent_encode(namespace_, false),
                                                    http::percent_encode(selector, false))));
   for (const auto& item : items) {
-    const json::Value& metadata = json::at(item, "metadata");
-    const std::string uid = json::text_at(metadata, "uid");
-    if (runs_a_container(item) && !metadata.find("deletionTimestamp") &&
-        !std::ranges::count(cluster.pods, uid, &InventoryPod::uid))
-      cluster.pods.push_back(inventory_pod(item));
+    if (!runs_a_container(item) || is_ended_or_terminating(item)) continue;
+    InventoryPod pod = inventory_pod(item);
+    const bool known = std::ranges::count(cluster.pods, pod.uid, &InventoryPod::uid) > 0;
+    if (!known) cluster.pods.push_back(std::move(pod));
   }
   std::ranges::sort(cluster.pods, {},
                     [](const InventoryPod& pod) { return pod.node + "/" + pod.name; });
@@ -117,13 +128,14 @@ Status fetch_budgets(Connections& connections, ClusterInventory& cluster) {
   for (const auto& item : items) {
     const json::Value& selector = json::at(item, {"spec", "selector"});
     if (!selector.is_object()) continue;
-    const std::string home = json::text_at(item, {"metadata", "namespace"});
+
+    const std::string namespace_ = json::text_at(item, {"metadata", "namespace"});
     ClusterInventory selected;
-    SHOAL_TRY(fetch_pods(connections, home, selector_query(selector), selected));
+    SHOAL_TRY(fetch_pods(connections, namespace_, selector_query(selector), selected));
     std::erase_if(selected.pods, std::not_fn(&InventoryPod::ready));
-    cluster.budgets.push_back({home + "/" + name_in(item),
-                               json::integer_at(item, {"status", "desiredHealthy"}),
-                               std::move(selected.pods)});
+    cluster.budgets.push_back({.name = namespace_ + "/" + name_in(item),
+                               .needed = json::integer_at(item, {"status", "desiredHealthy"}),
+                               .ready = std::move(selected.pods)});
   }
   return {};
 }
@@ -131,7 +143,7 @@ Status fetch_budgets(Connections& connections, ClusterInventory& cluster) {
 }  // namespace
 
 Result<json::Array> list_items(Connections& connections, const std::string& target) {
-  return items_of(connections.send_any({"GET", target, "", "", inventory_timeout}));
+  return items_of(connections.send_any({.target = target, .timeout = inventory_timeout}));
 }
 
 json::Value controller_reference(const json::Value& object) {
@@ -140,9 +152,17 @@ json::Value controller_reference(const json::Value& object) {
   return {};
 }
 
+bool is_ended_or_terminating(const json::Value& pod) {
+  const std::string phase = json::text_at(pod, {"status", "phase"});
+  const bool terminating = !json::at(pod, {"metadata", "deletionTimestamp"}).is_null();
+  return phase == "Succeeded" || phase == "Failed" || terminating;
+}
+
+// The API has validated the selector, so add() cannot fail.
 std::string selector_query(const json::Value& selector) {
   schema::LabelSelector all;
-  if (const auto& labels = json::at(selector, "matchLabels"); labels.is_object())
+  const json::Value& labels = json::at(selector, "matchLabels");
+  if (labels.is_object())
     for (const auto& label : labels.members())
       (void)all.add(label.key, "In", {std::string(label.value.text_or_empty())});
   for (const auto& rule : json::list_at(selector, "matchExpressions"))
@@ -157,7 +177,8 @@ bool matches_labels(const std::string& selector, const json::Value& object) {
 }
 
 Result<std::vector<InventoryNode>> fetch_members(Connections& connections, std::stop_token stop) {
-  const Request request{"GET", "/apis/shoal.dev/v1alpha1/peers", "", "", members_timeout, stop};
+  const Request request{
+      .target = "/apis/shoal.dev/v1alpha1/peers", .timeout = members_timeout, .stop = stop};
   SHOAL_ASSIGN(const auto items, items_of(connections.send_any(request)));
   std::vector<InventoryNode> nodes;
   for (const auto& item : items) nodes.push_back(node_of_peer(item));
@@ -167,24 +188,28 @@ Result<std::vector<InventoryNode>> fetch_members(Connections& connections, std::
 
 Status update_inventory(std::span<const GameStep> steps, Connections& connections,
                         ClusterInventory& cluster) {
-  bool labels = false, actors = false;
-  std::set<std::pair<std::string, std::string>> pods;
-  for (const auto& step : steps)
-    for (const auto& fault : step.faults) {
-      labels |= !fault.select.node_labels.empty();
-      actors |= !fault.select.actors.empty() || !fault.select.hosts.empty();
-      const std::string namespace_ = namespace_of(fault.select, cluster);
-      if (fault.select.has_pods() && !namespace_.empty())
-        pods.emplace(namespace_, fault.select.pods);
+  bool needs_labels = false;
+  bool needs_actors = false;
+  std::map<std::string, std::set<std::string>> pod_selectors;  // by namespace
+  for (const GameStep& step : steps)
+    for (const FaultTemplate& fault : step.faults) {
+      const TargetSelector& select = fault.select;
+      if (!select.node_labels.empty()) needs_labels = true;
+      if (!select.actors.empty() || !select.hosts.empty()) needs_actors = true;
+      const std::string namespace_ = namespace_of(select, cluster);
+      if (select.has_pods() && !namespace_.empty()) pod_selectors[namespace_].insert(select.pods);
     }
+
   cluster.actors.clear();
   cluster.pods.clear();
-  if (actors) SHOAL_TRY(fetch_actors(connections, cluster));
-  for (const auto& [namespace_, selector] : pods)
-    SHOAL_TRY(fetch_pods(connections, namespace_, selector, cluster));
+  if (needs_actors) SHOAL_TRY(fetch_actors(connections, cluster));
+  for (const auto& [namespace_, selectors] : pod_selectors)
+    for (const std::string& selector : selectors)
+      SHOAL_TRY(fetch_pods(connections, namespace_, selector, cluster));
   SHOAL_TRY(fetch_budgets(connections, cluster));
+
   SHOAL_ASSIGN(cluster.nodes, fetch_members(connections));
-  return labels ? fetch_labels(connections, cluster) : Status();
+  return needs_labels ? fetch_labels(connections, cluster) : Status();
 }
 
 std::string health_problems(const std::vector<InventoryNode>& nodes) {

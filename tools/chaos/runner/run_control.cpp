@@ -1,3 +1,5 @@
+// Keeps the progress of a run and the reason for its end.
+
 #include "tools/chaos/runner/run_control.hpp"
 
 #include <fmt/format.h>
@@ -9,11 +11,12 @@ namespace shoal::chaos {
 namespace {
 
 constexpr size_t progress_lines_max = 200;
+constexpr size_t run_id_length = 5;
 
 }  // namespace
 
 RunControl::RunControl()
-    : id_(Random(Seed::from_kernel()).suffix(5)),
+    : id_(Random(Seed::from_kernel()).suffix(run_id_length)),
       origin_(runner_now()),
       started_(system_clock().wall()) {}
 
@@ -32,7 +35,7 @@ void RunControl::halt(RunEnd end, const std::string& reason) {
   halted_.request_stop();
 }
 
-std::pair<RunEnd, std::string> RunControl::ending() const {
+RunEnding RunControl::ending() const {
   const std::lock_guard lock(mutex_);
   return {end_, end_reason_};
 }

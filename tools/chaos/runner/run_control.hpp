@@ -14,25 +14,31 @@
 
 namespace shoal::chaos {
 
+struct RunEnding {
+  RunEnd end = RunEnd::completed;
+  std::string reason;  // empty if the run has completed
+};
+
 class RunControl {
  public:
   RunControl();
 
   const std::string& id() const { return id_; }  // five random characters
-  MonoTime origin() const { return origin_; }
-  WallTime started() const { return started_; }
-  Duration now() const;  // since origin()
+  MonoTime origin() const { return origin_; }    // when the run began
+  WallTime started() const { return started_; }  // the same moment on the wall clock
+  Duration now() const;                          // since origin()
 
-  // Only the first call counts.
+  // Ends the run early, by requesting a stop on halted(). Only the first call counts.
   void halt(RunEnd end, const std::string& reason);
   std::stop_token halted() const { return halted_.get_token(); }
-  std::pair<RunEnd, std::string> ending() const;  // `completed` if nothing has halted the run
+  RunEnding ending() const;  // `completed` if nothing has halted the run
   // After this call, the cleanup no longer waits for nodes that do not answer.
   void hurry() { hurried_.request_stop(); }
   std::stop_token hurried() const { return hurried_.get_token(); }
 
-  void say(const std::string& line);
+  void say(const std::string& line);  // adds a line of progress, with the time
   void enter(RunPhase phase);
+  // `edit` runs under the lock, so it must not call this object.
   void change(const std::function<void(RunState&)>& edit);
   RunState state() const;
 
@@ -40,7 +46,8 @@ class RunControl {
   const std::string id_;
   const MonoTime origin_;
   const WallTime started_;
-  std::stop_source halted_, hurried_;
+  std::stop_source halted_;
+  std::stop_source hurried_;
 
   mutable std::mutex mutex_;
   RunState state_;

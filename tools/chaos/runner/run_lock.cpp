@@ -1,3 +1,5 @@
+// Takes, renews and deletes the Lease of a run.
+
 #include "tools/chaos/runner/run_lock.hpp"
 
 #include <fmt/format.h>
@@ -19,11 +21,12 @@ constexpr const char* lock_path =
 constexpr Duration lock_expiry = 10s;
 constexpr Duration lock_renew_gap = 1s;
 constexpr Duration lock_poll_gap = 250ms;
-constexpr Duration lock_patience = 30s;
+constexpr Duration lock_patience = 30s;  // for taking the lock
+constexpr int lock_deletion_attempts_max = 3;
 
 struct SeenLock {
   std::string holder;
-  std::string version;  // empty if there is no Lease
+  std::string version;  // the resourceVersion; empty if there is no Lease
 };
 
 std::string json_text(const std::string& text) {
@@ -39,8 +42,8 @@ Result<SeenLock> read_lock(Connections& connections, const std::stop_token& stop
   if (reply.status == 404) return SeenLock{};
   if (!reply.ok()) return reply.error();
   const json::Value lease = json::parse_or_null(reply.body);
-  return SeenLock{json::text_at(json::at(lease, "spec"), "holderIdentity"),
-                  json::text_at(json::at(lease, "metadata"), "resourceVersion")};
+  return SeenLock{.holder = json::text_at(lease, {"spec", "holderIdentity"}),
+                  .version = json::text_at(lease, {"metadata", "resourceVersion"})};
 }
 
 // Creates the Lease, or replaces the given version.
@@ -54,10 +57,48 @@ Reply write_lock(Connections& connections, const std::string& holder, const std:
   return connections.send_any({"PUT", lock_path, body});
 }
 
+// Returns an error only if the user lacks a permission, because a retry cannot help then.
 Status lock_refusal(const Status& status) {
   if (status.code() == Code::forbidden || status.code() == Code::unauthorized)
     return {Code::forbidden, "cannot take the lock for chaos runs: " + status.message()};
   return {};
+}
+
+// Returns when the Lease names `holder`.
+Status take_lease(Connections& connections, const std::string& holder, const ProgressCallback& say,
+                  const std::stop_token& interrupt) {
+  const MonoTime limit = runner_now() + lock_patience;
+  std::string others_version;  // the first version of another holder's Lease that was seen
+  MonoTime unchanged_since = runner_now();
+  std::string failure = "the run was interrupted";
+
+  do {
+    const auto seen = read_lock(connections, interrupt);
+    SHOAL_TRY(lock_refusal(seen.status()));
+    if (!seen.ok()) {
+      failure = seen.status().message();
+      unchanged_since = runner_now();  // the holder may not have been able to renew it either
+      continue;
+    }
+    if (seen->holder == holder) return {};  // an earlier write has succeeded without an answer
+
+    const bool held_by_other = !seen->version.empty();
+    if (held_by_other && others_version.empty()) {
+      say("waiting to see whether the run of " + seen->holder + " is still active");
+      others_version = seen->version;
+      unchanged_since = runner_now();
+    }
+    if (held_by_other && seen->version != others_version)
+      return Status(Code::conflict, "another run is active (" + seen->holder +
+                                        "); wait for it, or end it with `shoal chaos stop`");
+    if (held_by_other && runner_now() - unchanged_since < lock_expiry) continue;
+
+    const Reply reply = write_lock(connections, holder, seen->version);
+    if (reply.ok()) return {};
+    SHOAL_TRY(lock_refusal(reply.error()));
+    failure = reply.failure();
+  } while (runner_now() < limit && sleep_unless_stopped(lock_poll_gap, interrupt));
+  return Status(Code::unavailable, "cannot take the lock for chaos runs: " + failure);
 }
 
 }  // namespace
@@ -67,34 +108,8 @@ Result<std::unique_ptr<RunLock>> RunLock::acquire(Connections& connections,
                                                   const ProgressCallback& say,
                                                   std::stop_token interrupt,
                                                   std::function<void()> on_lost) {
-  std::string first_version, failure = "the run was interrupted";
-  MonoTime unchanged_since = runner_now();
-  const MonoTime limit = runner_now() + lock_patience;
-  do {
-    const auto seen = read_lock(connections, interrupt);
-    SHOAL_TRY(lock_refusal(seen.status()));
-    if (!seen.ok()) {
-      failure = seen.status().message();
-      unchanged_since = runner_now();  // the holder may not have been able to renew it either
-      continue;
-    }
-    if (seen->holder == holder)
-      return std::make_unique<RunLock>(connections, holder, std::move(on_lost));
-    if (!seen->version.empty() && first_version.empty()) {
-      say("waiting to see whether the run of " + seen->holder + " is still active");
-      first_version = seen->version;
-      unchanged_since = runner_now();
-    }
-    if (!seen->version.empty() && seen->version != first_version)
-      return Status(Code::conflict, "another run is active (" + seen->holder +
-                                        "); wait for it, or end it with `shoal chaos stop`");
-    if (!seen->version.empty() && runner_now() - unchanged_since < lock_expiry) continue;
-    const Reply reply = write_lock(connections, holder, seen->version);
-    if (reply.ok()) return std::make_unique<RunLock>(connections, holder, std::move(on_lost));
-    SHOAL_TRY(lock_refusal(reply.error()));
-    failure = reply.failure();
-  } while (runner_now() < limit && sleep_unless_stopped(lock_poll_gap, interrupt));
-  return Status(Code::unavailable, "cannot take the lock for chaos runs: " + failure);
+  SHOAL_TRY(take_lease(connections, holder, say, interrupt));
+  return std::make_unique<RunLock>(connections, holder, std::move(on_lost));
 }
 
 bool RunLock::exists(Connections& connections) {
@@ -110,13 +125,16 @@ RunLock::RunLock(Connections& connections, std::string holder, std::function<voi
 RunLock::~RunLock() {
   renewer_.request_stop();
   renewer_.join();
+
   // A renewal that is still on its way can change the version once more.
-  for (int attempt = 0; attempt < 3; ++attempt) {
-    const auto seen = read_lock(connections_, {});
+  for (int attempt = 0; attempt < lock_deletion_attempts_max; ++attempt) {
+    const auto seen = read_lock(connections_, /*stop=*/{});
     if (!seen.ok() || seen->holder != holder_) return;
     const std::string options =
         fmt::format(R"({{"preconditions":{{"resourceVersion":{}}}}})", json_text(seen->version));
-    if (connections_.send_any({"DELETE", lock_path, options}, "", true).ok()) return;
+    const Request request{.method = "DELETE", .target = lock_path, .body = options};
+    const Reply reply = connections_.send_any(request, /*preferred=*/"", /*idempotent=*/true);
+    if (reply.ok()) return;
   }
 }
 
@@ -126,9 +144,15 @@ void RunLock::renew_until(const std::stop_token& stop) {
         fmt::format(R"([{{"op":"test","path":"/spec/holderIdentity","value":{}}},)"
                     R"({{"op":"add","path":"/spec/renewTime","value":"{}"}}])",
                     json_text(holder_), renew_time());
-    const Reply reply = connections_.send_any(
-        {"PATCH", lock_path, patch, "application/json-patch+json", 2s, stop}, "", true);
+    const Request request{.method = "PATCH",
+                          .target = lock_path,
+                          .body = patch,
+                          .content_type = "application/json-patch+json",
+                          .stop = stop};
+    const Reply reply = connections_.send_any(request, /*preferred=*/"", /*idempotent=*/true);
     if (reply.status / 100 != 4) continue;
+
+    // The API has refused the renewal. The lock is lost only if a read confirms that.
     const auto seen = read_lock(connections_, stop);
     if (!seen.ok() || seen->holder == holder_) continue;
     if (on_lost_) on_lost_();

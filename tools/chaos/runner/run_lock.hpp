@@ -26,6 +26,7 @@ class RunLock {
   // Also returns false if the cluster does not answer.
   static bool exists(Connections& connections);
 
+  // Only for acquire(): the Lease must already name `holder`.
   RunLock(Connections& connections, std::string holder, std::function<void()> on_lost);
   // Tries for some seconds to delete the Lease.
   ~RunLock();
@@ -34,8 +35,8 @@ class RunLock {
   void renew_until(const std::stop_token& stop);
 
   Connections& connections_;
-  std::string holder_;
-  std::function<void()> on_lost_;
+  std::string holder_;             // the holderIdentity of the Lease
+  std::function<void()> on_lost_;  // may be empty
   std::jthread renewer_;
 };
 

@@ -9,18 +9,18 @@
 
 namespace shoal::chaos {
 
-// All members must outlive the call of run().
+// The referenced objects must outlive the call of run() or explore().
 struct StepRunner {
   const ChaosPlan& plan;
-  bool force = false;
-  ClusterInventory cluster;
+  bool force = false;        // as in the RunRequest
+  ClusterInventory cluster;  // is updated before each step
   Connections& connections;
   RunControl& control;
   Injector& injector;
   const HaltMonitor& halt_monitor;
   Workload& workload;
-  std::optional<DatabaseClients>& database;
-  json::Array carried_out = {};  // see record_step()
+  std::optional<DatabaseClients>& database;  // empty if the game day has none
+  json::Array carried_out = {};              // the steps so far, for a replay; see record_step()
 
   // Blocks until the plan is finished or the run is halted. Returns the steps of a preset that it
   // had to leave out, each with its reason.
@@ -32,6 +32,7 @@ struct StepRunner {
   Result<std::vector<FaultTarget>> find_targets(const PlannedStep& planned);
   Status inject_step(const PlannedStep& planned);
   Result<GameStep> draw_step(Explorer& explorer, uint64_t choice);
+  bool pause_before_step(Duration pause, Duration ends);
   void await_recovery();
   void await_late_damage();
 };

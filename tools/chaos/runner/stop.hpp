@@ -10,7 +10,7 @@
 namespace shoal::chaos {
 
 struct StoppedFaults {
-  std::vector<live::Fault> faults;     // that were active; one that cannot be undone is not over
+  std::vector<live::Fault> faults;     // those that were active; is_over() says if each has ended
   std::vector<std::string> reached;    // nodes that have got the request
   std::vector<std::string> unreached;  // all other members
 };
