@@ -56,11 +56,17 @@ class DatabaseClients {
 
   const DatabaseSetup setup_;
   // The shells, by client. Each is used by one thread at a time.
-  std::deque<CommandShell> writers_, readers_;  // by client
+  std::deque<CommandShell> writers_;
+  std::deque<CommandShell> readers_;
+
   mutable std::mutex mutex_;
   DatabaseHistory history_;
-  std::map<uint64_t, uint64_t> acknowledged_;  // the last value of each key
-  uint64_t keys_ = 0, newest_key_ = 0;
+  // The last value that the database has acknowledged, by key. The final reads must find it.
+  std::map<uint64_t, uint64_t> acknowledged_;
+  uint64_t keys_ = 0;        // the keys from 1 to this one have been given to writers
+  uint64_t newest_key_ = 0;  // the key of the last acknowledged write; 0 before the first
+
+  // A writer and a reader for each client, between start() and finish().
   std::vector<std::jthread> threads_;
 };
 

@@ -168,7 +168,7 @@ class RunDecoder {
     for (const json::Member& member : tree.members()) get(entries[member.key], member.value);
   }
 
-  // Returns the long list for which `tree` stands, or null. A damaged file may have any number here.
+  // Returns the long list for which `tree` stands, or null. A damaged file may have any number.
   template <class List>
   List* find_long_list(const json::Value& tree) {
     if constexpr (std::is_constructible_v<LongList, List>) {

@@ -95,7 +95,7 @@ class Runner final : public BackgroundRun {
   std::vector<Alert> alerts_;                // the first violation of each property
   std::set<std::string> shown_as_violated_;  // the IDs of properties, as the user last saw them
 
-  // This is the last member, so that the thread starts after the others exist, and ends before them.
+  // The thread uses all other members, so it must be constructed last and destroyed first.
   std::jthread thread_;
 };
 

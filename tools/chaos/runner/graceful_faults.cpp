@@ -181,8 +181,8 @@ struct GracefulFault {
     return Status(Code::not_found, "the pod belongs to no Deployment, StatefulSet or DaemonSet");
   }
 
-  // Returns the last state of the workload that it has read, or null. Each new pod gets the duration
-  // of the fault, besides the time that its workload grants it.
+  // Returns the last state of the workload that it has read, or null. Each new pod gets the
+  // duration of the fault, besides the time that its workload grants it.
   json::Value await_rollout(const std::string& path) {
     Duration deadline = control.now() + record.duration;
     int64_t most_updated = -1;

@@ -53,7 +53,9 @@ class Injector {
   std::atomic<Duration> silent_until_{};
 
   mutable std::mutex mutex_;
+  // The last published record of each fault, by its number. A refused fault is removed.
   std::map<uint64_t, FaultRecord> records_;
+  // The faults of the current step, or else of the last one.
   std::vector<FaultTarget> newest_targets_;
 };
 

@@ -27,9 +27,8 @@ Duration RunControl::now() const {
 void RunControl::halt(RunEnd end, const std::string& reason) {
   {
     const std::lock_guard lock(mutex_);
-    if (end_ != RunEnd::completed) return;
-    end_ = end;
-    end_reason_ = reason;
+    if (ending_.end != RunEnd::completed) return;
+    ending_ = {.end = end, .reason = reason};
   }
   say("ending the run: " + reason);
   halted_.request_stop();
@@ -37,7 +36,7 @@ void RunControl::halt(RunEnd end, const std::string& reason) {
 
 RunEnding RunControl::ending() const {
   const std::lock_guard lock(mutex_);
-  return {end_, end_reason_};
+  return ending_;
 }
 
 void RunControl::say(const std::string& line) {

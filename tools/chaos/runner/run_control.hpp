@@ -50,10 +50,12 @@ class RunControl {
   std::stop_source hurried_;
 
   mutable std::mutex mutex_;
+  // Its `elapsed` is out of date while steps run; state() computes it.
   RunState state_;
+  // When the first step began, on the run's clock. Empty before that.
   std::optional<Duration> first_step_;
-  RunEnd end_ = RunEnd::completed;
-  std::string end_reason_;
+  // The arguments of the first call of halt().
+  RunEnding ending_;
 };
 
 // Returns the time of the real monotonic clock.
