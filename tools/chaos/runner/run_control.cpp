@@ -1,3 +1,5 @@
+// Keeps the progress of a run and the reason for its end.
+
 #include "tools/chaos/runner/run_control.hpp"
 
 #include <fmt/format.h>
@@ -9,11 +11,12 @@ namespace shoal::chaos {
 namespace {
 
 constexpr size_t progress_lines_max = 200;
+constexpr size_t run_id_length = 5;
 
 }  // namespace
 
 RunControl::RunControl()
-    : id_(Random(Seed::from_kernel()).suffix(5)),
+    : id_(Random(Seed::from_kernel()).suffix(run_id_length)),
       origin_(runner_now()),
       started_(system_clock().wall()) {}
 
@@ -24,17 +27,16 @@ Duration RunControl::now() const {
 void RunControl::halt(RunEnd end, const std::string& reason) {
   {
     const Lock lock(mutex_);
-    if (end_ != RunEnd::completed) return;
-    end_ = end;
-    end_reason_ = reason;
+    if (ending_.end != RunEnd::completed) return;
+    ending_ = {.end = end, .reason = reason};
   }
   say("ending the run: " + reason);
   halted_.request_stop();
 }
 
-std::pair<RunEnd, std::string> RunControl::ending() const {
+RunEnding RunControl::ending() const {
   const Lock lock(mutex_);
-  return {end_, end_reason_};
+  return ending_;
 }
 
 void RunControl::say(const std::string& line) {
