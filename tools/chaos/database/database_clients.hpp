@@ -63,9 +63,10 @@ class DatabaseClients {
   DatabaseHistory history_ GUARDED_BY(mutex_);
   // The last value that the database has acknowledged, by key. The final reads must find it.
   std::map<uint64_t, uint64_t> acknowledged_ GUARDED_BY(mutex_);
-  uint64_t keys_ GUARDED_BY(mutex_) = 0;  // the keys from 1 to this one have been given to writers
-  uint64_t newest_key_ GUARDED_BY(mutex_) =
-      0;  // the key of the last acknowledged write; 0 before the first
+  // The keys from 1 to this one have been given to writers.
+  uint64_t keys_ GUARDED_BY(mutex_) = 0;
+  // The key of the last acknowledged write; 0 before the first.
+  uint64_t newest_key_ GUARDED_BY(mutex_) = 0;
 
   // A writer and a reader for each client, between start() and finish().
   std::vector<std::jthread> threads_;
