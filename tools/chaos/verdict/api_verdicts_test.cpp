@@ -23,9 +23,11 @@ class ApiVerdictsOf : public testing::TestWithParam<size_t> {
   void change_call(ApiVerb verb, int status, const std::function<void(Call&)>& change) {
     bool done = false;
     rewrite(run.calls, [&](Call& call) {
-      if (call.asked > 500ms && call.request.verb == verb && call.answer.status == status &&
-          !std::exchange(done, true))
+      const bool matches = call.request.verb == verb && call.answer.status == status;
+      if (matches && call.asked > 500ms && !done) {
         change(call);
+        done = true;
+      }
       return true;
     });
     ASSERT_TRUE(done);
