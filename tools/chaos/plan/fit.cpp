@@ -61,7 +61,7 @@ bool may_break_node(const live::FaultSpec& spec, const std::vector<FaultTarget>&
 }
 
 // A witness votes only while exactly two nodes do.
-size_t count_voters(const ClusterInventory& cluster) {
+size_t count_voting_members(const ClusterInventory& cluster) {
   const auto count = [&](const char* role) {
     return static_cast<size_t>(std::ranges::count(cluster.nodes, role, &InventoryNode::role));
   };
@@ -155,7 +155,7 @@ Status check_own_limits(const StepDamage& damage, const ClusterInventory& cluste
 
 Status check_quorum(const StepDamage& damage, const ClusterInventory& cluster,
                     const DamageLimits& limits) {
-  const size_t voters = count_voters(cluster);
+  const size_t voters = count_voting_members(cluster);
   const size_t spare = (voters - 1) / 2;
 
   const size_t endangered = damage.endangered_voters.size();
