@@ -144,6 +144,14 @@ DeathRecord container_death(const json::Value& pod, const ContainerEnds& ends, D
           .cause = ends.cause};
 }
 
+// Returns, by the name of a pod, when the last KillPod that had an effect on it was requested.
+std::map<std::string_view, Duration> last_kills(const std::vector<FaultRecord>& faults) {
+  std::map<std::string_view, Duration> kills;
+  for (const FaultRecord& fault : faults)
+    if (fault.type == "KillPod" && fault.had_effect) kills[fault.target] = fault.requested;
+  return kills;
+}
+
 }  // namespace
 
 void CrashTracker::update(const json::Value& peers, Period read, Deaths& deaths) {
@@ -424,9 +432,7 @@ void PodTracker::scaled_to(const std::string& workload, uint64_t replicas, Durat
 
 std::vector<Shortage> PodTracker::shortages(Duration now,
                                             const std::vector<FaultRecord>& faults) const {
-  std::map<std::string_view, Duration> kills;  // by pod: when its last KillPod was requested
-  for (const FaultRecord& fault : faults)
-    if (fault.type == "KillPod" && fault.had_effect) kills[fault.target] = fault.requested;
+  const auto kills = last_kills(faults);
 
   std::vector<Shortage> found;
   for (const auto& [name, group] : groups_) {
