@@ -62,6 +62,31 @@ bool is_bindings(const Call& call) {
   return call.kind->group.empty() && call.kind->plural == "bindings";
 }
 
+// Returns the error for a patched custom resource whose `field` is present, but is not `wanted`.
+Status changed_custom_type(const ExpectedType& expected, const json::Value& patched,
+                           const std::string& name, const std::string& field,
+                           std::string_view wanted) {
+  const json::Value& found = *patched.find(field);
+  if (found.text_or_empty().empty()) {
+    if (field != "kind")
+      return bad_request("the patch removes the apiVersion of " + name + "; leave it as it is");
+    const std::string text = json::print(patched);
+    return invalid({}, "",
+                   {field_invalid("patch", schema::quoted(text),
+                                  "Object 'Kind' is missing in '" + text + "'")});
+  }
+
+  // The error names the group and the kind that the patch has set.
+  const json::Value* kind = patched.find("kind");
+  const json::Value* version = patched.find("apiVersion");
+  const std::string_view type = version ? version->text_or_empty() : expected.api_version;
+  const size_t slash = type.find('/');
+  return invalid({std::string(type.substr(0, slash == type.npos ? 0 : slash)), "",
+                  std::string(kind ? kind->text_or_empty() : expected.kind)},
+                 name,
+                 {field_invalid(field, json::print(found), "must be " + std::string(wanted))});
+}
+
 // A patch cannot change the type of an object.
 Status check_patched_type(const ExpectedType& expected, const json::Value& patched,
                           const std::string& name, FieldValidation validation) {
@@ -70,31 +95,16 @@ Status check_patched_type(const ExpectedType& expected, const json::Value& patch
         {"apiVersion", expected.api_version}}) {
     const json::Value* found = patched.find(field);
     if (!found || found->text_or_empty() == wanted) continue;
-    const bool is_custom = expected.served && custom::as_custom(*expected.served);
-    if (!is_custom && found->is_text() && found->text().empty()) {
-      if (field == std::string_view("kind")) continue;
-      if (validation != FieldValidation::strict)
-        return bad_request("the name of the object (" + name +
-                           " based on URL) was undeterminable: name must be provided");
-    }
-    if (is_custom && field == std::string_view("kind") && found->text_or_empty().empty()) {
-      const std::string text = json::print(patched);
-      return invalid({}, "",
-                     {field_invalid("patch", schema::quoted(text),
-                                    "Object 'Kind' is missing in '" + text + "'")});
-    }
-    if (is_custom && found->text_or_empty().empty())
-      return bad_request("the patch removes the apiVersion of " + name + "; leave it as it is");
-    const json::Value* member_kind = patched.find("kind");
-    const std::string shown = json::print(*found), why = "must be " + std::string(wanted);
-    const json::Value* version = patched.find("apiVersion");
-    const std::string_view type = version ? version->text_or_empty() : expected.api_version;
-    const size_t slash = type.find('/');
-    if (is_custom)
-      return invalid({std::string(type.substr(0, slash == type.npos ? 0 : slash)), "",
-                      std::string(member_kind ? member_kind->text_or_empty() : expected.kind)},
-                     name, {field_invalid(field, shown, why)});
-    return invalid({}, "", {field_invalid("patch", shown, std::string(field) + " " + why)});
+    if (expected.served && custom::as_custom(*expected.served))
+      return changed_custom_type(expected, patched, name, field, wanted);
+
+    const bool is_cleared = found->is_text() && found->text().empty();
+    if (is_cleared && field == std::string_view("kind")) continue;
+    if (is_cleared && validation != FieldValidation::strict)
+      return bad_request("the name of the object (" + name +
+                         " based on URL) was undeterminable: name must be provided");
+    const std::string why = std::string(field) + " must be " + std::string(wanted);
+    return invalid({}, "", {field_invalid("patch", json::print(*found), why)});
   }
   return {};
 }

@@ -51,6 +51,33 @@ bool opens_session(const Call& call) {
   return is_connect(call) && call.target.subresource != "proxy";
 }
 
+// Sets `call.subresource`, and checks that it serves the verb. `call.kind` must be set.
+Status resolve_subresource(Call& call) {
+  const Target& target = call.target;
+  const auto& kind = *call.kind;
+  call.subresource = find_subresource(kind, target.subresource);
+  if (!call.subresource)
+    return custom::as_custom(kind) ? not_found(resource_name(kind), target.name)
+                                   : no_such_resource();
+  if (target.subresource == "proxy" && call.method == "OPTIONS") return {};
+  if (serves(call.subresource->verbs, verb_name(target.verb))) return {};
+
+  if (!custom::as_custom(kind)) return method_not_allowed();
+  return Status(Code::method_not_allowed,
+                std::string(verb_name(target.verb)) + " is not supported on resources of kind \"" +
+                    std::string(kind.plural) + "." + std::string(kind.group) + "\"",
+                StatusDetails{.group = std::string(kind.group), .kind = std::string(kind.plural)});
+}
+
+// Some verbs apply only to a collection within one namespace, and others only to a single object.
+bool verb_fits_path(const schema::Kind& kind, const Target& target) {
+  const bool spans_namespaces = kind.namespaced && target.namespace_.empty();
+  if (target.verb == Verb::create) return !spans_namespaces && target.name.empty();
+  if (target.verb == Verb::remove_collection) return !spans_namespaces;
+  if (target.verb == Verb::update || target.verb == Verb::patch) return !target.name.empty();
+  return true;
+}
+
 }  // namespace
 
 Status resolve(Call& call, const std::function<objects::View()>& view) {
@@ -70,29 +97,11 @@ Status resolve(Call& call, const std::function<objects::View()>& view) {
     return no_such_resource();
   if (kind.namespaced && target.namespace_.empty() && !target.name.empty())
     return no_such_resource();
-  if (!target.subresource.empty()) {
-    call.subresource = find_subresource(kind, target.subresource);
-    if (!call.subresource)
-      return custom::as_custom(kind) ? not_found(resource_name(kind), target.name)
-                                     : no_such_resource();
-    if (proxies && call.method == "OPTIONS") return {};
-    const bool is_served = serves(call.subresource->verbs, verb_name(target.verb));
-    if (!is_served && custom::as_custom(kind))
-      return Status(
-          Code::method_not_allowed,
-          std::string(verb_name(target.verb)) + " is not supported on resources of kind \"" +
-              std::string(kind.plural) + "." + std::string(kind.group) + "\"",
-          StatusDetails{.group = std::string(kind.group), .kind = std::string(kind.plural)});
-    if (!is_served) return method_not_allowed();
-    return {};
-  }
-  if (call.method == "HEAD" || !serves(kind.verbs, verb_name(target.verb)))
+
+  if (!target.subresource.empty()) return resolve_subresource(call);
+  if (call.method == "HEAD" || !serves(kind.verbs, verb_name(target.verb)) ||
+      !verb_fits_path(kind, target))
     return method_not_allowed();
-  bool collection_verb = target.verb == Verb::create || target.verb == Verb::remove_collection;
-  if (collection_verb && kind.namespaced && target.namespace_.empty()) return method_not_allowed();
-  if (target.verb == Verb::create && !target.name.empty()) return method_not_allowed();
-  bool object_verb = target.verb == Verb::update || target.verb == Verb::patch;
-  if (object_verb && target.name.empty()) return method_not_allowed();
   const auto errors = schema::check_path_segment(target.name);
   if (errors.empty()) return {};
   return bad_request("Name parameter invalid: " + schema::quoted(target.name) + ": " + errors[0]);

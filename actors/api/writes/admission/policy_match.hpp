@@ -91,6 +91,34 @@ struct BoundPolicies {
   }
 };
 
+// Does the work of each_policy() for the bindings of one policy that matches the request. `version`
+// and `kind` are the results of matching_version() and parameter_kind() for that policy.
+template <class Bound, class Apply, class Fail>
+Status each_binding(const webhook::AdmissionAttributes& attributes, const Bound& bound,
+                    const schema::KindPtr& version, const schema::KindPtr& kind, Apply& apply,
+                    Fail& fail) {
+  const auto& view = attributes.view;
+  const auto& [policy, bindings, expressions] = bound;
+  for (const auto& binding : bindings) {
+    const auto matching = matching_version(attributes, binding->spec.matchResources);
+    if (matching.ok() && !*matching) continue;
+    if (objects::Quarantine(view, policies_component).skips(expressions->policy_key))
+      return {Code::forbidden, "the admission policy '" + policy->metadata.name +
+                                   "' is quarantined, so it refuses all requests that it applies "
+                                   "to. An administrator must change, delete or release it"};
+
+    const auto found = parameters_of(view, kind, binding->spec.paramRef, attributes.namespace_);
+    if (!matching.ok() || !found.ok()) {
+      const Status why = matching.ok() ? found.status() : matching.status();
+      fail(*policy, &*binding, "failed to configure binding: " + why.message());
+      continue;
+    }
+    for (const auto& parameter : *found)
+      apply(*policy, *binding, *expressions, *version, parameter);
+  }
+  return {};
+}
+
 // Calls `apply(policy, binding, expressions, version, parameter)` for each evaluation of a policy
 // that the request needs. Calls `fail(policy, binding or null, why)` for each wrong configuration.
 // Refuses a request that a quarantined policy applies to, whatever its failurePolicy.
@@ -98,7 +126,8 @@ template <class Policy, class Binding, class Apply, class Fail>
 Status each_policy(const webhook::AdmissionAttributes& attributes, Apply apply, Fail fail) {
   const auto& view = attributes.view;
   const auto policies = view.derived<BoundPolicies<Policy, Binding>>();
-  for (const auto& [policy, bindings, expressions] : policies->bound) {
+  for (const auto& bound : policies->bound) {
+    const auto& policy = bound.policy;
     const auto version = matching_version(attributes, policy->spec.matchConstraints);
     if (version.ok() && !*version) continue;
     const auto kind = parameter_kind(view, policy->spec.paramKind);
@@ -108,22 +137,7 @@ Status each_policy(const webhook::AdmissionAttributes& attributes, Apply apply, 
            "failed to configure policy: " + why.message());
       continue;
     }
-    for (const auto& binding : bindings) {
-      const auto matching = matching_version(attributes, binding->spec.matchResources);
-      if (matching.ok() && !*matching) continue;
-      if (objects::Quarantine(view, policies_component).skips(expressions->policy_key))
-        return {Code::forbidden, "the admission policy '" + policy->metadata.name +
-                                     "' is quarantined, so it refuses all requests that it applies "
-                                     "to. An administrator must change, delete or release it"};
-      const auto found = parameters_of(view, *kind, binding->spec.paramRef, attributes.namespace_);
-      if (!matching.ok() || !found.ok()) {
-        const Status why = matching.ok() ? found.status() : matching.status();
-        fail(*policy, &*binding, "failed to configure binding: " + why.message());
-        continue;
-      }
-      for (const auto& parameter : *found)
-        apply(*policy, *binding, *expressions, **version, parameter);
-    }
+    SHOAL_TRY(each_binding(attributes, bound, *version, *kind, apply, fail));
   }
   return {};
 }

@@ -81,6 +81,44 @@ bool changes_nothing(const schema::Box& object, const meta::ObjectMeta& metadata
   return grace_s > 0 && (asked_s < 0 || asked_s >= grace_s);
 }
 
+bool is_system_priority_class(const schema::Kind& kind, const std::string& name) {
+  return kind.group == "scheduling.k8s.io" && kind.kind == "PriorityClass" &&
+         name.starts_with("system-");
+}
+
+// Returns -1 if the request names no grace period. As in Kubernetes, a negative one means 1 second.
+int64_t asked_grace_s(const RemoveOptions& options) {
+  if (!options.grace_s) return -1;
+  return *options.grace_s < 0 ? 1 : *options.grace_s;
+}
+
+// Returns the grace period that the object gets. `asked_s` is the result of asked_grace_s().
+int64_t granted_grace_s(const WriteContext& context, const schema::Kind& kind,
+                        const schema::Box& object, int64_t asked_s) {
+  // Once a grace period has begun, the state of the pod no longer shortens it.
+  const int64_t begun_s = objects::metadata_of(kind, object).deletionGracePeriodSeconds.value_or(0);
+  if (context.by_client && begun_s > 0) return asked_s < 0 ? begun_s : std::min(asked_s, begun_s);
+
+  const Behaviour& behaviour = behaviour_of(kind);
+  return behaviour.grace ? behaviour.grace(object, asked_s) : 0;
+}
+
+// Marks an object that waits for its grace period, its finalizers or its content.
+void mark_as_remaining(const WriteContext& context, const schema::Kind& kind, int64_t grace_s,
+                       schema::Box& object) {
+  auto& metadata = objects::metadata_of(kind, object);
+  const int64_t generation = metadata.generation;
+  mark(context, kind, grace_s, metadata);
+  // As in Kubernetes, the deletion of a CustomResourceDefinition does not count as a change, and
+  // has no grace period.
+  if (behaviour_of(kind).prepare_remove) {
+    metadata.generation = generation;
+    metadata.deletionGracePeriodSeconds.reset();
+  }
+  // Namespaces have no grace period; they remain until all objects in them are gone.
+  if (holds_content(object)) metadata.deletionGracePeriodSeconds.reset();
+}
+
 // A pod gets `last_status` in the same write, unless that is null. `existing` is the object in the
 // view, or null.
 Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::View& view,
@@ -93,8 +131,7 @@ Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::V
   schema::Box object = existing->clone();
   auto& metadata = objects::metadata_of(kind, object);
   SHOAL_TRY(check_preconditions(kind, options, metadata));
-  if (kind.group == "scheduling.k8s.io" && kind.kind == "PriorityClass" &&
-      name.starts_with("system-"))
+  if (is_system_priority_class(kind, name))
     return forbidden(resource_name(kind), name,
                      "this is a system priority class and cannot be deleted");
   PlannedWrite planned;
@@ -104,17 +141,14 @@ Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::V
     SHOAL_TRY(admit(request));
   }
 
-  const int64_t asked_s = !options.grace_s ? -1 : *options.grace_s < 0 ? 1 : *options.grace_s;
+  const int64_t asked_s = asked_grace_s(options);
   if (context.by_client && !options.prepare && changes_nothing(object, metadata, asked_s)) {
     planned.unchanged = true;
     planned.object = std::move(object);
     return planned;
   }
-  int64_t grace_s = behaviour.grace ? behaviour.grace(object, asked_s) : 0;
-  // Once a grace period has begun, the state of the pod no longer shortens it.
-  if (const int64_t begun_s = metadata.deletionGracePeriodSeconds.value_or(0);
-      context.by_client && begun_s > 0)
-    grace_s = asked_s < 0 ? begun_s : std::min(asked_s, begun_s);
+
+  const int64_t grace_s = granted_grace_s(context, kind, object, asked_s);
   const bool has_dependents = kind.kind != "Event" || custom::as_custom(kind);
   if (has_dependents) set_propagation(metadata, options);
   for (const auto& finalizer : options.dropped_finalizers)
@@ -123,21 +157,13 @@ Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::V
     behaviour.prepare_remove(object, context.now);
   if (options.prepare) options.prepare(object, context.now);
   if (last_status) object.as<core::Pod>().status = *last_status;
+
   auto stored = view.snapshot().get(objects::key_of(kind, namespace_, name));
   planned.transaction.preconditions.push_back(
       log::precondition::AtRevision{stored->key, stored->revision});
   bool stays = grace_s > 0 || !metadata.finalizers.empty() || holds_content(object);
   if (stays) {
-    const int64_t generation = metadata.generation;
-    mark(context, kind, grace_s, metadata);
-    // As in Kubernetes, the deletion of a CustomResourceDefinition does not count as a change, and
-    // has no grace period.
-    if (behaviour.prepare_remove) {
-      metadata.generation = generation;
-      metadata.deletionGracePeriodSeconds.reset();
-    }
-    // Namespaces have no grace period; they remain until all objects in them are gone.
-    if (holds_content(object)) metadata.deletionGracePeriodSeconds.reset();
+    mark_as_remaining(context, kind, grace_s, object);
     if (behaviour.prepare_update) behaviour.prepare_update(object, *existing);
     put_object(view, kind, object, FreeCapacity::unchanged, planned.transaction);
     const auto& write = planned.transaction.writes.front();

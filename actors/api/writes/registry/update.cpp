@@ -245,6 +245,33 @@ Status validate_scaled(const AdmissionRequest& request) {
   return webhook::validate_by_controller(*request.context.webhook_calls, attributes);
 }
 
+bool may_change_spec(Part part) {
+  return part == Part::main || part == Part::scale;
+}
+
+// Returns true if the update increases metadata.generation.
+bool begins_generation(const schema::Kind& kind, Part part, bool main_part_changed,
+                       const meta::ObjectMeta& next, const meta::ObjectMeta& old) {
+  if (!kind.generation || kind.group == "scheduling.k8s.io") return false;
+  if (main_part_changed) return true;
+  const Behaviour& behaviour = behaviour_of(kind);
+  return may_change_spec(part) && behaviour.counts_change && behaviour.counts_change(next, old);
+}
+
+void add_update_warnings(const WriteContext& context, const schema::Kind& kind, Part part,
+                         const schema::Box& next, const schema::Box& old,
+                         std::vector<std::string>& warnings) {
+  if (context.by_client) warn_of_broken_rules(kind, next, old, warnings);
+  warn_of_finalizers(kind, objects::metadata_of(kind, next), &objects::metadata_of(kind, old),
+                     warnings);
+  if (may_change_spec(part)) {
+    warn_of_update(kind, next, old, warnings);
+    warn_of_runtime(context.pod_runtime, next, warnings);
+  }
+  if (part == Part::status && next.is<core::Pod>())
+    warn_of_pod_status(next.as<core::Pod>().status, warnings);
+}
+
 }  // namespace
 
 Result<PlannedWrite> plan_update(const WriteContext& context, const objects::View& view,
@@ -261,7 +288,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   PlannedWrite planned;
   const std::string_view subresource =
       part == Part::status ? "status" : std::string_view(context.manager.subresource);
-  const bool of_spec = part == Part::main || part == Part::scale;
+  const bool of_spec = may_change_spec(part);
   const ObjectPart* own = of_spec ? nullptr : find_part(behaviour, subresource);
   const bool of_status = part == Part::status || (own && own->in_status);
   drop_newer_fields(view, kind, next, planned.warnings);
@@ -299,17 +326,10 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
     sync_quota_counters(view.snapshot(), old.as<core::ResourceQuota>(),
                         next.as<core::ResourceQuota>(), planned.transaction);
   keep_times(kind, next, old);
-  if (kind.generation && kind.group != "scheduling.k8s.io" &&
-      (main_part_changed ||
-       (of_spec && behaviour.counts_change && behaviour.counts_change(metadata, old_metadata))))
+  if (begins_generation(kind, part, main_part_changed, metadata, old_metadata))
     ++metadata.generation;
 
-  if (context.by_client) warn_of_broken_rules(kind, next, old, planned.warnings);
-  warn_of_finalizers(kind, metadata, &old_metadata, planned.warnings);
-  if (of_spec) warn_of_update(kind, next, old, planned.warnings);
-  if (part == Part::status && next.is<core::Pod>())
-    warn_of_pod_status(next.as<core::Pod>().status, planned.warnings);
-  if (of_spec) warn_of_runtime(context.pod_runtime, next, planned.warnings);
+  add_update_warnings(context, kind, part, next, old, planned.warnings);
   add_write(view, kind, next, old, main_part_changed, planned);
   planned.object = custom::as_read(kind, std::move(next));
   return planned;

@@ -59,6 +59,35 @@ bool is_main_part(const schema::Kind& kind, const schema::Field& field) {
   return field.name != "metadata" && (field.name != "status" || !kind.has_status);
 }
 
+// Applies the rules of the schema. `update` is null for a new object.
+Causes errors_of_fields(const schema::Kind& kind, const schema::Box& object, const Update* update) {
+  // An earlier version may have accepted this spec. Its status and finalizers must stay writable.
+  const bool keeps_spec = update && !update->changes_main_part;
+  Causes causes =
+      schema::validate_rest(*kind.structure, object.get(), update ? update->old.get() : nullptr,
+                            rules(), keeps_spec ? kind.structure->find("spec") : nullptr);
+  order_like_kubernetes(causes);
+  if (!keeps_spec || causes.empty()) return causes;
+
+  // The rules of the whole object may also report fields of the spec.
+  for (const Cause& known : schema::validate(*kind.structure, update->old.get(), nullptr, rules()))
+    if (known.field.starts_with("spec.")) std::erase(causes, known);
+  return causes;
+}
+
+// Applies the rules that say how an object may change.
+void validate_against_old(const schema::Kind& kind, const schema::Box& object, const Update& update,
+                          Causes& causes) {
+  const Behaviour& behaviour = behaviour_of(kind);
+  const auto validate_update = update.part ? update.part->validate : behaviour.validate_update;
+  if (validate_update)
+    validate_update(object, update.old, causes);
+  else
+    validate_plain_update(object, update.old, causes);
+  if (update.status_of_client && behaviour.validate_status)
+    behaviour.validate_status(object, update.old, causes);
+}
+
 }  // namespace
 
 void put_object(const objects::View& view, const schema::Kind& kind, schema::Box& object,
@@ -117,24 +146,13 @@ void set_defaults(const schema::Kind& kind, schema::Box& object) {
 
 Status validate(const schema::Kind& kind, const schema::Box& object, const Update* update) {
   const schema::Box* old = update ? &update->old : nullptr;
-  const ObjectPart* part = update ? update->part : nullptr;
-  // An earlier version may have accepted this spec. Its status and finalizers must stay writable.
-  const bool keeps_spec = update && !update->changes_main_part;
   // Defaults and admission may have enlarged the object since its body was checked.
   SHOAL_TRY(check_size(*kind.structure, object.get()));
   const Behaviour& behaviour = behaviour_of(kind);
   Causes causes;
   if (!old && behaviour.validate_create) behaviour.validate_create(object, causes);
-  Causes of_fields =
-      schema::validate_rest(*kind.structure, object.get(), old ? old->get() : nullptr, rules(),
-                            keeps_spec ? kind.structure->find("spec") : nullptr);
-  order_like_kubernetes(of_fields);
-  std::ranges::move(of_fields, std::back_inserter(causes));
-  if (keeps_spec && !causes.empty()) {
-    // The rules of the whole object may also report fields of the spec.
-    for (const Cause& known : schema::validate(*kind.structure, old->get(), nullptr, rules()))
-      if (known.field.starts_with("spec.")) std::erase(causes, known);
-  }
+  std::ranges::move(errors_of_fields(kind, object, update), std::back_inserter(causes));
+
   // The rules of a custom resource depend on the errors of its name. Others replace all errors.
   const auto* custom_kind = custom::as_custom(kind);
   const bool name_first = custom_kind != nullptr;
@@ -149,15 +167,11 @@ Status validate(const schema::Kind& kind, const schema::Box& object, const Updat
   check_finalizer_names(kind, objects::metadata_of(kind, object).finalizers, "metadata.finalizers",
                         causes);
   validate_policy(object, causes);
-  const auto validate_update = part ? part->validate : behaviour.validate_update;
-  if (!old && causes.empty())
+  if (update)
+    validate_against_old(kind, object, *update, causes);
+  else if (causes.empty())
     check_name_in_url(objects::metadata_of(kind, object), causes);
-  else if (old && validate_update)
-    validate_update(object, *old, causes);
-  else if (old)
-    validate_plain_update(object, *old, causes);
-  if (update && update->status_of_client && behaviour.validate_status)
-    behaviour.validate_status(object, *old, causes);
+
   if (causes.empty()) return {};
   std::ranges::stable_partition(causes, std::not_fn(is_about_template));
   std::ranges::stable_partition(causes, std::not_fn(is_reported_last));
