@@ -119,6 +119,23 @@ struct RouteHost {
   auto operator<=>(const RouteHost&) const = default;
 };
 
+void add_route_hosts(const meta::ObjectMeta& route, const Parent& parent,
+                     std::set<RouteHost>& all) {
+  const auto created = route.creationTimestamp;
+  const HostPrecedence since{std::max(created, parent.gateway->since.served),
+                             std::max(created, parent.gateway->since.created)};
+  for (const auto& [listener, names] : parent.listeners)
+    for (const auto& name : names)
+      if (listener->host.empty() && !name.empty())
+        all.insert({since, name, parent.gateway->namespace_});
+}
+
+void match_all_namespace_selectors(Hosts& hosts) {
+  for (auto& [id, gateway] : hosts.gateways)
+    for (auto& listener : gateway.listeners)
+      if (listener.routes_from == "Selector") listener.routes_from = "All";
+}
+
 // `changed` takes the place of the stored Gateway or route with its uid. Namespace selectors
 // count as matching. Otherwise, a new label could attach an old route, which would win by its age.
 std::set<RouteHost> route_hosts(const objects::View& view, const Resource* changed = nullptr) {
@@ -142,9 +159,8 @@ std::set<RouteHost> route_hosts(const objects::View& view, const Resource* chang
     if (auto gateway = read_gateway(view, newest(object)))
       parents.gateways[object->metadata.namespace_ + "/" + object->metadata.name] = *gateway;
   }
-  for (auto& [id, gateway] : parents.gateways)
-    for (auto& listener : gateway.listeners)
-      if (listener.routes_from == "Selector") listener.routes_from = "All";
+  match_all_namespace_selectors(parents);
+
   std::set<RouteHost> all;
   if (parents.gateways.empty()) return all;
   for (const auto& [kind, route] : list_routes(view)) {
@@ -152,15 +168,8 @@ std::set<RouteHost> route_hosts(const objects::View& view, const Resource* chang
     if (skips(key, route)) continue;
     const WorkMark mark = mark_of(key);
     const auto spec = json::parse_or_null(newest(route).spec.text());
-    for (const auto& parent : parents_of(view, parents, spec, route->metadata.namespace_, *kind)) {
-      const auto created = route->metadata.creationTimestamp;
-      const HostPrecedence since{std::max(created, parent.gateway->since.served),
-                                 std::max(created, parent.gateway->since.created)};
-      for (const auto& [listener, names] : parent.listeners)
-        for (const auto& name : names)
-          if (listener->host.empty() && !name.empty())
-            all.insert({since, name, parent.gateway->namespace_});
-    }
+    for (const auto& parent : parents_of(view, parents, spec, route->metadata.namespace_, *kind))
+      add_route_hosts(route->metadata, parent, all);
   }
   return all;
 }

@@ -87,6 +87,29 @@ MonoTime ripe(const ObservedHealth& what, const DeathRules& rules) {
          (what.health == PeerHealth::refused ? rules.grace_refused : rules.grace_silent);
 }
 
+// A machine whose shoald restarts refuses connections. Silence is no part of a planned restart.
+bool restarts_as_planned(const NodeName& name, const ObservedHealth& what,
+                         const DeathRules& rules) {
+  return rules.planned_restarts.contains(name) && what.health == PeerHealth::refused;
+}
+
+// Returns until when a node that restarts or joins may take to start. For other nodes, the result
+// is in the past.
+MonoTime start_expected_by(const NodeName& name, const ObservedHealth& what,
+                           const DeathRules& rules) {
+  if (restarts_as_planned(name, what, rules)) return what.since + rules.planned_restarts.at(name);
+  if (rules.joining.contains(name)) return what.since + rules.grace_joining;
+  return MonoTime{};
+}
+
+// Decides whether a node that was declared dead is back, or is still dead. `mine` is what the
+// leader observes of it, or null.
+void review_death(const NodeName& name, const ObservingLeader& leader, const ObservedHealth* mine,
+                  MonoTime now, const DeathRules& rules, Verdict& verdict) {
+  if (name == leader.name || heard(mine)) verdict.back.push_back(name);
+  if (gone(mine) && ripe(*mine, rules) <= now) verdict.still_dead.push_back(name);
+}
+
 }  // namespace
 
 Verdict decide_deaths(const Members& members, const Observations& seen,
@@ -98,23 +121,19 @@ Verdict decide_deaths(const Members& members, const Observations& seen,
     const bool self = name == leader.name;
     if (self && planted::on(planted::Bug::verdict_after_own_pause)) continue;
     const ObservedHealth* mine = sighted(seen, name, leader.name);
-    if (member.dead && (self || heard(mine))) verdict.back.push_back(name);
-    if (member.dead && gone(mine) && ripe(*mine, rules) <= now) verdict.still_dead.push_back(name);
+    if (member.dead) review_death(name, leader, mine, now, rules, verdict);
     if (member.dead || self || !gone(mine)) continue;
+
     const auto confirmed = confirmed_at(name, leader.name, observers, seen);
     if (!confirmed) {
       mark(planted::Mark::death_disputed);
       verdict.disputed = true;
       continue;
     }
-    const auto plan = rules.planned_restarts.find(name);
-    const bool planned =
-        plan != rules.planned_restarts.end() && mine->health == PeerHealth::refused;
-    if (!planned) verdict.suspected.insert(name);
+    if (!restarts_as_planned(name, *mine, rules)) verdict.suspected.insert(name);
     if (!leader_counts_from) continue;
-    const MonoTime started = planned                        ? mine->since + plan->second
-                             : rules.joining.contains(name) ? mine->since + rules.grace_joining
-                                                            : MonoTime{};
+
+    const MonoTime started = start_expected_by(name, *mine, rules);
     const MonoTime due = std::max({ripe(*mine, rules), started, *leader_counts_from, *confirmed});
     mark(planted::Mark::verdict_waits_for_leader,
          ripe(*mine, rules) <= now && now < *leader_counts_from);

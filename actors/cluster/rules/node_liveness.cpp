@@ -174,6 +174,34 @@ void end_restart_of_stand_in(const objects::View& view, const NodeName& member,
   transaction.writes.push_back(std::move(write));
 }
 
+// Returns the host that simulates this Node, or an empty name if the Node is not simulated.
+// `annotated` is the value of its hosted_by_annotation.
+NodeName simulator_of(const NodeName& node, const NodeName& annotated, const Members& members) {
+  if (members.contains(node)) return {};
+  // A worker can write any annotation on its Nodes, so the name counts first.
+  const NodeName named(simulating_host(node));
+  const bool name_counts = !named.empty() && (members.contains(named) || !annotated.empty());
+  return name_counts ? named : annotated;
+}
+
+// What the Nodes of a host must show. The defaults are those of a host that is not a member.
+struct HostRecord {
+  HostState state = HostState::lost;
+  std::string_view pod_cidr;  // points into the Members
+  ClockVerdict clock = ClockVerdict::agrees;
+};
+
+HostRecord record_of_host(const Members& members, const NodeName& host) {
+  const auto member = members.find(host);
+  if (member == members.end()) return {};
+  return {state_of(member->second), member->second.pod_cidr, member->second.clock};
+}
+
+// Returns true if a host without a member record once had one. The leader never counts as removed.
+bool was_removed(const objects::View& view, const NodeName& host, const NodeName& leader) {
+  return host != leader && is_former_member(view.snapshot(), host);
+}
+
 }  // namespace
 
 const char* clock_problem(ClockVerdict verdict) {
@@ -238,32 +266,27 @@ std::map<NodeName, OutdatedNodes> NodeLiveness::outdated(
   std::map<NodeName, OutdatedNodes> by_host;
   if (members.empty()) return by_host;  // the first member has not written its record yet
   for (const auto& [name, summary] : nodes_) {
-    // A worker can write any annotation on its Nodes, so the name counts first.
-    const NodeName named(simulating_host(name));
-    const NodeName& hosted_by =
-        !named.empty() && (members.contains(named) || !summary.hosted_by.empty())
-            ? named
-            : summary.hosted_by;
-    const bool simulated = !hosted_by.empty() && !members.contains(name);
-    const NodeName& host = simulated ? hosted_by : name;
-    const auto member = members.find(host);
-    const HostState state = member == members.end() ? HostState::lost : state_of(member->second);
-    const auto range = member == members.end() ? std::string_view() : member->second.pod_cidr;
-    const auto clock = member == members.end() ? ClockVerdict::agrees : member->second.clock;
-    if (summary.agrees[static_cast<size_t>(state)] &&
-        (state == HostState::lost || summary.clock == clock) &&
-        (simulated ||
-         !(is_other_range(summary.pod_cidr, range) || expired_restarts.contains(name))))
-      continue;
-    if (member == members.end() && (host == leader || !is_former_member(view.snapshot(), host)))
-      continue;
+    const NodeName simulator = simulator_of(name, summary.hosted_by, members);
+    const bool simulated = !simulator.empty();
+    const NodeName& host = simulated ? simulator : name;
+    const HostRecord record = record_of_host(members, host);
+
+    const bool shows_state = summary.agrees[static_cast<size_t>(record.state)];
+    const bool shows_clock = record.state == HostState::lost || summary.clock == record.clock;
+    const bool has_stale_fields =
+        !simulated &&
+        (is_other_range(summary.pod_cidr, record.pod_cidr) || expired_restarts.contains(name));
+    if (shows_state && shows_clock && !has_stale_fields) continue;
+    if (!members.contains(host) && !was_removed(view, host, leader)) continue;
+
     auto& outdated = by_host[host];
-    outdated.host = state;
-    outdated.clock = clock;
-    outdated.pod_cidr = range;
+    outdated.host = record.state;
+    outdated.clock = record.clock;
+    outdated.pod_cidr = record.pod_cidr;
     outdated.restart_expired = expired_restarts.contains(host);
     outdated.nodes.insert(simulated ? outdated.nodes.end() : outdated.nodes.begin(), name);
   }
+
   for (const auto& name : expired_restarts)
     if (const auto member = members.find(name); member != members.end() && !nodes_.contains(name)) {
       by_host[name].host = state_of(member->second);

@@ -83,45 +83,68 @@ void replace(DaemonRound& round, int64_t unavailable_max) {
     if (unavailable++ < unavailable_max) round.remove.push_back({pod, {}});
 }
 
+// What an update with maxSurge finds on all nodes.
+struct SurgeCensus {
+  int64_t surging = 0;                      // nodes that have an additional pod
+  int64_t available = 0;                    // nodes whose pod serves
+  std::vector<std::string> next;            // nodes whose old pod serves, and has no successor yet
+  std::vector<const core::Pod*> misplaced;  // old pods that serve on a node that should have none
+};
+
+// Adds a node to the census, and takes the steps on it that no limit applies to.
+void surge_on(DaemonRound& round, const NodePods& at, SurgeCensus& census) {
+  const Versions pods = versions_on(round, at);
+  if (pods.too_many) {
+    ++census.surging;
+    return;
+  }
+  if (!pods.old) {
+    census.available += pods.updated && round.is_proven(*pods.updated);
+    return;
+  }
+
+  const bool serves = round.is_available(*pods.old);
+  // The old pod may still work, and gets its turn when its node is back.
+  if (is_away(at) || awaits_its_node(*pods.old)) return;
+
+  census.available += serves;
+  if (pods.updated) {
+    if (round.is_proven(*pods.updated))
+      round.remove.push_back({pods.old, {}});
+    else
+      ++census.surging;
+  } else if (!at.eligible.should_run) {
+    if (serves)
+      census.misplaced.push_back(pods.old);
+    else
+      round.remove.push_back({pods.old, {}});
+  } else if (serves) {
+    census.next.push_back(at.name);
+  } else {
+    round.create_on.push_back(at.name);
+  }
+}
+
 // The new pod starts first.
 void surge(DaemonRound& round, int64_t surge_max) {
-  int64_t surging = 0, available = 0, wanted = 0;
-  std::vector<std::string> next;
-  std::vector<const core::Pod*> misplaced;
+  SurgeCensus census;
+  int64_t wanted = 0;
   for (const auto& at : round.nodes) {
     wanted += at.eligible.should_run;
-    const Versions pods = versions_on(round, at);
-    if (pods.too_many) {
-      ++surging;
-      continue;
-    }
-    const auto* serving = pods.old ? pods.old : pods.updated;
-    const bool serves = serving && round.is_available(*serving);
-    // The old pod may still work, and gets its turn when its node is back.
-    if (pods.old && (is_away(at) || awaits_its_node(*pods.old))) continue;
-    available += serves && (pods.old || round.is_proven(*serving));
-    if (!pods.old) continue;
-    if (pods.updated) {
-      if (round.is_proven(*pods.updated))
-        round.remove.push_back({pods.old, {}});
-      else
-        ++surging;
-    } else if (!at.eligible.should_run) {
-      if (serves)
-        misplaced.push_back(pods.old);
-      else
-        round.remove.push_back({pods.old, {}});
-    } else if (serves) {
-      next.push_back(at.name);
-    } else {
-      round.create_on.push_back(at.name);
-    }
+    surge_on(round, at, census);
   }
-  for (auto& node : next)
-    if (surging++ < surge_max) round.create_on.push_back(std::move(node));
+
+  for (auto& node : census.next) {
+    if (census.surging >= surge_max) break;
+    ++census.surging;
+    round.create_on.push_back(std::move(node));
+  }
   // A pod on a node that should not have one stays until enough others are available.
-  for (const auto* pod : misplaced)
-    if (available-- > wanted) round.remove.push_back({pod, {}});
+  for (const auto* pod : census.misplaced) {
+    if (census.available <= wanted) break;
+    --census.available;
+    round.remove.push_back({pod, {}});
+  }
 }
 
 }  // namespace

@@ -45,6 +45,18 @@ std::string PeerIndex::first_beyond_budget(const std::string& namespace_) const 
   return unread_.contains(namespace_) ? unread_.at(namespace_) : "";
 }
 
+// Calls select() for the policies within the budget. Returns true if one of them has changed.
+bool PeerIndex::select_all(const objects::Quarantine& quarantine, const std::string& namespace_,
+                           Policies& policies, std::span<const Group> groups) const {
+  bool changed = false;
+  for (auto& [key, policy] : policies) {
+    if (!policy.is_selecting) break;
+    const WorkMark mark = quarantine.mark(key);
+    changed |= select(namespace_, policy, groups);
+  }
+  return changed;
+}
+
 PeerIndex::Changes PeerIndex::update(const objects::View& view,
                                      const objects::Quarantine& quarantine,
                                      const std::set<std::string>& keys) {
@@ -68,13 +80,9 @@ PeerIndex::Changes PeerIndex::update(const objects::View& view,
   if (touched.empty() && changes.namespaces.empty()) return changes;
   const auto groups = groups_of(view, touched);
   for (auto& [name, policies] : followed_) {
-    bool changed = apply_budget(view, quarantine, name);
-    for (auto& [key, policy] : policies) {
-      if (!policy.is_selecting) break;
-      const WorkMark mark = quarantine.mark(key);
-      changed |= select(name, policy, groups);
-    }
-    if (changed) changes.namespaces.insert(name);
+    const bool budget_changed = apply_budget(view, quarantine, name);
+    const bool selection_changed = select_all(quarantine, name, policies, groups);
+    if (budget_changed || selection_changed) changes.namespaces.insert(name);
   }
   return changes;
 }

@@ -94,6 +94,8 @@ class PeerIndex {
   bool apply_budget(const objects::View& view, const objects::Quarantine& quarantine,
                     const std::string& namespace_);
   bool select(const std::string& namespace_, Policy& policy, std::span<const Group> groups) const;
+  bool select_all(const objects::Quarantine& quarantine, const std::string& namespace_,
+                  Policies& policies, std::span<const Group> groups) const;
 
   std::map<std::string, Policies> followed_;   // by namespace
   std::map<std::string, std::string> unread_;  // by namespace: the first policy that was not read
