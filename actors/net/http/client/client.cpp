@@ -162,6 +162,7 @@ class Client::Impl::ActiveCall final : public Call,
   void on_sent();
   void attempt(bool fresh);
   void send();
+  void report_head_once();
   void on_bytes(std::string_view bytes);
   void on_broken(Status status);
 
@@ -252,6 +253,13 @@ void Client::Impl::ActiveCall::send() {
   connection_->send(print_request(request_, client_->options_));
 }
 
+// Does nothing until the head of the response is complete.
+void Client::Impl::ActiveCall::report_head_once() {
+  if (!parser_->head_done() || sent_head_) return;
+  sent_head_ = true;
+  if (events_.on_start) events_.on_start(parser_->head().status, parser_->head().headers);
+}
+
 void Client::Impl::ActiveCall::on_bytes(std::string_view bytes) {
   auto self = shared_from_this();
   if (upgraded_) {
@@ -273,10 +281,7 @@ void Client::Impl::ActiveCall::on_bytes(std::string_view bytes) {
       new_parser();  // status 100 or similar: the actual response follows
       continue;
     }
-    if (parser_->head_done() && !sent_head_) {
-      sent_head_ = true;
-      if (events_.on_start) events_.on_start(parser_->head().status, parser_->head().headers);
-    }
+    report_head_once();
     if (*used == 0) return;
   }
   if (client_ && parser_->done()) end(Status());
