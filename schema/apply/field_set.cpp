@@ -160,18 +160,26 @@ std::optional<int64_t> integer_at(std::string_view text, size_t start) {
   return value;
 }
 
+// Compares the integer values that contain the first difference of two JSON texts. Returns nothing
+// unless both texts have one there.
+std::optional<int> compare_integers(std::string_view a, std::string_view b, size_t difference) {
+  const auto in_integer = [](char c) { return is_digit(c) || c == '-'; };
+  size_t start = difference;
+  while (start > 0 && in_integer(a[start - 1])) --start;
+  const bool begins_value = start == 0 || a[start - 1] == ':';
+  if (!begins_value || !in_integer(a[start]) || !in_integer(b[start])) return std::nullopt;
+
+  const auto left = integer_at(a, start), right = integer_at(b, start);
+  if (!left || !right) return std::nullopt;
+  return *left < *right ? -1 : 1;
+}
+
 // Compares two JSON texts at their first difference. A shorter text, or a list that ends, is less.
 int compare_json(std::string_view a, std::string_view b) {
   const auto [x, y] = std::mismatch(a.begin(), a.end(), b.begin(), b.end());
-  if (x == a.end() || y == b.end()) return x == a.end() ? (y == b.end() ? 0 : -1) : 1;
-  size_t start = static_cast<size_t>(x - a.begin());
-  while (start > 0 && (is_digit(a[start - 1]) || a[start - 1] == '-')) --start;
-  const bool numeric = start == 0 || a[start - 1] == ':';
-  if (numeric && (is_digit(a[start]) || a[start] == '-') &&
-      (is_digit(b[start]) || b[start] == '-')) {
-    const auto left = integer_at(a, start), right = integer_at(b, start);
-    if (left && right) return *left < *right ? -1 : 1;
-  }
+  if (x == a.end()) return y == b.end() ? 0 : -1;
+  if (y == b.end()) return 1;
+  if (const auto order = compare_integers(a, b, static_cast<size_t>(x - a.begin()))) return *order;
   const auto ends = [](char c) { return c == '"' || c == '}'; };
   if (ends(*x) != ends(*y)) return ends(*x) ? -1 : 1;
   return static_cast<unsigned char>(*x) < static_cast<unsigned char>(*y) ? -1 : 1;

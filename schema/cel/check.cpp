@@ -213,25 +213,34 @@ class TypeCheck {
     const StaticType& a = args[0];
     if (symbol == "!") return is_one_of(a, "b") ? StaticType('b') : no_overload(part, "!_", args);
     if (symbol == "-x") return is_one_of(a, "id") ? a : no_overload(part, "-_", args);
-    if (symbol == "?:") {
-      if (!is_one_of(a, "b") || !overlap(args[1], args[2])) return no_overload(part, "_?_:_", args);
-      return args[1].is_any() || args[1].kind == 'n' ? args[2] : args[1];
-    }
+    if (symbol == "?:") return conditional(part, args);
     if (symbol == "[]" || symbol == "[?]") return index(part, args);
-    const StaticType& b = args[1];
-    if (symbol == "in") {
-      const StaticType element = b.kind == 'm' && b.key ? *b.key : b.content();
-      const bool fits = is_one_of(b, "lmO") && (b.kind == 'O' || overlap(a, element));
-      return fits ? StaticType('b') : no_overload(part, "@in", args);
-    }
+    if (symbol == "in") return membership(part, args);
     if (symbol == "==" || symbol == "!=")
-      return overlap(a, b) ? StaticType('b') : no_overload(part, "_" + symbol + "_", args);
-    if (symbol[0] == '<' || symbol[0] == '>') {
-      const bool numbers = is_one_of(a, "iud") && is_one_of(b, "iud");
-      const bool others = is_one_of(a, "bsytD") && is_one_of(b, "bsytD") && overlap(a, b);
-      return numbers || others ? StaticType('b') : no_overload(part, "_" + symbol + "_", args);
-    }
-    return calculate(part, a, b, args);
+      return overlap(a, args[1]) ? StaticType('b') : no_overload(part, "_" + symbol + "_", args);
+    if (symbol[0] == '<' || symbol[0] == '>') return ordering(part, args);
+    return calculate(part, a, args[1], args);
+  }
+
+  StaticType conditional(const Part& part, const Types& args) {
+    if (!is_one_of(args[0], "b") || !overlap(args[1], args[2]))
+      return no_overload(part, "_?_:_", args);
+    return args[1].is_any() || args[1].kind == 'n' ? args[2] : args[1];
+  }
+
+  StaticType membership(const Part& part, const Types& args) {
+    const StaticType& range = args[1];
+    const StaticType element = range.kind == 'm' && range.key ? *range.key : range.content();
+    const bool fits = is_one_of(range, "lmO") && (range.kind == 'O' || overlap(args[0], element));
+    return fits ? StaticType('b') : no_overload(part, "@in", args);
+  }
+
+  StaticType ordering(const Part& part, const Types& args) {
+    const StaticType& a = args[0];
+    const StaticType& b = args[1];
+    const bool numbers = is_one_of(a, "iud") && is_one_of(b, "iud");
+    const bool others = is_one_of(a, "bsytD") && is_one_of(b, "bsytD") && overlap(a, b);
+    return numbers || others ? StaticType('b') : no_overload(part, "_" + part.name + "_", args);
   }
 
   StaticType calculate(const Part& part, const StaticType& a, const StaticType& b,

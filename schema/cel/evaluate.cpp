@@ -117,6 +117,16 @@ bool is_index(const Value& key, int64_t& index) {
   return true;
 }
 
+bool is_alternative(const Part& call) {
+  return call.member && call.args.size() == 2 && (call.name == "or" || call.name == "orValue");
+}
+
+// The caller must have ruled out "-x", the negation.
+bool is_binary_operator(const Part& call) {
+  if (call.member) return false;
+  return call.name.find_first_of("=<>+-*/%[") != std::string::npos || call.name == "in";
+}
+
 }  // namespace
 
 Value Evaluation::run(const Expression& expression, std::span<const Variable> variables,
@@ -294,29 +304,32 @@ Value Evaluation::conditional(const Part& part, const Scope* scope) {
   return evaluate(part.args[condition.boolean() ? 1 : 2], scope);
 }
 
+// The argument of or() and orValue() is evaluated only if the receiver has no value.
+Value Evaluation::alternative(const Part& part, const Scope* scope) {
+  const Value receiver = evaluate(part.args[0], scope);
+  if (receiver.is_error()) return receiver;
+  if (!receiver.is(Kind::optional)) return no_overload();
+  if (!receiver.optional()) return evaluate(part.args[1], scope);
+  return part.name == "or" ? receiver : Value(*receiver.optional());
+}
+
 Value Evaluation::call(const Part& part, const Scope* scope) {
   const std::string& name = part.name;
   if (!part.member && (name == "&&" || name == "||")) return logical(part, scope);
   if (!part.member && name == "?:") return conditional(part, scope);
+  if (is_alternative(part)) return alternative(part, scope);
+
   Values args;
   args.reserve(part.args.size());
   for (const Part& arg : part.args) {
     args.push_back(evaluate(arg, scope));
     if (args.back().is_error()) return args.back();
-    // The argument of or() and orValue() is needed only if there is no value.
-    const bool alternative = part.member && args.size() == 1 && part.args.size() == 2 &&
-                             (name == "or" || name == "orValue");
-    if (!alternative) continue;
-    if (!args[0].is(Kind::optional)) return no_overload();
-    if (!args[0].optional()) return evaluate(part.args[1], scope);
-    return name == "or" ? args[0] : Value(*args[0].optional());
   }
   if (!charge(1)) return {};
   if (!part.member && args.size() == 1 && name == "!")
     return args[0].is(Kind::boolean) ? Value(!args[0].boolean()) : no_overload();
   if (!part.member && name == "-x") return negate(args[0]);
-  const bool is_operator = !part.member && name.find_first_of("=<>+-*/%[") != std::string::npos;
-  if (is_operator || (!part.member && name == "in")) return operate(name, args[0], args[1]);
+  if (is_binary_operator(part)) return operate(name, args[0], args[1]);
   if (!charge(call_cost(name, args, cost_max_)) || !charge(pattern_cost(name, args, regexes_)))
     return {};
   return call_function(name, part.member, args, regexes_);

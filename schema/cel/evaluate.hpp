@@ -53,6 +53,7 @@ class Evaluation {
   Value call(const Part& part, const Scope* scope);
   Value logical(const Part& part, const Scope* scope);
   Value conditional(const Part& part, const Scope* scope);
+  Value alternative(const Part& part, const Scope* scope);
   Value list(const Part& part, const Scope* scope);
   Value map(const Part& part, const Scope* scope);
   Value with_optional(const Part& part, const Scope* scope);

@@ -121,6 +121,21 @@ FunctionCost member_cost(std::string_view name, const std::vector<CostArgument>&
   return {};
 }
 
+FunctionCost membership_cost(const CostArgument& range) {
+  const FunctionCost step;
+  if (range.type.kind == 'l') return {range.size, std::nullopt};
+  return range.type.is_any() ? FunctionCost{range.size | step.cost, std::nullopt} : step;
+}
+
+FunctionCost addition_cost(const CostArgument& a, const CostArgument& b) {
+  const FunctionCost step;
+  const CostRange size = a.size + b.size;
+  const StaticType& type = a.type.is_any() ? b.type : a.type;
+  if (type.kind == 'l') return {step.cost, size};
+  if (type.kind == 's' || type.kind == 'y') return {size * text_cost, size};
+  return type.is_any() ? FunctionCost{size * text_cost | step.cost, size} : step;
+}
+
 }  // namespace
 
 FunctionCost function_cost(std::string_view name, bool member,
@@ -154,17 +169,9 @@ FunctionCost sort_cost(const CostRange& count, const StaticType& key) {
 
 FunctionCost operator_cost(std::string_view symbol, const CostArgument& a, const CostArgument& b) {
   const FunctionCost step;
-  if (symbol == "in") {
-    if (b.type.kind == 'l') return {b.size, std::nullopt};
-    return b.type.is_any() ? FunctionCost{b.size | step.cost, std::nullopt} : step;
-  }
-  if (symbol == "+") {
-    const CostRange size = a.size + b.size;
-    const StaticType& type = a.type.is_any() ? b.type : a.type;
-    if (type.kind == 'l') return {step.cost, size};
-    if (type.kind == 's' || type.kind == 'y') return {size * text_cost, size};
-    return type.is_any() ? FunctionCost{size * text_cost | step.cost, size} : step;
-  }
+  if (symbol == "in") return membership_cost(b);
+  if (symbol == "+") return addition_cost(a, b);
+
   const bool equality = symbol == "==" || symbol == "!=";
   const bool order = symbol[0] == '<' || symbol[0] == '>';
   if (!equality && !order) return step;

@@ -169,17 +169,25 @@ const json::Value* JsonPath::walk(const json::Value& value, const Step* step, co
       if (const json::Value* found = walk(member.value, step + 1, end)) return found;
     return nullptr;
   }
-  if (!value.is_array()) return nullptr;
-  const json::Array& elements = value.elements();
+  return value.is_array() ? walk_elements(value.elements(), step, end) : nullptr;
+}
+
+// Returns the first result among the elements that `step` selects.
+const json::Value* JsonPath::walk_elements(const json::Array& elements, const Step* step,
+                                           const Step* end) {
   const auto size = static_cast<int64_t>(elements.size());
   const auto from_end = [&](int64_t i) {
     return std::clamp<int64_t>(i < 0 ? i + size : i, -1, size);
   };
-  const bool ranged = step->kind == Step::Kind::element || step->kind == Step::Kind::slice;
-  const int64_t first = ranged ? from_end(step->begin) : 0;
-  const int64_t last = step->kind == Step::Kind::element ? first + 1
-                       : ranged                          ? from_end(step->end)
-                                                         : size;
+  int64_t first = 0, last = size;  // `last` is excluded
+  if (step->kind == Step::Kind::element) {
+    first = from_end(step->begin);
+    last = first + 1;
+  } else if (step->kind == Step::Kind::slice) {
+    first = from_end(step->begin);
+    last = from_end(step->end);
+  }
+
   for (int64_t i = first; i >= 0 && i < std::min(last, size); ++i) {
     const json::Value& element = elements[static_cast<size_t>(i)];
     if (step->kind == Step::Kind::filter && !matches(element, *step)) continue;

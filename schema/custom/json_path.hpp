@@ -49,6 +49,8 @@ class JsonPath {
   class Parser;
 
   static const json::Value* walk(const json::Value& value, const Step* step, const Step* end);
+  static const json::Value* walk_elements(const json::Array& elements, const Step* step,
+                                          const Step* end);
   static const json::Value* walk_deep(const json::Value& value, const Step* step, const Step* end);
   static bool matches(const json::Value& element, const Step& filter);
 

@@ -37,6 +37,8 @@ struct Store::Machine {
   ~Machine() { clear(); }
   Edit edit() const { return {edits, *state.reclaim_epoch}; }
   void clear();  // clears the trees
+  // Restores a stored record other than an outcome, and the state that is derived from it.
+  void load_record(const std::string& key, const std::string& value);
   void apply_entry(const Bytes& bytes, Applied& applied);
   void begin_cluster_epoch(ClusterEpoch epoch, Applied& applied);
   TransactionOutcome apply_transaction(const Bytes& bytes, Applied& applied);

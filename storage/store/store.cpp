@@ -34,6 +34,22 @@ void Store::skip(LogIndex index) {
   if (index > machine_->state.applied) machine_->to_skip.insert(index);
 }
 
+void Store::Machine::load_record(const std::string& key, const std::string& value) {
+  if (key == record_key::state) {
+    if (const auto parsed = parse_registers(value)) registers = *parsed;
+    return;
+  }
+
+  const auto record = parse_record(key, value);
+  if (!record) return;
+  state.records.put(record, edit());
+  if (key.starts_with(record_key::origin) && record->text.empty())
+    origins.open({key.substr(record_key::origin.size()), record->number});
+  if (key == record_key::level) state.feature_level = static_cast<uint32_t>(record->number);
+  if (key.starts_with(record_key::skip))
+    skipped.insert(LogIndex{from_ordered(key.substr(record_key::skip.size()))});
+}
+
 void Store::load(Content content) {
   auto& machine = *machine_;
   machine.clear();
@@ -51,24 +67,13 @@ void Store::load(Content content) {
       state.indexes.put({index_entry(key, object->key), object}, edit);
     state.objects.put(std::move(object), edit);
   }
-  for (const auto& [key, value] : content.records) {
-    if (!value || key.starts_with(record_key::outcome)) continue;
-    if (key == record_key::state) {
-      if (const auto registers = parse_registers(*value)) machine.registers = *registers;
-      continue;
-    }
-    const auto record = parse_record(key, *value);
-    if (!record) continue;
-    state.records.put(record, edit);
-    if (key.starts_with(record_key::origin) && record->text.empty())
-      machine.origins.open({key.substr(record_key::origin.size()), record->number});
-    if (key == record_key::level) state.feature_level = static_cast<uint32_t>(record->number);
-    if (key.starts_with(record_key::skip))
-      machine.skipped.insert(LogIndex{from_ordered(key.substr(record_key::skip.size()))});
-  }
+
+  for (const auto& [key, value] : content.records)
+    if (value && !key.starts_with(record_key::outcome)) machine.load_record(key, *value);
   // After the origins, to which the outcomes belong.
   for (const auto& [key, value] : content.records)
     if (value && key.starts_with(record_key::outcome)) machine.origins.recall(key, *value);
+
   mark(planted::Mark::state_loaded_after_update, last_creation < machine.registers.revision);
   if (planted::on(planted::Bug::revision_goes_back_after_crash))
     machine.registers.revision = last_creation;

@@ -32,23 +32,21 @@ size_t plain_prefix(const char* data, size_t size) {
 // Returns the length of the UTF-8 sequence at the beginning, or 0 if it is invalid.
 size_t sequence_length(std::string_view s) {
   const auto at = [&](size_t i) { return static_cast<unsigned char>(s[i]); };
-  const auto follows = [&](size_t i) { return i < s.size() && (at(i) & 0xc0) == 0x80; };
   const unsigned char lead = at(0);
   if (lead < 0x80) return 1;
-  if (lead >= 0xc2 && lead <= 0xdf) return follows(1) ? 2 : 0;
-  if (lead >= 0xe0 && lead <= 0xef) {
-    if (!follows(1) || !follows(2)) return 0;
-    if (lead == 0xe0 && at(1) < 0xa0) return 0;
-    if (lead == 0xed && at(1) > 0x9f) return 0;
-    return 3;
-  }
-  if (lead >= 0xf0 && lead <= 0xf4) {
-    if (!follows(1) || !follows(2) || !follows(3)) return 0;
-    if (lead == 0xf0 && at(1) < 0x90) return 0;
-    if (lead == 0xf4 && at(1) > 0x8f) return 0;
-    return 4;
-  }
-  return 0;
+  if (lead < 0xc2 || lead > 0xf4) return 0;
+
+  size_t length = 2;
+  if (lead >= 0xe0) length = 3;
+  if (lead >= 0xf0) length = 4;
+  if (s.size() < length) return 0;
+  for (size_t i = 1; i < length; ++i)
+    if ((at(i) & 0xc0) != 0x80) return 0;
+
+  const bool is_overlong = (lead == 0xe0 && at(1) < 0xa0) || (lead == 0xf0 && at(1) < 0x90);
+  const bool is_surrogate = lead == 0xed && at(1) > 0x9f;
+  const bool is_beyond_unicode = lead == 0xf4 && at(1) > 0x8f;
+  return is_overlong || is_surrogate || is_beyond_unicode ? 0 : length;
 }
 
 size_t put_control(unsigned char c, char* out) {

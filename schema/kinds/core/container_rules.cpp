@@ -87,6 +87,23 @@ void validate_read_only(const core::VolumeMount& mount, const std::string& path,
         path, "may only be specified when mountPropagation is None or not specified"));
 }
 
+// Reports each device that has the name or the path of a mount.
+void refuse_mounted_devices(const std::vector<core::VolumeDevice>& devices,
+                            const std::vector<core::VolumeMount>& mounts, const std::string& path,
+                            FieldErrors& errors) {
+  for (size_t i = 0; i < devices.size() && errors.size() < schema::causes_max; ++i) {
+    const std::string item = item_path(path, "volumeDevices", i);
+    for (const core::VolumeMount& mount : mounts) {
+      if (mount.name == devices[i].name)
+        errors.push_back(schema::invalid(item + ".name", schema::quoted(mount.name),
+                                         "must not already exist in volumeMounts"));
+      if (mount.mountPath == devices[i].devicePath)
+        errors.push_back(schema::invalid(item + ".devicePath", schema::quoted(mount.mountPath),
+                                         "must not already exist as a path in volumeMounts"));
+    }
+  }
+}
+
 // A volume is either mounted or used as a device. Mounts and devices must have different paths.
 void validate_devices(const std::vector<core::VolumeDevice>& devices,
                       const std::vector<core::VolumeMount>& mounts, const std::string& path,
@@ -114,16 +131,7 @@ void validate_devices(const std::vector<core::VolumeDevice>& devices,
       refuse(item + ".mountPath", mounts[i].mountPath,
              "must not already exist as a path in volumeDevices");
   }
-  for (size_t i = 0; i < devices.size() && errors.size() < schema::causes_max; ++i) {
-    const std::string item = item_path(path, "volumeDevices", i);
-    for (const core::VolumeMount& mount : mounts) {
-      if (mount.name == devices[i].name)
-        refuse(item + ".name", mount.name, "must not already exist in volumeMounts");
-      if (mount.mountPath == devices[i].devicePath)
-        refuse(item + ".devicePath", mount.mountPath,
-               "must not already exist as a path in volumeMounts");
-    }
-  }
+  refuse_mounted_devices(devices, mounts, path, errors);
 }
 
 // Like Kubernetes, this reports single policies with the path of the list.

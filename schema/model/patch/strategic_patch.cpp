@@ -139,25 +139,31 @@ class Merger {
   void order_lists(Value& old, const Value& patch, const Struct* type) {
     for (const Member& change : patch.members()) {
       if (!error.ok()) return;
-      if (!change.key.starts_with(order_prefix)) continue;
-      const std::string name = change.key.substr(order_prefix.size());
-      const Field* field = type ? type->find(name) : nullptr;
-      if (!change.value.is_array() || !field || field->shape != Shape::list) {
-        fail(Code::bad_request, "invalid patch format of setElementOrder list");
-        return;
-      }
-      const Value* before = old.find(name);
-      const Value* list = patch.find(name);
-      if (before && !before->is_array()) before = nullptr;
-      if (list && !list->is_array()) list = nullptr;
-      if (!before && !list) continue;
-      const ListPositions places(before ? before->elements() : Array(), field->merge_key);
-      Array merged = before ? before->elements() : Array();
-      if (list && !in_asked_order(*list, change.value.elements(), *field)) return;
-      if (list) merged = merge_list(std::move(merged), *list, *field);
-      if (!error.ok()) return;
-      old.set(name, in_order(std::move(merged), change.value.elements(), places, field->merge_key));
+      if (change.key.starts_with(order_prefix)) order_list(old, patch, change, type);
     }
+  }
+
+  // `order` is the member of `patch` with $setElementOrder for this list.
+  void order_list(Value& old, const Value& patch, const Member& order, const Struct* type) {
+    const std::string name = order.key.substr(order_prefix.size());
+    const Field* field = type ? type->find(name) : nullptr;
+    if (!order.value.is_array() || !field || field->shape != Shape::list) {
+      fail(Code::bad_request, "invalid patch format of setElementOrder list");
+      return;
+    }
+
+    const Value* before = old.find(name);
+    const Value* list = patch.find(name);
+    if (before && !before->is_array()) before = nullptr;
+    if (list && !list->is_array()) list = nullptr;
+    if (!before && !list) return;
+
+    const ListPositions places(before ? before->elements() : Array(), field->merge_key);
+    Array merged = before ? before->elements() : Array();
+    if (list && !in_asked_order(*list, order.value.elements(), *field)) return;
+    if (list) merged = merge_list(std::move(merged), *list, *field);
+    if (!error.ok()) return;
+    old.set(name, in_order(std::move(merged), order.value.elements(), places, field->merge_key));
   }
 
   // $setElementOrder must contain all elements that the patch changes, in the same order.

@@ -63,6 +63,22 @@ struct Target {
   Pointer element = nullptr;
 };
 
+bool has_many_elements(const Field& field) {
+  return field.shape == Shape::list || field.shape == Shape::map;
+}
+
+// The result has no field if the step names none. It has no element for a list, a map, or an unset
+// optional.
+template <class Pointer>
+Target<Pointer> member_named(const Struct& type, Pointer value, Step step) {
+  const Field* field = step.bracketed ? nullptr : type.find(step.name);
+  if (!field) return {};
+  Target<Pointer> found{field, member(*field, value), nullptr};
+  if (!has_many_elements(*field) && count(*field, found.held) != 0)
+    found.element = element_at(*field, found.held, 0);
+  return found;
+}
+
 template <class Pointer>
 std::optional<Target<Pointer>> walk(const Struct* type, Pointer value, std::string_view path) {
   Target<Pointer> at;
@@ -79,14 +95,11 @@ std::optional<Target<Pointer>> walk(const Struct* type, Pointer value, std::stri
       type = at.field->structure;
       value = at.element;
     }
-    const Field* field = step->bracketed ? nullptr : type->find(step->name);
-    if (!field) return std::nullopt;
-    at = {field, member(*field, value), nullptr};
-    const bool many = field->shape == Shape::list || field->shape == Shape::map;
-    if (many) continue;
+    at = member_named(*type, value, *step);
+    if (!at.field) return std::nullopt;
     // An unset optional has no members, but if the path ends here, the caller can set it.
-    if (count(*field, at.held) != 0) at.element = element_at(*field, at.held, 0);
-    if (!at.element && !path.empty()) return std::nullopt;
+    const bool is_unset = !at.element && !has_many_elements(*at.field);
+    if (is_unset && !path.empty()) return std::nullopt;
   }
   if (!at.field) return std::nullopt;
   return at;

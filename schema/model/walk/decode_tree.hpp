@@ -55,6 +55,13 @@ class TreeDecoder {
 
   bool watching() const { return options_.strictness != Strictness::ignore && report_; }
 
+  // No field describes the two members that name the type of an object. Returns a separate bit for
+  // each of them, and 0 for other names.
+  static uint8_t head_bit(std::string_view name) {
+    if (name == "kind") return 1;
+    return name == "apiVersion" ? 2 : 0;
+  }
+
   void members(const Struct& type, void* value, Node node, const DecodePath& place,
                bool top_level) {
     std::bitset<fields_max> seen;
@@ -64,7 +71,7 @@ class TreeDecoder {
     node.for_each_member([&](std::string_view name, Node content) {
       const size_t index = find(type, name, next);
       if (index == type.fields.size()) {
-        const uint8_t head = !top_level ? 0 : name == "kind" ? 1 : name == "apiVersion" ? 2 : 0;
+        const uint8_t head = top_level ? head_bit(name) : 0;
         if (head == 0 && !others.take(name, content)) unknown(place, name);
         if (head & heads) duplicate(place, name);
         heads |= head;

@@ -58,6 +58,16 @@ struct DomNode {
   }
 };
 
+// Returns the error of Go's JSON decoder for a node, other than null, that has the wrong type.
+Status cannot_unmarshal(DomNode node, const std::string& into) {
+  std::string what = "number";
+  if (node.kind() == json::Kind::boolean) what = "bool";
+  if (node.kind() == json::Kind::text) what = "string";
+  if (node.kind() == json::Kind::array) what = "array";
+  if (node.kind() == json::Kind::object) what = "object";
+  return {Code::bad_request, "json: cannot unmarshal " + what + " into Go " + into};
+}
+
 }  // namespace
 
 struct JsonDocument::Parsed {
@@ -90,33 +100,24 @@ Result<TypeMeta> JsonDocument::type() const {
   TypeMeta type;
   const DomNode root{parsed_->root};
   if (root.kind() == json::Kind::null) return type;
-  std::string failure;
-  const auto refuse = [&](DomNode node, const std::string& into) {
-    const auto kind = node.kind();
-    failure = "json: cannot unmarshal " +
-              std::string(kind == json::Kind::boolean  ? "bool"
-                          : kind == json::Kind::text   ? "string"
-                          : kind == json::Kind::array  ? "array"
-                          : kind == json::Kind::object ? "object"
-                                                       : "number") +
-              " into Go " + into;
-    return false;
-  };
-  if (root.kind() != json::Kind::object) {
-    refuse(root,
-           "value of type struct { APIVersion string \"json:\\\"apiVersion,omitempty\\\"\"; Kind "
-           "string \"json:\\\"kind,omitempty\\\"\" }");
-    return Status(Code::bad_request, failure);
-  }
+  if (root.kind() != json::Kind::object)
+    return cannot_unmarshal(
+        root,
+        "value of type struct { APIVersion string \"json:\\\"apiVersion,omitempty\\\"\"; Kind "
+        "string \"json:\\\"kind,omitempty\\\"\" }");
+
+  Status failure;
   root.for_each_member([&](std::string_view key, DomNode node) {
     if (key != "kind" && key != "apiVersion") return true;
     if (node.kind() == json::Kind::null) return true;
-    if (node.kind() != json::Kind::text)
-      return refuse(node, "struct field ." + std::string(key) + " of type string");
+    if (node.kind() != json::Kind::text) {
+      failure = cannot_unmarshal(node, "struct field ." + std::string(key) + " of type string");
+      return false;
+    }
     (key == "kind" ? type.kind : type.api_version) = node.text();
     return true;
   });
-  if (!failure.empty()) return Status(Code::bad_request, failure);
+  if (!failure.ok()) return failure;
   return type;
 }
 
