@@ -137,9 +137,10 @@ class Story {
     } else if (verb == "shutdown") {
       tracked_.eviction = {"", 20s, Eviction::Cause::shutdown};
       tracked_.report_failed = true;
-    } else if (verb == "gone" || verb == "store") {
-      gone_ = gone_ || verb == "gone";
-      if (verb == "store") pod_.status = status_of(input());
+    } else if (verb == "gone") {
+      gone_ = true;
+    } else if (verb == "store") {
+      pod_.status = status_of(input());
     } else {
       return verb.empty();
     }

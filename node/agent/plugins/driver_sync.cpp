@@ -80,6 +80,7 @@ class DriverSync final : public node::Sync {
   void serve_pods(Round& round);
   void release_deleted(Round& round, const std::set<Uid>& deleted);
   PodAnswer prepare(Round& round, const core::Pod& pod, const PodRequest& request);
+  void add_prepared(const Need& need, Prepared& prepared);
   Status set_up(Round& round, const core::Pod& pod, const Need& need);
   Status start_set_up(Round& round, const core::Pod& pod, const Need& need, int64_t expand_bytes);
   Status set_up_nfs(const Need& need, MonoTime now);
@@ -208,6 +209,16 @@ void DriverSync::release_deleted(Round& round, const std::set<Uid>& deleted) {
   runtime::ask(setup_.runtime, runtime::ListSandboxes{reply});
 }
 
+// Adds the volumes and devices of a need for which set_up() has succeeded.
+void DriverSync::add_prepared(const Need& need, Prepared& prepared) {
+  for (const auto& [name, read_only] : need.entries) {
+    if (need.spec.csi || need.spec.nfs)
+      prepared.volumes[name] = {need.use.target_path, read_only, bool(need.spec.nfs)};
+    for (const auto& device : tracker_.find(need.use)->last.devices)
+      prepared.devices.emplace(name, device);
+  }
+}
+
 PodAnswer DriverSync::prepare(Round& round, const core::Pod& pod, const PodRequest& request) {
   PodAnswer answer{request.answer.prepared};  // once the pod may start, that does not change
   if (!controllers::is_active(pod)) return answer;
@@ -227,13 +238,7 @@ PodAnswer DriverSync::prepare(Round& round, const core::Pod& pod, const PodReque
     if (!routine && is_worth_reporting(status, request, round.now))
       answer.problem = problem_of(need, status);
     ready = ready && status.ok();
-    if (!ready) continue;
-    for (const auto& [name, read_only] : need.entries) {
-      if (need.spec.csi || need.spec.nfs)
-        prepared.volumes[name] = {need.use.target_path, read_only, bool(need.spec.nfs)};
-      for (const auto& device : tracker_.find(need.use)->last.devices)
-        prepared.devices.emplace(name, device);
-    }
+    if (ready) add_prepared(need, prepared);
   }
   if (ready && !answer.prepared) {
     const Status status = devices_.prepare(jobs_, pod, prepared, round.now);

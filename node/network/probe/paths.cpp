@@ -68,6 +68,20 @@ class Echoes {
            sizeof to);
   }
 
+  // Narrows each search after this round, which counts from 1. A peer that has never answered gets
+  // only one more attempt. Returns false if there was nothing to send.
+  bool send_next_sizes(int round) {
+    bool sent = false;
+    for (const auto& [ip, search] : searches) {
+      if (search.answered == 0 && round > 1) continue;
+      for (const uint32_t size : search.next_sizes()) {
+        send(ip, size);
+        sent = true;
+      }
+    }
+    return sent;
+  }
+
   void collect_answers() {
     const MonoTime deadline = system_clock().mono() + echo_wait;
     const auto is_open = [&](const auto& each) { return each.second.answered < ceiling_; };
@@ -149,14 +163,7 @@ PathMtus measure_mtus(const PathMtus& expected, uint32_t own_ip, uint32_t interf
   for (int round = 1;; ++round) {
     echoes.collect_answers();
     if (round == echo_rounds_max) break;
-    bool sent = false;
-    for (const auto& [ip, search] : echoes.searches) {
-      if (search.answered == 0 && round > 1) continue;
-      for (const uint32_t size : search.next_sizes()) {
-        echoes.send(ip, size);
-        sent = true;
-      }
-    }
+    const bool sent = echoes.send_next_sizes(round);
     if (!sent) break;
   }
   PathMtus mtus;

@@ -55,6 +55,20 @@ struct NodeNetworks {
   std::map<NodeName, std::vector<Ipv4Range>> by_node;
 };
 
+// Removes the nodes without a ready endpoint. If no endpoint is ready, the draining ones count.
+void keep_serving_nodes(const IndexedService& entry, std::vector<NodeName>& nodes) {
+  std::set<std::string> ready, draining;
+  for (const auto& [key, slice] : entry.slices)
+    for (const auto& endpoint : slice.endpoints) {
+      if (endpoint.ready)
+        ready.insert(endpoint.node);
+      else if (endpoint.draining)
+        draining.insert(endpoint.node);
+    }
+  const auto& serving = ready.empty() ? draining : ready;
+  std::erase_if(nodes, [&](const auto& name) { return !serving.contains(name); });
+}
+
 }  // namespace
 
 Announcements announced_by(const std::string& node, const objects::View& view,
@@ -68,15 +82,8 @@ Announcements announced_by(const std::string& node, const objects::View& view,
     const auto* entry = services.find(id);
     if (!entry) continue;
     auto candidates = live->names;
-    if (entry->service->spec.externalTrafficPolicy == "Local") {
-      std::set<std::string> ready, draining;
-      for (const auto& [key, slice] : entry->slices)
-        for (const auto& endpoint : slice.endpoints)
-          if (endpoint.ready || endpoint.draining)
-            (endpoint.ready ? ready : draining).insert(endpoint.node);
-      const auto& serving = ready.empty() ? draining : ready;
-      std::erase_if(candidates, [&](const auto& name) { return !serving.contains(name); });
-    }
+    if (entry->service->spec.externalTrafficPolicy == "Local")
+      keep_serving_nodes(*entry, candidates);
     if (candidates.empty() || !placed.insert(ip).second) continue;
     networks->keep_attached(ip, candidates);
     if (cut_off && candidates.size() > 1) continue;

@@ -45,16 +45,24 @@ size_t room_for_endpoints(const IndexedService& entry) {
   return (core::service_combinations_max - std::min(used, core::service_combinations_max)) / each;
 }
 
-// Keeps the endpoints that fit. Ready ones come first, and among them those of this node.
+// Returns a rank from 0 to 3, or nothing if the endpoint gets no traffic. Ready endpoints come
+// first, and among them those of this node.
+std::optional<int> rank_of_endpoint(const Slice& slice, const Endpoint& endpoint,
+                                    const LocalNode& node) {
+  if (slice.headless || (!endpoint.ready && !endpoint.draining)) return std::nullopt;
+  return (endpoint.ready ? 0 : 2) + (endpoint.node == node.name ? 0 : 1);
+}
+
+// Keeps the endpoints that fit, in the order of their ranks.
 IndexedService with_fewer_endpoints(const IndexedService& entry, const LocalNode& node) {
   IndexedService fewer{entry.service};
   size_t room = room_for_endpoints(entry);
   for (const int rank : {0, 1, 2, 3})
     for (const auto& [key, slice] : entry.slices)
       for (const auto& endpoint : slice.endpoints) {
-        if (slice.headless || (!endpoint.ready && !endpoint.draining)) continue;
-        if ((endpoint.ready ? 0 : 2) + (endpoint.node == node.name ? 0 : 1) != rank) continue;
-        if (room-- == 0) return fewer;
+        if (rank_of_endpoint(slice, endpoint, node) != rank) continue;
+        if (room == 0) return fewer;
+        --room;
         if (!fewer.slices.contains(key)) fewer.slices[key].ports = slice.ports;
         fewer.slices[key].endpoints.push_back(endpoint);
       }

@@ -102,6 +102,32 @@ AddressSet blocks_of(const Peers& peers) {
   return blocks;
 }
 
+// Returns the starts of the rules that match these peers. `pods` are those that they select.
+std::vector<std::string> match_peers(const Direction& direction, const Peers& peers,
+                                     const PodsByIp& pods) {
+  std::string list;
+  for (const auto& [ip, pod] : pods) append(list, print_ipv4(ip));
+  std::vector<std::string> matches;
+  if (peers.empty()) matches.emplace_back();
+  if (!list.empty()) matches.push_back(direction.peer + " { " + list + " } ");
+  if (const auto blocks = blocks_of(peers); !blocks.empty())
+    matches.push_back(direction.peer + " " + blocks.render() + " ");
+  return matches;
+}
+
+// Returns true if the peers can also match pods that none of their selectors selects.
+bool may_match_any_pod(const Peers& peers) {
+  return peers.empty() || std::ranges::any_of(peers, [](auto& peer) { return bool(peer.ipBlock); });
+}
+
+// Returns how much a rule of a policy counts against namespace_steps_max.
+size_t steps_of_rule(const Peers& peers, const Ports& ports, size_t peer_matches) {
+  const size_t peer_sets = peers.empty() ? 0 : peer_matches;
+  const size_t named_ports = std::ranges::count_if(
+      ports, [](const auto& each) { return each.port && each.port->is_text(); });
+  return peer_matches * (1 + ports.size()) + (peer_sets + named_ports) * steps_per_set;
+}
+
 // Returns the start of a rule, or nothing if no packet can match.
 // The name of a port can stand for a different number in each of the `servers`.
 std::optional<std::string> match_port(const networking::NetworkPolicyPort& port,
@@ -205,57 +231,76 @@ class PolicyItems {
     items_.chain(chain, std::move(rules));
   }
 
+  // The chain of one policy in one direction, while it is being built.
+  struct PolicyChain {
+    const Direction& direction;
+    const std::string& namespace_;
+    const PodsByIp& selected;  // the local pods that the policy isolates
+    std::string name;
+    std::vector<std::string> rules = {};
+    size_t rules_seen = 0;  // rules of the policy, including omitted ones
+    size_t bytes = 0;       // counted against policy_bytes_max
+  };
+
   // Returns the name of its chain.
   std::string add_policy(const Direction& direction, const networking::NetworkPolicy& policy,
                          const PodsByIp& selected) {
-    std::string chain = direction.name + "-policy-";
-    for (const unsigned char c : policy.metadata.uid) chain += std::isalnum(c) ? char(c) : '-';
-    std::vector<std::string> rules;
+    PolicyChain chain{direction, policy.metadata.namespace_, selected, direction.name + "-policy-"};
+    for (const unsigned char c : policy.metadata.uid) chain.name += std::isalnum(c) ? char(c) : '-';
+
     // When the namespace has little left, the policy begins with a part of its own limits used.
     Used& earlier = used_[policy.metadata.namespace_];
     const Used start{excess_usage(earlier.bytes, policy_bytes_max),
                      excess_usage(earlier.comparisons, policy_comparisons_max)};
-    size_t number = 0, bytes = start.bytes;
+    chain.bytes = start.bytes;
     comparisons_ = start.comparisons;
-    auto add = [&](const Peers& peers, const Ports& ports) {
-      if (++number > policy_rules_max || bytes > policy_bytes_max || !may_compare(0)) return;
-      const auto pods = peer_pods(policy.metadata.namespace_, peers);
-      const bool any =
-          peers.empty() || std::ranges::any_of(peers, [](auto& p) { return bool(p.ipBlock); });
-      std::string list;
-      for (const auto& [ip, pod] : pods) append(list, print_ipv4(ip));
-      std::vector<std::string> matches;
-      if (peers.empty()) matches.emplace_back();
-      if (!list.empty()) matches.push_back(direction.peer + " { " + list + " } ");
-      if (const auto blocks = blocks_of(peers); !blocks.empty())
-        matches.push_back(direction.peer + " " + blocks.render() + " ");
-      if (matches.empty()) return;
-      const size_t sets =
-          (peers.empty() ? 0 : matches.size()) + std::ranges::count_if(ports, [](const auto& each) {
-            return each.port && each.port->is_text();
-          });
-      earlier.steps += matches.size() * (1 + ports.size()) + sets * steps_per_set;
-      if (earlier.steps > namespace_steps_max) return;
-      const auto verdict =
-          add_ports(chain + "-ports-" + std::to_string(number - 1), ports, bytes, [&] {
-            const PodsByIp& servers = &direction == &ingress ? selected : any ? pods_in("") : pods;
-            size_t offered = 0;
-            for (const auto& [ip, pod] : servers) offered += 1 + port_count(*pod);
-            return may_compare(offered) ? servers : PodsByIp();
-          });
-      for (const auto& match : matches) bytes += rules.emplace_back(match + verdict).size();
-    };
+
     if (&direction == &ingress)
-      for (const auto& rule : policy.spec.ingress) add(rule.from, rule.ports);
+      for (const auto& rule : policy.spec.ingress) add_rule(chain, rule.from, rule.ports);
     else
-      for (const auto& rule : policy.spec.egress) add(rule.to, rule.ports);
-    if (number > policy_rules_max || bytes > policy_bytes_max || !may_compare(0) ||
-        earlier.steps > namespace_steps_max)
+      for (const auto& rule : policy.spec.egress) add_rule(chain, rule.to, rule.ports);
+
+    if (exceeds_limits(chain) || earlier.steps > namespace_steps_max)
       too_large_.emplace(policy.metadata.namespace_, policy.metadata.name);
-    earlier.bytes += bytes - start.bytes;
+    earlier.bytes += chain.bytes - start.bytes;
     earlier.comparisons += comparisons_ - start.comparisons;
-    items_.chain(chain, std::move(rules));
-    return chain;
+    items_.chain(chain.name, std::move(chain.rules));
+    return chain.name;
+  }
+
+  bool exceeds_limits(const PolicyChain& chain) const {
+    return chain.rules_seen > policy_rules_max || chain.bytes > policy_bytes_max ||
+           comparisons_ > policy_comparisons_max;
+  }
+
+  // Adds one ingress or egress rule of the policy, unless that would exceed a limit.
+  void add_rule(PolicyChain& chain, const Peers& peers, const Ports& ports) {
+    const size_t number = chain.rules_seen++;
+    if (exceeds_limits(chain)) return;
+    const auto pods = peer_pods(chain.namespace_, peers);
+    const auto matches = match_peers(chain.direction, peers, pods);
+    if (matches.empty()) return;
+
+    size_t& steps = used_[chain.namespace_].steps;
+    steps += steps_of_rule(peers, ports, matches.size());
+    if (steps > namespace_steps_max) return;
+
+    // The pods that receive the packets give the names of ports their numbers.
+    const auto servers = [&] {
+      if (&chain.direction == &ingress) return within_comparisons(chain.selected);
+      return within_comparisons(may_match_any_pod(peers) ? pods_in("") : pods);
+    };
+    const auto verdict =
+        add_ports(chain.name + "-ports-" + std::to_string(number), ports, chain.bytes, servers);
+    for (const auto& match : matches)
+      chain.bytes += chain.rules.emplace_back(match + verdict).size();
+  }
+
+  // Returns the pods if the policy may still compare a name with all their ports, otherwise none.
+  PodsByIp within_comparisons(const PodsByIp& servers) {
+    size_t offered = 0;
+    for (const auto& [ip, pod] : servers) offered += 1 + port_count(*pod);
+    return may_compare(offered) ? servers : PodsByIp();
   }
 
   // Returns a verdict that accepts packets to these ports. Adds the size of its rules to `bytes`.

@@ -26,31 +26,40 @@ class EvictionStory {
  public:
   std::string run(const golden::Block& block) {
     std::istringstream lines(block.text);
-    for (std::string line, verb, word; std::getline(lines, line);) {
+    for (std::string line, verb; std::getline(lines, line);) {
       std::istringstream words(line);
       words >> verb;
-      if (verb == "pod") add_pod(words);
-      if ((verb == "hard" || verb == "soft") && words >> word) {
-        EXPECT_TRUE(parse_threshold(word, verb == "hard" ? policy_.hard : policy_.soft).ok());
-      }
-      if (verb == "separate-image-disk") images_ = ImageLocation::other_disk;
-      if (verb == "unknown-image-disk") images_ = ImageLocation::unknown;
-      if (verb == "outdated" && words >> word) usage_of(word).layers_outdated = true;
-      if (verb == "silent" && words >> word) usage_of(word).stats_failed = true;
-      if (verb == "doubt") doubt();
-      if (verb == "at") observe(words);
-      if (verb == "rank") rank();
-      if (verb == "shutdown") shut_down(words);
-      for (const PodUsage& usage : pods_) {
-        if (verb == "cgroups") show_cgroups(*usage.pod);
-        if (const auto no = refusal_under(history_.conditions(), *usage.pod); no && verb == "admit")
-          out_ += fmt::format("refuse {}: \"{}\"\n", usage.pod->metadata.name, no->message);
-      }
+      command(verb, words);
     }
     return std::exchange(out_, {});
   }
 
  private:
+  void command(const std::string& verb, std::istream& words) {
+    std::string word;
+    if (verb == "pod") add_pod(words);
+    if ((verb == "hard" || verb == "soft") && words >> word) {
+      EXPECT_TRUE(parse_threshold(word, verb == "hard" ? policy_.hard : policy_.soft).ok());
+    }
+    if (verb == "separate-image-disk") images_ = ImageLocation::other_disk;
+    if (verb == "unknown-image-disk") images_ = ImageLocation::unknown;
+    if (verb == "outdated" && words >> word) usage_of(word).layers_outdated = true;
+    if (verb == "silent" && words >> word) usage_of(word).stats_failed = true;
+    if (verb == "doubt") doubt();
+    if (verb == "at") observe(words);
+    if (verb == "rank") rank();
+    if (verb == "shutdown") shut_down(words);
+    if (verb == "admit") admit();
+    if (verb == "cgroups")
+      for (const PodUsage& usage : pods_) show_cgroups(*usage.pod);
+  }
+
+  void admit() {
+    for (const PodUsage& usage : pods_)
+      if (const auto refusal = refusal_under(history_.conditions(), *usage.pod))
+        out_ += fmt::format("refuse {}: \"{}\"\n", usage.pod->metadata.name, refusal->message);
+  }
+
   void add_pod(std::istream& words) {
     const auto pod = std::make_shared<core::Pod>();
     PodUsage& usage = pods_.emplace_back(PodUsage{pod});
