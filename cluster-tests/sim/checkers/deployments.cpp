@@ -1,6 +1,7 @@
 #include "cluster-tests/sim/checkers/deployments.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace shoal::sim {
 namespace {
@@ -25,6 +26,26 @@ std::string of_pod(const PodFacts& pod, const DesiredState& desired) {
   return "";
 }
 
+// `owners` maps each ReplicaSet to the name of its Deployment, which must be a desired one.
+std::string of_all_pods(const std::vector<PodFacts>& pods, const std::map<Uid, std::string>& owners,
+                        const DesiredStates& desired_states) {
+  std::map<std::string, int32_t> counts;  // by Deployment
+  for (const auto& pod : pods) {
+    auto owner = owners.find(pod.owner);
+    if (owner == owners.end()) return "pod " + pod.name + " remains without an owner";
+    if (auto why = of_pod(pod, *desired_states.at(owner->second)); !why.empty()) return why;
+    ++counts[owner->second];
+  }
+
+  for (const auto& [name, desired] : desired_states) {
+    const int32_t count = counts[name];
+    if (desired && count != desired->replicas)
+      return "deployment " + name + " reports the desired number of pods, but there are " +
+             std::to_string(count);
+  }
+  return "";
+}
+
 }  // namespace
 
 void pod_bound_once(const PodFacts& before, const PodFacts& after, Violations& violations) {
@@ -35,31 +56,21 @@ void pod_bound_once(const PodFacts& before, const PodFacts& after, Violations& v
 
 std::string unsettled(const DesiredStates& desired_states, const WorkloadFacts& facts) {
   std::map<Uid, std::string> owners;  // the name of the Deployment that owns each ReplicaSet
-  std::map<std::string, int32_t> pods;
+  std::set<std::string> existing;
   for (const auto& deployment : facts.deployments) {
     auto desired = desired_states.find(deployment.name);
     if (desired == desired_states.end() || !desired->second)
       return "deployment " + deployment.name + " exists, but should have been deleted";
     if (auto why = of_deployment(deployment, *desired->second); !why.empty()) return why;
-    pods[deployment.name] = 0;
+    existing.insert(deployment.name);
     for (const auto& set : facts.replica_sets)
       if (set.owner == deployment.uid) owners[set.uid] = deployment.name;
   }
   for (const auto& [name, desired] : desired_states)
-    if (desired && !pods.contains(name)) return "deployment " + name + " is missing";
+    if (desired && !existing.contains(name)) return "deployment " + name + " is missing";
   for (const auto& set : facts.replica_sets)
     if (!owners.contains(set.uid)) return "a replica set remains after its deployment was deleted";
-  for (const auto& pod : facts.pods) {
-    auto owner = owners.find(pod.owner);
-    if (owner == owners.end()) return "pod " + pod.name + " remains without an owner";
-    if (auto why = of_pod(pod, *desired_states.at(owner->second)); !why.empty()) return why;
-    ++pods[owner->second];
-  }
-  for (const auto& [name, count] : pods)
-    if (count != desired_states.at(name)->replicas)
-      return "deployment " + name + " reports the desired number of pods, but there are " +
-             std::to_string(count);
-  return "";
+  return of_all_pods(facts.pods, owners, desired_states);
 }
 
 }  // namespace shoal::sim

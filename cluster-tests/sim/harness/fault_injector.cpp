@@ -18,6 +18,29 @@ bool moves_leadership(FaultKind kind) {
          kind == pause_leader;
 }
 
+// Returns true if the fault blocks messages between two places in a ring of `n` nodes. The node
+// that the fault has chosen is at place 0.
+bool cuts_path(const Fault& fault, size_t n, size_t from, size_t to) {
+  const size_t lower = std::min(from, to), higher = std::max(from, to);
+  const size_t distance = higher - lower;
+  switch (fault.kind) {
+    case FaultKind::partition_halves:
+      return (from < n / 2) != (to < n / 2);
+    case FaultKind::partition_ring:
+      return distance != 1 && distance != n - 1;
+    case FaultKind::partition_bridge:
+      return lower != 0 && (from <= n / 2) != (to <= n / 2);
+    case FaultKind::partition_chain:
+      return distance != 1;
+    case FaultKind::broken_link:
+      return lower == 0 && higher == 1 + fault.random_bits / 8 % (n - 1);
+    case FaultKind::one_way:
+      return from == 0;
+    default:  // the chosen node is isolated
+      return lower == 0;
+  }
+}
+
 }  // namespace
 
 void FaultInjector::schedule(const std::vector<Fault>& plan) {
@@ -190,22 +213,12 @@ void FaultInjector::of_paths(const Fault& fault) {
   if (fault.kind == FaultKind::flap)
     return flap(first, (first + 1 + fault.random_bits / 8 % (n - 1)) % n,
                 5 + fault.random_bits / 64 % 20);
+
   auto place = [&](size_t i) { return (i + n - first) % n; };  // in a ring that begins at `first`
-  const size_t second = 1 + fault.random_bits / 8 % (n - 1);
   std::vector<std::pair<size_t, size_t>> paths;
   for (size_t a = 0; a < n; ++a) {
     for (size_t b = 0; b < n; ++b) {
-      if (a == b) continue;
-      size_t i = place(a), j = place(b), between = i > j ? i - j : j - i;
-      bool cut =
-          fault.kind == FaultKind::partition_halves   ? (i < n / 2) != (j < n / 2)
-          : fault.kind == FaultKind::partition_ring   ? between != 1 && between != n - 1
-          : fault.kind == FaultKind::partition_bridge ? i && j && (i <= n / 2) != (j <= n / 2)
-          : fault.kind == FaultKind::partition_chain  ? between != 1
-          : fault.kind == FaultKind::broken_link ? std::min(i, j) == 0 && std::max(i, j) == second
-          : fault.kind == FaultKind::one_way     ? i == 0
-                                                 : i == 0 || j == 0;
-      if (cut) paths.emplace_back(a, b);
+      if (a != b && cuts_path(fault, n, place(a), place(b))) paths.emplace_back(a, b);
     }
   }
   block(std::move(paths),

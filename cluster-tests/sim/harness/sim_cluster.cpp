@@ -17,6 +17,30 @@ constexpr Duration worker_lag_max = 1500ms;
 constexpr uint64_t appended_ahead_max = 64;  // entries; a later change cannot have been known yet
 constexpr size_t scan_bytes_max = 4 << 20;
 
+std::string state_text(SimNode& node) {
+  if (!node.up()) return " down";
+  if (node.paused()) return " paused";
+
+  const auto status = node.status();
+  std::string text = " term " + std::to_string(status.term.value) + " log " +
+                     std::to_string(status.first.value) + ".." + std::to_string(status.last.value) +
+                     " committed " + std::to_string(status.committed.value) + " applied " +
+                     std::to_string(node.store().applied().value) + " of " +
+                     std::to_string(status.membership.voters.size()) + " voters";
+  if (!status.membership.is_voter(status.id))
+    text += status.membership.is_learner(status.id) ? ", a learner" : ", not in its own membership";
+  if (status.leader == status.id) text += ", leads";
+  if (!status.leader) text += ", knows no leader";
+  return text;
+}
+
+std::string progress_text(const raft::PeerStatus& peer) {
+  return "state " + std::to_string(static_cast<int>(peer.state)) + " match " +
+         std::to_string(peer.match.value) + " next " + std::to_string(peer.next.value) +
+         " snapshot " + std::to_string(peer.pending_snapshot.value) +
+         (peer.recently_active ? "" : " silent") + (peer.paused ? " paused" : "");
+}
+
 }  // namespace
 
 SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t workers, bool witness)
@@ -239,21 +263,7 @@ std::string SimCluster::describe() {
   std::string out;
   for (const auto& node : nodes_) {
     out += "; " + node->name() + (node->wanted() ? "" : " (not a member)");
-    if (!node->up() || node->paused()) {
-      out += node->up() ? " paused" : " down";
-      continue;
-    }
-    const auto status = node->status();
-    out += " term " + std::to_string(status.term.value) + " log " +
-           std::to_string(status.first.value) + ".." + std::to_string(status.last.value) +
-           " committed " + std::to_string(status.committed.value) + " applied " +
-           std::to_string(node->store().applied().value) + " of " +
-           std::to_string(status.membership.voters.size()) + " voters" +
-           (status.membership.is_voter(status.id)     ? ""
-            : status.membership.is_learner(status.id) ? ", a learner"
-                                                      : ", not in its own membership") +
-           (status.leader == status.id ? ", leads" : "") +
-           (status.leader ? "" : ", knows no leader");
+    out += state_text(*node);
   }
   SimNode* leads = leader();
   if (!leads) return out;
@@ -262,11 +272,7 @@ std::string SimCluster::describe() {
   for (const auto& peer : leads->status().peers)
     for (const auto& node : nodes_)
       if (node->id() == peer.id)
-        out += "; the leader's progress of " + node->name() + ": state " +
-               std::to_string(static_cast<int>(peer.state)) + " match " +
-               std::to_string(peer.match.value) + " next " + std::to_string(peer.next.value) +
-               " snapshot " + std::to_string(peer.pending_snapshot.value) +
-               (peer.recently_active ? "" : " silent") + (peer.paused ? " paused" : "");
+        out += "; the leader's progress of " + node->name() + ": " + progress_text(peer);
   return out;
 }
 

@@ -23,6 +23,41 @@ int32_t best_release(const std::vector<PoolNode>& nodes) {
   return best.second;
 }
 
+// A problem of a node refuses the whole wish only if the wish names a device of that node.
+void refuse_node(const PoolWish& wish, const std::string& node, const std::string& problem,
+                 NodeChecks& checks) {
+  checks.problems.push_back(node + ": " + problem);
+  if (wish.devices.contains(node))
+    checks.verdict = {Code::conflict, node + " cannot use " + wish.devices.at(node)};
+}
+
+// Chooses the release of Ceph for a new pool, and checks that enough of the `fit` nodes can run it.
+void judge_new_pool(const PoolWish& wish, const Candidates& members,
+                    const std::vector<PoolNode>& fit, NodeChecks& checks) {
+  const int32_t release = best_release(fit);
+  checks.ceph_release = release;
+  int joining = 0;
+  for (const PoolNode& node : fit) {
+    if (can_join(node, release))
+      ++joining;
+    else
+      refuse_node(wish, node.name,
+                  fmt::format("it has Ceph {}, but a disk in a pool with the other nodes "
+                              "needs Ceph {} to {}; install a system like theirs on it",
+                              node.cephRelease, release, release + ceph_releases_apart_max),
+                  checks);
+  }
+  if (!checks.verdict.ok() || joining >= wanted_copies) return;
+
+  for (const auto& [node, candidate] : members)
+    if (candidate == Candidate::without_replica)
+      checks.problems.push_back(node + ": it is a worker or a witness");
+  checks.verdict = {Code::conflict,
+                    fmt::format("replicated volumes need three fit nodes that are neither "
+                                "workers nor witnesses, and the cluster has {}",
+                                joining)};
+}
+
 }  // namespace
 
 Result<StoragePoolSpec> wanted_spec(StoragePoolSpec spec, const PoolWish& wish,
@@ -60,11 +95,6 @@ Status check_disks_are_gone(const StoragePool& pool, const Candidates& members) 
 NodeChecks judge_checks(const StoragePool& pool, const PoolWish& wish, const Candidates& members) {
   NodeChecks checks;
   std::vector<PoolNode> fit;
-  const auto refuse = [&](const std::string& node, const std::string& problem) {
-    checks.problems.push_back(node + ": " + problem);
-    if (wish.devices.contains(node))
-      checks.verdict = {Code::conflict, node + " cannot use " + wish.devices.at(node)};
-  };
   for (const auto& [node, candidate] : members) {
     checks.has_absent |= candidate != Candidate::running;
     if (candidate == Candidate::without_replica) continue;
@@ -80,27 +110,9 @@ NodeChecks judge_checks(const StoragePool& pool, const PoolWish& wish, const Can
     const char* silence = candidate == Candidate::down
                               ? "it is down; see `shoal status`"
                               : "it has not reported its check; see its log";
-    refuse(node, answered ? report->problem : silence);
+    refuse_node(wish, node, answered ? report->problem : silence, checks);
   }
-  if (!pool.spec.id.empty()) return checks;
-  const int32_t release = checks.ceph_release = best_release(fit);
-  int joining = 0;
-  for (const PoolNode& node : fit) {
-    if (can_join(node, release))
-      ++joining;
-    else
-      refuse(node.name, fmt::format("it has Ceph {}, but a disk in a pool with the other nodes "
-                                    "needs Ceph {} to {}; install a system like theirs on it",
-                                    node.cephRelease, release, release + ceph_releases_apart_max));
-  }
-  if (!checks.verdict.ok() || joining >= wanted_copies) return checks;
-  for (const auto& [node, candidate] : members)
-    if (candidate == Candidate::without_replica)
-      checks.problems.push_back(node + ": it is a worker or a witness");
-  checks.verdict = {Code::conflict,
-                    fmt::format("replicated volumes need three fit nodes that are neither "
-                                "workers nor witnesses, and the cluster has {}",
-                                joining)};
+  if (pool.spec.id.empty()) judge_new_pool(wish, members, fit, checks);
   return checks;
 }
 

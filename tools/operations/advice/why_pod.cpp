@@ -151,19 +151,34 @@ Diagnosis why_not_gone(const core::Pod& pod) {
                                   node + " node.kubernetes.io/out-of-service:NoExecute"}};
 }
 
+Diagnosis why_pod_failed(const objects::View& view, const core::Pod& pod) {
+  const auto problem = container_problem(view, pod);
+  if (problem && pod.status.reason.empty()) return *problem;
+  return {"Failed",
+          "it has failed" + (pod.status.reason.empty() ? "" : ": " + pod.status.reason),
+          {"Remove the cause, and create the pod again unless a controller does."},
+          {pod.status.message}};
+}
+
+std::optional<Diagnosis> why_gates_block(const core::Pod& pod) {
+  if (pod.status.phase != "Running") return std::nullopt;
+  for (const auto& gate : pod.spec.readinessGates) {
+    const auto* condition = controllers::condition_of(pod, gate.conditionType);
+    if (condition && condition->status == "True") continue;
+    return Diagnosis{"DependencyNotReady",
+                     "it waits for the readiness gate " + gate.conditionType,
+                     {"Check the controller that should set this condition."},
+                     {condition ? condition->message : ""}};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 Diagnosis why(const objects::View& view, const core::Pod& pod) {
   if (controllers::is_terminating(pod.metadata)) return why_not_gone(pod);
   if (pod.status.phase == "Succeeded") return healthy("it has completed");
-  if (pod.status.phase == "Failed") {
-    const auto problem = container_problem(view, pod);
-    if (problem && pod.status.reason.empty()) return *problem;
-    return {"Failed",
-            "it has failed" + (pod.status.reason.empty() ? "" : ": " + pod.status.reason),
-            {"Remove the cause, and create the pod again unless a controller does."},
-            {pod.status.message}};
-  }
+  if (pod.status.phase == "Failed") return why_pod_failed(view, pod);
   if (pod.spec.nodeName.empty()) return why_unscheduled(view, pod);
   if (controllers::is_ready(pod))
     return healthy("it is ready on node " + pod.spec.nodeName +
@@ -178,14 +193,7 @@ Diagnosis why(const objects::View& view, const core::Pod& pod) {
     problem->needs_nodes = view.list<core::Node>("").empty();
     return why_claims_block(view, pod).value_or(*problem);
   }
-  for (const auto& gate : pod.spec.readinessGates) {
-    const auto* condition = controllers::condition_of(pod, gate.conditionType);
-    if (pod.status.phase == "Running" && (!condition || condition->status != "True"))
-      return {"DependencyNotReady",
-              "it waits for the readiness gate " + gate.conditionType,
-              {"Check the controller that should set this condition."},
-              {condition ? condition->message : ""}};
-  }
+  if (auto blocked = why_gates_block(pod)) return *blocked;
   return node_problem(view, pod);
 }
 

@@ -61,12 +61,32 @@ std::string job_of(const Coverage& coverage, int64_t now_s) {
   return runs ? current->activity : "";
 }
 
+// The cell LAST GOOD BACKUP.
+std::string last_good_backup_text(const Coverage& coverage, int64_t now_s) {
+  if (coverage.excluded) return "excluded";
+  return coverage.best ? age_text(coverage.best->good_s, now_s) + " ago" : "none";
+}
+
 // The cells SIZE, SAVED and JOB.
 TableRow details_of(const Coverage& coverage, int64_t now_s) {
   std::string job = job_of(coverage, now_s);
   if (!job.empty() && !coverage.is_being_restored)
     job += " for " + age_text(coverage.current->activity_s, now_s);
   return {coverage.size, coverage.best ? images::size_text(coverage.best->bytes) : "", job};
+}
+
+json::Value coverage_json(const Coverage& coverage, const std::string& problem, int64_t now_s) {
+  const auto& best = coverage.best;
+  const int64_t age_s = best ? std::abs(now_s - best->good_s) : 0;
+  return json::Members{{"claim", coverage.claim},
+                       {"node", coverage.node},
+                       {"excluded", coverage.excluded},
+                       {"age_seconds", best ? json::Value(age_s) : json::Value()},
+                       {"bytes", best ? json::Value(best->bytes) : json::Value()},
+                       {"size", coverage.size},
+                       {"job", job_of(coverage, now_s)},
+                       {"changed_while_read", best && best->last_has_changed()},
+                       {"problem", problem}};
 }
 
 void add_images(const objects::View& view, const Overview& overview, const std::string& bucket,
@@ -95,6 +115,16 @@ void add_images(const objects::View& view, const Overview& overview, const std::
   summary.json.set("warnings", std::move(warnings));
 }
 
+// Returns why no node can make this backup now, if that is so.
+std::optional<std::string> obstacle_to_backup(const objects::View& view, const Coverage& coverage) {
+  if (coverage.is_being_deleted) return being_deleted;
+  if (coverage.is_lost) return not_in_pool;
+  if (coverage.node.empty()) return not_local;
+  if (coverage.node != any_node && !is_node_ready(view, coverage.node))
+    return "node " + coverage.node + " is not ready";
+  return std::nullopt;
+}
+
 }  // namespace
 
 VolumeSummary summarize_volumes(const Result<objects::View>& view, const Overview& overview,
@@ -116,22 +146,12 @@ VolumeSummary summarize_volumes(const Result<objects::View>& view, const Overvie
           "backup of claim {0}: {1}; `shoal volume backup {0}` tries again", each.claim, problem));
     else if (!problem.empty())
       summary.hints.push_back(fmt::format("backup of claim {}: {}", each.claim, problem));
-    const int64_t age = each.best ? std::abs(overview.now_s - each.best->good_s) : 0;
-    const std::string ago = each.best ? human_duration(std::chrono::seconds(age)) + " ago" : "none";
-    rows.push_back({each.claim, each.node, each.excluded ? "excluded" : ago});
+    rows.push_back({each.claim, each.node, last_good_backup_text(each, overview.now_s)});
     if (full) std::ranges::move(details_of(each, overview.now_s), std::back_inserter(rows.back()));
     rows.back().push_back(problem);
-    claims.push_back(
-        json::Members{{"claim", each.claim},
-                      {"node", each.node},
-                      {"excluded", each.excluded},
-                      {"age_seconds", each.best ? json::Value(age) : json::Value()},
-                      {"bytes", each.best ? json::Value(each.best->bytes) : json::Value()},
-                      {"size", each.size},
-                      {"job", job_of(each, overview.now_s)},
-                      {"changed_while_read", each.best && each.best->last_has_changed()},
-                      {"problem", problem}});
+    claims.push_back(coverage_json(each, problem, overview.now_s));
   }
+
   std::ranges::stable_partition(rows, [](const TableRow& row) { return !row.back().empty(); });
   rows.resize(std::min(claims.size(), rows_max) + 1);
   if (!claims.empty()) summary.text = format_table(rows);
@@ -191,16 +211,11 @@ VolumeProgress volume_progress(const objects::View& view, const std::string& cla
   if (all.empty() && !claim.empty())
     progress.problems.push_back(claim + ": it does not exist, has no volume, or is excluded");
   for (const Coverage& each : all) {
-    const std::string& node = each.node;
     const auto& current = each.current;
-    const std::string name = each.claim.empty() ? "the images on " + node : each.claim;
+    const std::string name = each.claim.empty() ? "the images on " + each.node : each.claim;
     const bool was_asked = current && std::ranges::count(asked, current->id) > 0;
-    if (each.is_being_deleted) {
-      progress.problems.push_back(name + ": " + being_deleted);
-    } else if (node.empty() || each.is_lost) {
-      progress.problems.push_back(name + ": " + (each.is_lost ? not_in_pool : not_local));
-    } else if (node != any_node && !is_node_ready(view, node)) {
-      progress.problems.push_back(name + ": node " + node + " is not ready");
+    if (const auto obstacle = obstacle_to_backup(view, each)) {
+      progress.problems.push_back(name + ": " + *obstacle);
     } else if (!was_asked || current->served != current->request) {
       progress.waiting.push_back(name);
       if (current && !was_asked) progress.to_ask.push_back(current->id);

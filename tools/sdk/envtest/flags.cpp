@@ -49,6 +49,43 @@ bool is_switch(const FlagTable& table, std::string_view name) {
   return used ? used->value.empty() : contains(table.switches_without_effect, name);
 }
 
+// Moves the first flag of `rest` and its value into `line`.
+Status take_flag(const FlagTable& table, std::span<const std::string>& rest, CommandLine& line) {
+  const auto wrong = [&](std::string why) {
+    return Status(Code::invalid, why + "; see " + std::string(table.program) + " --help");
+  };
+  const std::string& argument = rest.front();
+  rest = rest.subspan(1);
+  if (argument.size() < 2 || argument[0] != '-')
+    return wrong("unexpected argument '" + argument + "'");
+
+  auto [name, value, has_value] = split(argument);
+  const Flag* used = find_used(table, name);
+  const std::string flag = "--" + std::string(name);
+  if (contains(table.refused, name))
+    return wrong(flag + " is not supported: shoal has nothing that does the same");
+  const bool known =
+      used || contains(table.without_effect, name) || contains(table.switches_without_effect, name);
+  if (!known && !table.open) return wrong("unknown flag " + flag);
+
+  if (!has_value && is_switch(table, name)) {
+    value = "true";
+  } else if (!has_value) {
+    const bool follows = !rest.empty() && (known || rest.front()[0] != '-');
+    if (known && !follows) return wrong(flag + " needs a value");
+    if (follows) {
+      value = rest.front();
+      rest = rest.subspan(1);
+    }
+  }
+
+  if (used)
+    line.flags.push_back({used->name, std::string(value)});
+  else
+    line.warnings.push_back(flag + " has no effect: shoal does not have this setting");
+  return {};
+}
+
 void append_list(std::string& out, std::string_view title, std::string_view names) {
   if (names.empty()) return;
   out += "\n" + std::string(title) + "\n";
@@ -69,33 +106,8 @@ bool CommandLine::has(std::string_view name) const {
 }
 
 Result<CommandLine> read_flags(const FlagTable& table, std::span<const std::string> arguments) {
-  const auto wrong = [&](std::string why) {
-    return Status(Code::invalid, why + "; see " + std::string(table.program) + " --help");
-  };
   CommandLine line;
-  for (size_t i = 0; i < arguments.size(); ++i) {
-    if (arguments[i].size() < 2 || arguments[i][0] != '-')
-      return wrong("unexpected argument '" + arguments[i] + "'");
-    auto [name, value, has_value] = split(arguments[i]);
-    const Flag* used = find_used(table, name);
-    const std::string flag = "--" + std::string(name);
-    if (contains(table.refused, name))
-      return wrong(flag + " is not supported: shoal has nothing that does the same");
-    const bool known = used || contains(table.without_effect, name) ||
-                       contains(table.switches_without_effect, name);
-    if (!known && !table.open) return wrong("unknown flag " + flag);
-    if (!has_value && is_switch(table, name)) {
-      value = "true";
-    } else if (!has_value) {
-      const bool follows = i + 1 < arguments.size() && (known || arguments[i + 1][0] != '-');
-      if (known && !follows) return wrong(flag + " needs a value");
-      if (follows) value = arguments[++i];
-    }
-    if (used)
-      line.flags.push_back({used->name, std::string(value)});
-    else
-      line.warnings.push_back(flag + " has no effect: shoal does not have this setting");
-  }
+  while (!arguments.empty()) SHOAL_TRY(take_flag(table, arguments, line));
   return line;
 }
 

@@ -42,25 +42,36 @@ bool is_omitted(const json::Value& value) {
 }
 
 std::string mismatch_at(const std::string& path, const json::Value& pattern,
+                        const json::Value& value);
+
+std::string mismatch_in_members(const std::string& path, const json::Value& pattern,
+                                const json::Value& value) {
+  for (const auto& [key, part] : pattern.members()) {
+    auto why = mismatch_at(path.empty() ? key : path + "." + key, part, json::at(value, key));
+    if (!why.empty()) return why;
+  }
+  return "";
+}
+
+// Each element of the pattern must match one of the elements, in any order.
+std::string mismatch_in_elements(const std::string& path, const json::Value& pattern,
+                                 const json::Array& elements) {
+  for (const auto& part : pattern.elements()) {
+    const auto matches = [&](const auto& one) { return mismatch_at("", part, one).empty(); };
+    if (std::ranges::any_of(elements, matches)) continue;
+    if (elements.size() == 1) return mismatch_at(path + "[0]", part, elements[0]);
+    return fmt::format("{} has no element with {}", path, shown(part));
+  }
+  return "";
+}
+
+std::string mismatch_at(const std::string& path, const json::Value& pattern,
                         const json::Value& value) {
   if (value.is_null() && is_omitted(pattern)) return "";
-  if (pattern.is_object() && (value.is_object() || value.is_null())) {
-    for (const auto& [key, part] : pattern.members()) {
-      auto why = mismatch_at(path.empty() ? key : path + "." + key, part, json::at(value, key));
-      if (!why.empty()) return why;
-    }
-    return "";
-  }
-  if (pattern.is_array() && value.is_array() && !pattern.elements().empty()) {
-    const auto& elements = value.elements();
-    for (const auto& part : pattern.elements()) {
-      const auto matches = [&](const auto& one) { return mismatch_at("", part, one).empty(); };
-      if (std::ranges::any_of(elements, matches)) continue;
-      if (elements.size() == 1) return mismatch_at(path + "[0]", part, elements[0]);
-      return fmt::format("{} has no element with {}", path, shown(part));
-    }
-    return "";
-  }
+  if (pattern.is_object() && (value.is_object() || value.is_null()))
+    return mismatch_in_members(path, pattern, value);
+  if (pattern.is_array() && value.is_array() && !pattern.elements().empty())
+    return mismatch_in_elements(path, pattern, value.elements());
   if (pattern == value) return "";
   if (value.is_null()) return fmt::format("{} is not set, but should be {}", path, shown(pattern));
   if (pattern.is_null()) return fmt::format("{} is {}, but should not be set", path, shown(value));
@@ -77,6 +88,17 @@ json::Value with_config(json::Value report, const json::Value& config) {
   const json::Value* found = &config;
   for (size_t i = 1; i < keys.size(); ++i) found = &json::at(*found, keys[i]);
   return *found;
+}
+
+// Returns the words before the objects of a step.
+std::string verb_text(const Step& step) {
+  using enum Step::Verb;
+  if (step.verb == apply) return "apply";
+  if (step.verb == patch) return "patch";
+  if (step.verb == status) return "set the status of";
+  if (step.verb == remove) return "delete";
+  if (!step.count) return "expect";
+  return *step.count == 0 ? "expect no" : fmt::format("expect {} of", *step.count);
 }
 
 }  // namespace
@@ -112,14 +134,7 @@ std::string describe(const Step& step) {
     const bool details = step.objects.size() == 1 && !content.members().empty();
     parts.push_back(object.title() + (details ? ": " + shown(content) : ""));
   }
-  const std::string verb = step.verb == apply    ? "apply"
-                           : step.verb == patch  ? "patch"
-                           : step.verb == status ? "set the status of"
-                           : step.verb == remove ? "delete"
-                           : !step.count         ? "expect"
-                           : *step.count == 0    ? "expect no"
-                                                 : fmt::format("expect {} of", *step.count);
-  return fmt::format("{} {}{}", verb, fmt::join(parts, ", "),
+  return fmt::format("{} {}{}", verb_text(step), fmt::join(parts, ", "),
                      step.cascade == "background" ? "" : " (" + step.cascade + ")");
 }
 

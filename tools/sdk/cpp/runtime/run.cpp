@@ -87,14 +87,36 @@ void handle_signals() {
   exit_now(end.retry ? 0 : 1);
 }
 
+// Does nothing unless SHOAL_PROBE_PORT is set. `name` is that of the controller.
+void serve_probes_or_exit(const std::string& name) {
+  const std::string port = variable("SHOAL_PROBE_PORT");
+  if (port.empty()) return;
+  const Status served = serve_probes(port);
+  if (served.ok()) return;
+  print_line(name + ": cannot listen on SHOAL_PROBE_PORT=" + port + ": " + served.message());
+  exit_now(1);
+}
+
+// Appends the discovered servers that are new, until there are servers_max.
+std::vector<std::string> with_discovered(std::vector<std::string> servers,
+                                         const std::vector<std::string>& discovered) {
+  for (const auto& other : discovered)
+    if (servers.size() < servers_max && std::ranges::count(servers, other) == 0)
+      servers.push_back(other);
+  return servers;
+}
+
+void report_once(const std::string& line, std::set<std::string>& reported) {
+  if (reported.size() >= reported_max) reported.clear();
+  const bool is_new = reported.insert(line).second;
+  if (is_new) print_line(line);
+}
+
 [[noreturn]] void serve_cluster(const Program& program, ReconcilePool& pool,
                                 const std::vector<std::string>& configured) {
   const std::string& name = program.controller.name;
-  const std::string port = variable("SHOAL_PROBE_PORT");
-  if (const Status served = port.empty() ? Status() : serve_probes(port); !served.ok()) {
-    print_line(name + ": cannot listen on SHOAL_PROBE_PORT=" + port + ": " + served.message());
-    exit_now(1);
-  }
+  serve_probes_or_exit(name);
+
   const Credentials credentials = configured_credentials();
   std::vector<std::string> servers = configured;
   std::set<std::string> reported;  // since the last session
@@ -111,16 +133,13 @@ void handle_signals() {
       reported.clear();
       if (std::chrono::steady_clock::now() - began > backoff_max) backoff = backoff_min;
       if (!end.servers.empty() && variable("SHOAL_DISCOVER_SERVERS") != "false") {
-        servers = configured;
-        for (const auto& other : end.servers)
-          if (servers.size() < servers_max && std::ranges::count(servers, other) == 0)
-            servers.push_back(other);
+        servers = with_discovered(configured, end.servers);
         attempt = static_cast<size_t>(std::ranges::find(servers, url) - servers.begin());
       }
     } else {
-      const std::string line = "cannot connect to " + url + ": " + channel.status().message();
-      if (reported.size() >= reported_max) reported.clear();
-      if (reported.insert(line).second) print_line(name + ": " + line + "; retrying");
+      report_once(
+          name + ": cannot connect to " + url + ": " + channel.status().message() + "; retrying",
+          reported);
     }
     // The other servers are tried quickly. The delay grows with each round.
     const bool last = (attempt + 1) % servers.size() == 0;

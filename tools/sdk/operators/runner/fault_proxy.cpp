@@ -31,6 +31,21 @@ std::string verb_of_write(const api::Target& target, const http::Request& reques
   return writes ? std::string(api::verb_name(target.verb)) : "";
 }
 
+// `verb` is the result of verb_of_write(). A new object has its name in the body, not in the path.
+Key key_of_request(const Resource& resource, const api::Target& target, const std::string& verb,
+                   const http::Request& request) {
+  Key key{resource.kind(), target.plural == "namespaces" ? "" : target.namespace_, target.name};
+  if (verb == "create" && key.name.empty()) key.name = identity_of(request.body.view()).name;
+  return key;
+}
+
+// Returns true if the object of this write serves to elect a leader.
+bool is_leader_lock(const Key& key, const http::Request& request) {
+  if (key.name.empty()) return false;
+  return key.kind == "leases.coordination.k8s.io" ||
+         request.body.view().find(leader_annotation) != std::string_view::npos;
+}
+
 }  // namespace
 
 // A request that waits for the answer of the cluster.
@@ -58,9 +73,8 @@ Status FaultProxy::listen(const tls::KeyPair& certificate) {
 void FaultProxy::handle(http::Request&& request, std::shared_ptr<http::Exchange> client) {
   const auto target = api::parse_target(request.method, request.path, request.query.parameters());
   const Resource resource{target.group, target.version, target.plural, !target.namespace_.empty()};
-  Key key{resource.kind(), target.plural == "namespaces" ? "" : target.namespace_, target.name};
   const std::string verb = target.resource ? verb_of_write(target, request) : "";
-  if (verb == "create" && key.name.empty()) key.name = identity_of(request.body.view()).name;
+  const Key key = key_of_request(resource, target, verb, request);
   const std::string path = resource.path(key.namespace_, key.name);
 
   Lock lock(mutex_);
@@ -71,15 +85,14 @@ void FaultProxy::handle(http::Request&& request, std::shared_ptr<http::Exchange>
     if (unanswered_.size() < unanswered_max) unanswered_.push_back(std::move(client));
     return;
   }
-  if (!verb.empty() && !key.name.empty() &&
-      (key.kind == "leases.coordination.k8s.io" ||
-       request.body.view().find(leader_annotation) != std::string_view::npos))
-    locks_.insert(path);
+
+  if (!verb.empty() && is_leader_lock(key, request)) locks_.insert(path);
   const bool recorded = target.resource && is_recorded(resource) && !locks_.contains(path);
   activity_.requests += recorded || !target.resource;
   if (key.kind == "pods" && target.subresource == "exec")
     return answer_exec(request, history_.object(key), exec_rules_, std::move(client));
   if (recorded && (!verb.empty() || target.verb == api::Verb::watch)) history_.follow(resource);
+
   auto forwarded = plain_request(request);
   if (target.verb == api::Verb::watch)
     return relay(request, std::move(forwarded), recorded ? key.kind : "", std::move(client));
