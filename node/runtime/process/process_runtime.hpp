@@ -1,8 +1,9 @@
 #pragma once
 // The process runtime runs containers as processes of this machine, without isolating them
-// (docs/reference/process-runtime.md). There is one shoal-shim for each pod. The runtime has one I/O loop and a connection to each shim. It does not start containers itself and
-// holds none of their descriptors, so pods are not affected when this process dies. The shim's
-// files are in <pods_dir>/<uid>/shim/; the rest of <pods_dir>/<uid>/ belongs to the caller.
+// (docs/reference/process-runtime.md). It has one I/O loop and a connection to the shoal-shim of
+// each pod. It does not start containers itself and holds none of their descriptors, so pods are
+// not affected when this process dies. The shim's files are in <pods_dir>/<uid>/shim/; the rest of
+// <pods_dir>/<uid>/ belongs to the caller.
 //
 // For pods to get addresses, this process must be in the node's network namespace, and
 // net.ipv4.ip_forward must be 1. The cgroup_parent of each pod determines which cgroup its
