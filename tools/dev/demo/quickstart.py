@@ -72,6 +72,10 @@ class Demonstration:
 
     def endpoints(self):
         """Returns ADDRESS:PORT of each ready endpoint of the Service, by the UID of its pod."""
+        if os.geteuid() != 0:
+            # Without root, pods have loopback addresses, which cannot be endpoints.
+            pods = self.ready_pods()
+            return {pod["metadata"]["uid"]: pod["status"]["podIP"] + ":8080" for pod in pods}
         found = {}
         for piece in self.api.get(ENDPOINT_SLICES)["items"]:
             port = next(
