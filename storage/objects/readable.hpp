@@ -1,6 +1,7 @@
 #pragma once
 // Tells an object that cannot be read from one that is absent. Pure.
 
+#include "schema/base/status.hpp"
 #include "storage/objects/view.hpp"
 
 namespace shoal::objects {

@@ -5,6 +5,7 @@
 
 #include "schema/base/ipv4.hpp"
 #include "schema/base/text.hpp"
+#include "schema/kinds/common/behaviour.hpp"
 #include "schema/kinds/common/rules_of.hpp"
 #include "schema/kinds/replicated/replicated.hpp"
 #include "schema/kinds/replicated/replicated_names.hpp"

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "actors/api/writes/registry/service_ip.hpp"
 #include "actors/api/writes/registry/write.hpp"
 #include "schema/base/random.hpp"
 #include "schema/kinds/core/service_limits.hpp"
