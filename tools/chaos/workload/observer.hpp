@@ -59,10 +59,10 @@ class Observer {
   std::atomic<uint64_t> work_done_ = 0;  // as in Sample; it never decreases
 
   mutable Mutex mutex_;
-  Duration next_sample_ GUARDED_BY(mutex_){0};
-  std::string reader_ GUARDED_BY(mutex_);  // the node that answered the last sample
-  std::map<std::string, Pings> pings_ GUARDED_BY(mutex_);
-  Sample latest_ GUARDED_BY(mutex_);
+  Duration next_sample_ GUARDED_BY(mutex_){0};  // the latest time that a sampler has claimed
+  std::string reader_ GUARDED_BY(mutex_);       // the node that answered the last sample
+  std::map<std::string, Pings> pings_ GUARDED_BY(mutex_);  // by route, after its first ping
+  Sample latest_ GUARDED_BY(mutex_);                       // the complete sample that began last
 
   CrashTracker crashes_;  // under the lock of the recorder
   // By member: whether its Node has the unreachable taint. Only the events of nodes_ use it.

@@ -129,13 +129,17 @@ class Probes {
   std::optional<std::string> told_ = "";
 
   mutable Mutex mutex_;
-  Moment recording_since_ GUARDED_BY(mutex_);
-  Duration wait_began_ GUARDED_BY(mutex_){0}, wait_limit_ GUARDED_BY(mutex_){0};
+  Moment recording_since_ GUARDED_BY(mutex_);  // record(); earlier attempts are not recorded
+  // The beginning and the limit of the current or last wait. Earlier attempts earn no points.
+  Duration wait_began_ GUARDED_BY(mutex_){0};
+  Duration wait_limit_ GUARDED_BY(mutex_){0};
   EndpointCheck endpoints_ GUARDED_BY(mutex_);
-  std::map<std::string, Caller> callers_ GUARDED_BY(mutex_);  // by node
+  // By node. Empty before follow_callers() and after give_up_callers().
+  std::map<std::string, Caller> callers_ GUARDED_BY(mutex_);
   Lifetimes lifetimes_ GUARDED_BY(mutex_);
-  Moment singleton_ran_ GUARDED_BY(mutex_);
-  uint64_t calls_ GUARDED_BY(mutex_) = 0, failures_ GUARDED_BY(mutex_) = 0;
+  Moment singleton_ran_ GUARDED_BY(mutex_);   // the time of its newest report
+  uint64_t calls_ GUARDED_BY(mutex_) = 0;     // Totals::all
+  uint64_t failures_ GUARDED_BY(mutex_) = 0;  // Totals::failed
 
   // The threads come last, so that they end before the state that they use.
   std::vector<std::jthread> followers_;  // one for the log of each caller
