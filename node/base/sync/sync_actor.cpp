@@ -17,12 +17,18 @@ class SyncActor final : public Actor<SyncActor, SyncMail> {
   SyncActor(Context& context, SyncRunner* runner) : Actor(context), runner_(*runner) {}
   Status start() override;
   void on(const SourcesChanged&) { run_if_due(); }
+  void on(const WakeTimeReached&);
+  // These messages exist only to be traced.
+  void on(const StepDecided&) {}
+  void on(const StepStarted&) {}
+  void on(const StepFinished&) {}
 
  private:
   void wait_for_leader();
   void stop_waiting();
   void verify_regularly();
   void run_if_due();
+  void set_wake_time(std::optional<MonoTime> time);
   void finish(const Status& status, Duration took, bool again);
 
   SyncRunner& runner_;
@@ -31,6 +37,7 @@ class SyncActor final : public Actor<SyncActor, SyncMail> {
   bool verify_ = false;
   Duration backoff_{};
   std::string last_error_;
+  std::optional<TimerId> wake_timer_;  // for the time that the last run has asked for
 };
 
 // The part that survives a restart of the actor.
@@ -70,6 +77,7 @@ void SyncRunner::replace_sync() {
   failed_read = {};
   sync.reset();
   sync = spec.make();
+  sync->context().connect(spec.wake);
 }
 
 Status SyncRunner::run(bool verify) {
@@ -130,8 +138,26 @@ void SyncActor::run_if_due() {
     if (!runner.sync) return;  // make() has failed, which ends the actor
     const Status status = runner.run(verify);
     const bool again = runner.sync->in_progress();
-    back.post([=, this] { finish(status, context().now() - began, again); }, "finished");
+    const auto wake_time = runner.sync->context().take_wake_time();
+    const auto conclude = [=, this] {
+      set_wake_time(wake_time);
+      finish(status, context().now() - began, again);
+    };
+    back.post(conclude, "finished");
   });
+}
+
+void SyncActor::set_wake_time(std::optional<MonoTime> time) {
+  if (wake_timer_) context().cancel(*wake_timer_);
+  wake_timer_.reset();
+  if (!time) return;
+
+  const MonoTime now = context().now();
+  wake_timer_ = send_later(std::max(*time, now) - now, WakeTimeReached{});
+}
+
+void SyncActor::on(const WakeTimeReached&) {
+  runner_.spec.wake();
 }
 
 void SyncActor::finish(const Status& status, Duration took, bool again) {

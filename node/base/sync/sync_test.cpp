@@ -6,6 +6,7 @@
 
 #include "actors/controllers/testing/model.hpp"
 #include "actors/runtime/supervision/system.hpp"
+#include "schema/base/fd.hpp"
 #include "schema/base/metrics/metrics.hpp"
 #include "schema/kinds/core/core.hpp"
 
@@ -75,6 +76,50 @@ TEST(Syncs, act_only_after_an_unreadable_object_is_repaired) {
     system->stop();
     syncs.stop();
   }
+}
+
+// Waits for a time, and then for the end of a pipe. Regular runs do not advance it.
+class WaitingSync final : public Sync {
+ public:
+  explicit WaitingSync(std::promise<void>& done) : done_(done) {}
+
+  Status run(const objects::View&, bool verify) override {
+    const MonoTime now = system_clock().mono();
+    if (!due_) due_ = now + 50ms;
+
+    if (now < *due_) {
+      context().wake_at(*due_ + 1h);
+      context().wake_at(*due_);
+    } else if (!verify && !read_end_) {
+      int ends[2];
+      EXPECT_EQ(pipe(ends), 0);
+      read_end_.reset(ends[0]);
+      context().wake_when_readable(read_end_.get());
+      close(ends[1]);
+    } else if (!verify) {
+      done_.set_value();
+    }
+    return {};
+  }
+
+ private:
+  std::promise<void>& done_;
+  std::optional<MonoTime> due_;
+  Fd read_end_;
+};
+
+TEST(Syncs, run_at_the_time_and_for_the_descriptor_that_they_wait_for) {
+  const SyncCounts unused{.made = 1};
+  const DamagedForAWhile replica("/configmaps/default/a", unused);
+  metrics::Registry registry;
+  std::promise<void> done;
+  Syncs syncs({&replica, {}, &registry},
+              {{"waiting", {}, [&] { return std::make_unique<WaitingSync>(done); }}});
+  const auto system = System::create({.clock = &system_clock()});
+  system->run({}, syncs.actors());
+  EXPECT_EQ(done.get_future().wait_for(30s), std::future_status::ready);
+  system->stop();
+  syncs.stop();
 }
 
 }  // namespace
