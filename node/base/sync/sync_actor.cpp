@@ -4,6 +4,7 @@
 #include "actors/runtime/services/blocking_pool.hpp"
 #include "node/base/sync/sync.capnp.hpp"
 #include "node/base/sync/sync.hpp"
+#include "schema/base/backoff.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/metrics/metrics.hpp"
 #include "storage/objects/quarantine.hpp"
@@ -163,13 +164,14 @@ void SyncActor::on(const WakeTimeReached&) {
 void SyncActor::finish(const Status& status, Duration took, bool again) {
   runner_.durations->observe(took);
   runner_.setup.health->report(runner_.spec.area, runner_.spec.name, status, context().now());
-  if (std::exchange(last_error_, status.message()) != status.message()) {
+  if (last_error_ != status.message()) {
+    last_error_ = status.message();
     if (status.ok())
       log_info("sync_recovered", {{"part", runner_.spec.name}});
     else
       log_error("sync_failed", {{"part", runner_.spec.name}, {"error", last_error_}});
   }
-  backoff_ = status.ok() ? Duration() : std::clamp(2 * backoff_, backoff_min, verify_every);
+  backoff_ = status.ok() ? Duration() : next_backoff(backoff_min, verify_every, backoff_);
   if (!status.ok()) {
     runner_.failures->add();
     verify_ = true;
