@@ -460,6 +460,7 @@ class KernelNbd(unittest.TestCase):
             "id": self.POOL,
             "key": self.KEY,
             "monitor_key": self.KEY,
+            "release": 0,
             "monitors": [{"name": "n1.1", "address": ADDRESS}],
             "address": ADDRESS,
             "volume": "v",
@@ -476,21 +477,14 @@ class KernelNbd(unittest.TestCase):
     def setUp(self):
         guest.run(f"systemctl stop shoal; mkdir {self.VOLUMES}")
         self.addCleanup(guest.run, f"shoal-ceph stop {self.VOLUMES}; rm -r {self.VOLUMES}")
-        self.repeat("run_monitor", name="n1.1", formed=False)
-        disk = {
-            "node": "n1",
-            "formed": True,
-            "wanted": True,
-            "known": [],
-            "device": "",
-            "bytes": 2 << 30,
-            "free_min": 0,
-        }
-        self.repeat("run_disk", reported="", **disk)
+        self.repeat("create_monitor", name="n1.1", formed=False)
+        self.repeat("run_monitor", name="n1.1")
+        space = {"device": "", "file_bytes": 2 << 30, "free_bytes_min": 0}
+        self.repeat("prepare_disk", space=space)
         folder = f"{self.VOLUMES}/.ceph/{self.POOL}/osd"
-        self.repeat(
-            "run_disk", reported=json.loads(guest.run(f"cat {folder}/record.json"))["uuid"], **disk
-        )
+        record = json.loads(guest.run(f"cat {folder}/record.json"))
+        self.repeat("create_disk", uuid=record["uuid"], node="n1", space=space)
+        self.repeat("run_disk", device="", wanted=True)
         # In Ceph 16, a placement group with one disk stays "laggy" forever once its read lease has expired, so the lease
         # must outlast the test. A real pool serves requests only with two disks or more.
         for command in (
@@ -514,7 +508,7 @@ class KernelNbd(unittest.TestCase):
         write = (
             f"dd if=/dev/zero of={self.FOLDER}/mount/data/{{}} bs=1M count={{}} conv=fsync".format
         )
-        client = self.attach(0, self.repeat("create", source="", epoch=0)["key"])
+        client = self.attach(0, self.repeat("create", source="", bytes=64 * MI, epoch=0)["key"])
         reserve = f"fallocate -l 100M {self.FOLDER}/mount/data/large"
         self.assertRaisesRegex(OSError, "No space left", guest.run, reserve)
         self.step("mount", client=client, bytes=256 * MI, is_new=False, for_restore=False)

@@ -5,6 +5,8 @@ pool_test.py SHOAL-BINARY [NAMES OF TESTS]
 
 import base64
 import hashlib
+import itertools
+import json
 import pathlib
 import shutil
 import signal
@@ -275,6 +277,55 @@ class Images(unittest.TestCase):
         self.assertNotEqual(
             self.ceph(user, "rbd", "info", f"shoal/{own}/image", check=False).returncode, 0
         )
+
+    def test_the_daemons_end_with_their_actors_but_not_with_shoald(self):
+        def pid_of(program):
+            return {name: pid for pid, name in self.cluster.programs("n2").items()}.get(program)
+
+        def await_actors():
+            until(
+                "the daemons are in the tree",
+                lambda: json.loads(self.cluster.shoal("tree", "-o", "json")),
+                lambda actors: (
+                    {f"n2/machine/ceph-daemons/{kind}" for kind in ("mon", "osd")}
+                    <= {actor["path"] for actor in actors}
+                ),
+                every_s=0.5,
+            )
+
+        await_actors()
+        before = {kind: pid_of(f"ceph-{kind}") for kind in ("mon", "osd")}
+        self.cluster.shoal("kill", "n2/machine/ceph-osd")
+        for number in (signal.SIGTERM, signal.SIGKILL):
+            shoald = pid_of("shoald")
+            self.cluster.signal("n2", number, "shoald")
+            if number == signal.SIGTERM:
+                until("the node has stopped", lambda: not pid_of("shoal-guard"), every_s=0.5)
+                self.cluster.shoal("start", "--node", "n2")
+            until("shoald is back", lambda: pid_of("shoald") not in (None, shoald), every_s=0.5)
+            await_actors()
+        self.assertEqual({kind: pid_of(f"ceph-{kind}") for kind in before}, before)
+
+        for kind, pid in before.items():
+            self.cluster.shoal("kill", f"n2/machine/ceph-daemons/{kind}")
+            until(f"a new {kind} runs", lambda: pid_of(f"ceph-{kind}") not in (None, pid))
+        self.cluster.await_health()
+
+    def test_a_trace_shows_the_steps_of_a_volume(self):
+        volume = self.volume("traced")
+        self.hold("traced")
+        self.await_status(volume, "Mounted")
+        command = self.cluster.command("trace", "n1/machine/ceph-mounts", "--for", "120s")
+        with subprocess.Popen(
+            command, env=self.cluster.environment, stdout=subprocess.PIPE, text=True
+        ) as trace:
+            trace.stdout.readline()  # the trace has begun
+            self.cluster.api.call("DELETE", f"{CORE}/pods/traced?gracePeriodSeconds=1")
+            wanted = f'object = "replicatedvolume/{volume}", step = "release"'
+            types = (line.split()[1] for line in trace.stdout if wanted in line)
+            steps = list(itertools.islice(types, 3))
+            trace.kill()
+        self.assertEqual(steps, ["StepDecided", "StepStarted", "StepFinished"])
 
     def test_an_image_with_a_forged_header_is_not_opened(self):
         volume = self.volume("forged")

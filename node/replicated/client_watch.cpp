@@ -2,13 +2,12 @@
 
 #include <ctime>
 
-#include "node/replicated/step.hpp"
+#include "node/replicated/daemon_process.hpp"
 #include "schema/base/files.hpp"
 
 namespace shoal::replicated {
 namespace {
 
-constexpr Duration client_sample_every = 1s;
 constexpr int hung_samples_max = 15;
 
 std::optional<int64_t> cpu_ns_of(pid_t pid) {
@@ -19,7 +18,7 @@ std::optional<int64_t> cpu_ns_of(pid_t pid) {
   return int64_t(used.tv_sec) * 1'000'000'000 + used.tv_nsec;
 }
 
-// By a signal or by a debugger.
+// Whether a signal or a debugger has stopped the process.
 bool is_suspended(pid_t pid) {
   if (pid <= 0) return false;
   const std::string status = read_file("/proc/" + std::to_string(pid) + "/status");
@@ -28,16 +27,17 @@ bool is_suspended(pid_t pid) {
 
 }  // namespace
 
-bool ClientWatch::hangs(const std::string& folder, MonoTime now) {
-  if (now >= sample_at_) {
-    sample_at_ = now + client_sample_every;
-    // Ceph's timers wake qemu-nbd twice a second, even while the pool is down. nbdfuse has none.
-    const auto before =
-        std::exchange(cpu_ns_, cpu_ns_of(lock_holder(folder + "/qemu-nbd").value_or(0)));
-    const bool is_hung = (cpu_ns_ && cpu_ns_ == before) ||
-                         is_suspended(lock_holder(folder + "/nbdfuse").value_or(0));
-    hung_samples_ = is_hung ? hung_samples_ + 1 : 0;
-  }
+void ClientWatch::sample(const std::string& folder) {
+  // Ceph's timers wake qemu-nbd twice a second, even while the pool is down. nbdfuse has none.
+  const std::optional<int64_t> cpu_ns = cpu_ns_of(lock_holder(folder + "/qemu-nbd").value_or(0));
+  const bool stands_still = cpu_ns && cpu_ns == cpu_ns_;
+  cpu_ns_ = cpu_ns;
+
+  const bool is_hung = stands_still || is_suspended(lock_holder(folder + "/nbdfuse").value_or(0));
+  hung_samples_ = is_hung ? hung_samples_ + 1 : 0;
+}
+
+bool ClientWatch::hangs() const {
   return hung_samples_ >= hung_samples_max;
 }
 

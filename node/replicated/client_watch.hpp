@@ -5,19 +5,22 @@
 #include <optional>
 #include <string>
 
-#include "node/replicated/syncs.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::replicated {
 
 class ClientWatch {
  public:
-  // Call it at least once a second with the folder of the attachment.
-  bool hangs(const std::string& folder, MonoTime now);
+  static constexpr Duration sample_every = 1s;
+
+  // Call it at that interval with the folder of the attachment.
+  void sample(const std::string& folder);
+  bool hangs() const;
 
  private:
-  MonoTime sample_at_;
-  std::optional<int64_t> cpu_ns_;  // of qemu-nbd, at the last sample
-  // In a row. A time would also count a pause of the whole machine.
+  std::optional<int64_t> cpu_ns_;  // the CPU time of qemu-nbd at the last sample, if it was running
+  // The samples in a row that found the client hung. A time would also count a pause of the whole
+  // machine.
   int hung_samples_ = 0;
 };
 

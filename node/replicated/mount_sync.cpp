@@ -1,13 +1,13 @@
-// The Sync that carries out decide_on_node() for each volume that this node has or should have.
+// The Sync that connects, mounts and unmounts the volumes of this node. rules/mounts.hpp decides.
 
 #include <filesystem>
 
-#include "actors/controllers/replicated/attachment.hpp"
 #include "actors/controllers/replicated/space.hpp"
 #include "node/replicated/client_watch.hpp"
-#include "node/replicated/step.hpp"
+#include "node/replicated/daemon_process.hpp"
+#include "node/replicated/rules/mounts.hpp"
 #include "node/replicated/volume_meter.hpp"
-#include "schema/base/files.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/objects/operation.hpp"
 #include "storage/objects/read_check.hpp"
@@ -16,225 +16,250 @@
 namespace shoal::replicated {
 namespace {
 
-// At a time on this node. Many new pods, or a pool that does not answer, can fill the places. Other
-// volumes then wait; each step ends within 90 s.
-constexpr int connects_max = 8;
-// After a failed attachment or expansion. Each attachment costs an entry in Ceph's blocklist.
-constexpr Duration attach_pause_min = 500ms, attach_pause_max = 1min;
-constexpr Duration client_check_every = 500ms;
+using SharedContainers = std::shared_ptr<std::atomic<Containers>>;
 
-Result<std::optional<Attachment>> read_attachment(const std::string& folder) {
-  const auto is_missing = [](const std::string& path) {
-    return access(path.c_str(), F_OK) != 0 && errno == ENOENT;
+// Kills the running containers of these pods. Returns whether there were none.
+bool kill_containers(const runtime::RuntimeRef& runtime, const std::vector<std::string>& pods,
+                     const std::vector<runtime::SandboxStatus>& sandboxes) {
+  bool are_stopped = true;
+  for (const auto& sandbox : sandboxes) {
+    if (std::ranges::count(pods, sandbox.uid) == 0) continue;
+    for (const auto& container : sandbox.containers) {
+      if (container.state != runtime::ContainerState::running) continue;
+      are_stopped = false;
+      runtime::ask(runtime,
+                   runtime::StopContainer{{sandbox.uid, container.name, container.attempt}});
+    }
+  }
+  return are_stopped;
+}
+
+// Wakes the Sync when `state` has the runtime's answer.
+void stop_containers(const SyncRun& run, const std::vector<std::string>& pods,
+                     const SharedContainers& state) {
+  using Sandboxes = std::vector<runtime::SandboxStatus>;
+  const auto on_answer = [pods, state, runtime = run.setup.runtime,
+                          wake = run.context.waker()](const Result<Sandboxes>& sandboxes) {
+    const bool are_stopped = sandboxes.ok() && kill_containers(runtime, pods, *sandboxes);
+    *state = are_stopped ? Containers::stopped : Containers::may_run;
+    wake();
   };
-  if (is_missing(folder)) return std::optional<Attachment>();
-  if (is_missing(folder + "/record.json")) return std::optional(Attachment());
-  SHOAL_ASSIGN(const auto text, read_whole_file(folder + "/record.json"));
-  const json::Value record = json::parse_or_null(text);
-  // A file system with errors has become read-only. The next attachment checks it.
-  const std::string errors = read_file(json::text_at(record, "errors_file"));
-  const bool runs = (errors.empty() || errors == json::text_at(record, "errors")) &&
-                    check_daemon(folder + "/qemu-nbd") &&
-                    (json::at(record, "device").is_text() || check_daemon(folder + "/nbdfuse"));
-  return std::optional(Attachment{json::text_at(record, "uid"), json::integer_at(record, "epoch"),
-                                  runs ? json::text_at(record, "client") : "",
-                                  json::integer_at(record, "mounted_bytes")});
-}
-
-enum class Containers : uint8_t { may_run, asked, stopped };
-
-// Kills the running containers of these pods. They can only have the mount of an earlier epoch.
-void stop_containers(const runtime::RuntimeRef& ref, const std::vector<std::string>& pods,
-                     const std::shared_ptr<std::atomic<Containers>>& state) {
-  using All = std::vector<runtime::SandboxStatus>;
   *state = Containers::asked;
-  const Reply<All> reply([=](const Result<All>& sandboxes) {
-    bool stopped = sandboxes.ok();
-    for (const auto& sandbox : sandboxes.ok() ? *sandboxes : All())
-      for (const auto& each : sandbox.containers) {
-        if (each.state != runtime::ContainerState::running ||
-            !std::ranges::count(pods, sandbox.uid))
-          continue;
-        stopped = false;
-        runtime::ask(ref, runtime::StopContainer{{sandbox.uid, each.name, each.attempt}});
-      }
-    *state = stopped ? Containers::stopped : Containers::may_run;
-  });
-  runtime::ask(ref, runtime::ListSandboxes{reply});
+  runtime::ask(run.setup.runtime, runtime::ListSandboxes{Reply<Sandboxes>(on_answer)});
 }
 
-struct MountJob {
-  std::optional<int64_t> epoch;  // for which this node is the writer
-  std::string failure;           // in this epoch
-  std::shared_ptr<std::atomic<Containers>> containers;
-  Step step;
-  NodeStep running = NodeStep::none;
-  Step snapshot_removal;  // runs beside `step`, so it delays no release
-  Duration pause{};
-  MonoTime attach_at, check_at;
-  Revision checked;  // the version of the volume that needs nothing until check_at
-  VolumeMeter meter;
-  ClientWatch client;
-  StatusWrites writes;
+// A file system with errors has become read-only. The next attachment checks it.
+bool has_new_errors(const AttachmentRecord& record) {
+  const std::string errors = record.errors_file ? read_file(*record.errors_file) : "";
+  return !errors.empty() && errors != record.errors;
+}
+
+void log_failure(const std::string& volume, const std::string& error) {
+  log_warning("volume_step_failed", {{"volume", volume}, {"error", error}});
+}
+
+// The work for one volume that this node has or should have.
+class MountJob {
+ public:
+  MountJob(const StorageSetup& setup, const std::string& name)
+      : name_(name), folder_(setup.volumes_dir + "/.replicated/" + name) {}
+
+  bool runs(NodeStep step) const { return step_.is_running() && memory_.last_step == step; }
+  // Whether a new job would act in the same way. Call it after advance().
+  bool is_obsolete(MonoTime now) const {
+    return !memory_.epoch && !step_.is_running() && !is_backing_off_ &&
+           now >= memory_.attach_at + memory_.pause;
+  }
+
+  void sample_client() {
+    // The steps that start and end a client have short timeouts of their own.
+    if (!runs(NodeStep::connect) && !runs(NodeStep::discard)) client_.sample(folder_);
+  }
+
+  // `connects` is the number of jobs that run that step. An unreadable volume stays as it is.
+  Status advance(const SyncRun& run, int connects) {
+    const objects::ReadCheck reads;
+    const auto volume = run.view.get<ReplicatedVolume>("", name_);
+    SHOAL_TRY(reads.status());
+
+    const MountInput input = observe(run, volume.value.get(), connects);
+    const MountDecision decision = decide_mount(input, memory_);
+    if (decision.step && std::holds_alternative<DiscardVolume>(decision.step->request))
+      SHOAL_INVARIANT(may_discard(input, memory_),
+                      "a working mount of the writer is flushed first");
+
+    memory_ = decision.memory;
+    SHOAL_TRY(act(run, volume, input, decision));
+    return input.attachment.status();
+  }
+
+ private:
+  MountInput observe(const SyncRun& run, const ReplicatedVolume* volume, int connects) {
+    StepStatus step = step_.observe(run);
+    is_backing_off_ = step.state == StepState::backing_off;
+    if (step.result) meter_ = {};
+
+    // A running step changes the folder, and the decision does not need it then.
+    Result<std::optional<Attachment>> attachment = std::optional<Attachment>();
+    if (!step_.is_running()) attachment = read_attachment(run);
+
+    // A backup that was killed leaves its lock file behind (shoal_ceph/snapshots.py).
+    const std::string snapshot = folder_ + "/snapshot";
+    return {.node = run.setup.node,
+            .name = name_,
+            .volume = volume,
+            .step = std::move(step),
+            .attachment = std::move(attachment),
+            .client_hangs = client_.hangs(),
+            .containers = *containers_,
+            .has_pool = bool(current_pool(run.view)),
+            .connects = connects,
+            .has_abandoned_snapshot = !is_missing(snapshot + ".lock") && !lock_holder(snapshot),
+            .snapshot_removal = snapshot_removal_.observe(run),
+            .now = run.now};
+  }
+
+  Result<std::optional<Attachment>> read_attachment(const SyncRun& run) {
+    if (is_missing(folder_)) return std::optional<Attachment>();
+
+    // The record is not synced, so a crash of the machine can damage it. The client has ended then,
+    // and an attachment without a uid is discarded.
+    const auto stored = read_record<AttachmentRecord>(folder_);
+    if (!stored.ok() && stored.status().code() != Code::bad_request) return stored.status();
+    if (!stored.ok() || !stored->has_value()) return std::optional(Attachment());
+
+    const AttachmentRecord& record = **stored;
+    const bool client_runs = qemu_nbd_.runs(run, folder_ + "/qemu-nbd");
+    const bool has_device = record.device || nbdfuse_.runs(run, folder_ + "/nbdfuse");
+    const bool works = client_runs && has_device && !has_new_errors(record);
+    Attachment attachment{.uid = record.uid,
+                          .epoch = record.epoch,
+                          .client = works ? record.client.value_or("") : "",
+                          .mounted_bytes = record.mounted_bytes.value_or(0)};
+    if (attachment.mounted_bytes > 0) meter_.fill(attachment, folder_ + "/mount", run.now);
+    return std::optional(attachment);
+  }
+
+  Status act(const SyncRun& run, const objects::Typed<ReplicatedVolume>& volume,
+             const MountInput& input, const MountDecision& decision) {
+    run.wake_at(decision.wake_at);
+    if (!decision.failure.empty()) log_failure(name_, decision.failure);
+    if (input.snapshot_removal.has_failed())
+      log_failure(name_, input.snapshot_removal.result->status().message());
+
+    if (decision.has_new_epoch) containers_ = std::make_shared<std::atomic<Containers>>();
+    if (decision.stops_containers) stop_containers(run, volume->status.writer.pods, containers_);
+    if (decision.step) start(run, *decision.step);
+    if (decision.snapshot_removal) {
+      SHOAL_ASSIGN(const CephAccess access, volume_access(run));
+      snapshot_removal_.start(run, *decision.snapshot_removal, access);
+    }
+
+    if (!decision.status) return {};
+    ReplicatedVolume next = *volume;
+    next.status = *decision.status;
+    return writes_.write(run, volume.revision, only(objects::update_status_of(std::move(next))));
+  }
+
+  void start(const SyncRun& run, const PlannedStep& step) {
+    std::optional<CephAccess> access;
+    if (std::holds_alternative<ConnectVolume>(step.request)) {
+      const Result<CephAccess> found = volume_access(run);
+      if (!found.ok()) {
+        log_failure(name_, found.status().message());
+        note_failure(memory_, found.status().message(), run.now);
+        return run.wake_at(run.now);
+      }
+      access = *found;
+      client_ = {};
+    } else if (std::holds_alternative<DiscardVolume>(step.request)) {
+      client_ = {};
+    }
+
+    log_info("volume_step", {{"volume", name_}, {"step", step_name(step.request)}});
+    step_.start(run, step, access);
+  }
+
+  // The decision asks for such a step only if there is a pool.
+  Result<CephAccess> volume_access(const SyncRun& run) const {
+    return access_with(run.view, *current_pool(run.view), volume_secret(name_));
+  }
+
+  const std::string name_;
+  const std::string folder_;
+  MountMemory memory_;
+  Step step_ = Step::for_volume(name_);
+  bool is_backing_off_ = false;  // the state of step_ in the last run
+  Step snapshot_removal_ = Step::for_volume(name_);
+  // The runtime's thread sets it. Each epoch has its own, so a late answer does not count.
+  SharedContainers containers_ = std::make_shared<std::atomic<Containers>>();
+  ProcessWatch qemu_nbd_;
+  ProcessWatch nbdfuse_;
+  ClientWatch client_;
+  VolumeMeter meter_;
+  StatusWrites writes_;
 };
 
 class MountSync final : public node::Sync {
  public:
   explicit MountSync(StorageSetup setup) : setup_(std::move(setup)) {}
-  bool in_progress() const override { return !jobs_.empty(); }
 
   Status run(const objects::View& view, bool verify) override {
-    std::error_code missing;
-    if (verify)
-      for (const auto& entry : std::filesystem::directory_iterator(folder(""), missing))
-        jobs_.try_emplace(entry.path().filename());
-    // A worker has no index of writers.
-    std::shared_ptr<const Space> space;  // advance() leaves an unreadable volume as it is
-    (void)objects::read_leniently([&] { space = view.derived<Space>(); });
-    for (const auto& volume : space->volumes)
-      if (volume->status.writer.node == setup_.node) jobs_.try_emplace(volume->metadata.name);
-    const MonoTime now = setup_.clock->mono();
-    Status first;
-    for (auto& [name, job] : jobs_)
-      if (const Status status = advance(view, name, job, now); first.ok()) first = status;
-    std::erase_if(jobs_, [&](const auto& each) {
-      const MountJob& job = each.second;
-      return !job.epoch && job.step.may_start(now) && now >= job.attach_at + job.pause;
-    });
-    return first;
+    const SyncRun run{setup_, view, context(), verify};
+    add_jobs(run);
+    if (jobs_.empty()) return {};
+
+    // No event reports a client that hangs, an error of a file system, or a backup that was killed.
+    // So the Sync checks the health of its volumes regularly.
+    if (run.now >= next_health_check_) {
+      next_health_check_ = run.now + ClientWatch::sample_every;
+      for (auto& [name, job] : jobs_) job.sample_client();
+    }
+    run.wake_at(next_health_check_);
+
+    Status first_error;
+    for (auto& [name, job] : jobs_) {
+      const Status status = job.advance(run, count_connects());
+      if (first_error.ok()) first_error = status;
+    }
+    std::erase_if(jobs_, [&](const auto& entry) { return entry.second.is_obsolete(run.now); });
+    return first_error;
   }
 
  private:
-  std::string folder(const std::string& volume) const {
-    return setup_.volumes_dir + "/.replicated/" + volume;
-  }
-
-  static void collect(const std::string& name, MountJob& job, MonoTime now) {
-    const auto result = job.step.finish(now);
-    if (!result) return;
-    const NodeStep step = std::exchange(job.running, NodeStep::none);
-    job.meter = {};
-    if (!result->ok()) return fail(name, job, result->status(), now);
-    if (step == NodeStep::mount) job.pause = {};
-  }
-
-  static void fail(const std::string& name, MountJob& job, const Status& status, MonoTime now) {
-    log_warning("volume_step_failed", {{"volume", name}, {"error", status.message()}});
-    job.failure = status.message();
-    job.pause = std::clamp(2 * job.pause, attach_pause_min, attach_pause_max);
-    job.attach_at = now + job.pause;
-  }
-
-  Status advance(const objects::View& view, const std::string& name, MountJob& job, MonoTime now) {
-    const objects::ReadCheck reads;
-    const auto volume = view.get<ReplicatedVolume>("", name);
-    SHOAL_TRY(reads.status());
-    if (volume.revision == job.checked && now < job.check_at) return {};
-    collect(name, job, now);
-    const VolumeWriter writer = volume ? volume->status.writer : VolumeWriter();
-    const bool is_writer = writer.node == setup_.node && writer.phase != phase::fencing;
-    const auto epoch = is_writer ? std::optional(writer.epoch) : std::nullopt;
-    if (std::exchange(job.epoch, epoch) != epoch) {
-      job.failure.clear();
-      job.containers = std::make_shared<std::atomic<Containers>>();
-      if (job.step.running()) start(job, NodeStep::discard, json::Members{{"volume", name}});
+  void add_jobs(const SyncRun& run) {
+    if (run.verify) {
+      std::error_code missing;
+      const std::string parent = setup_.volumes_dir + "/.replicated";
+      for (const auto& entry : std::filesystem::directory_iterator(parent, missing))
+        add_job(entry.path().filename());
     }
-    // The steps that start and end a client have short timeouts of their own.
-    if (job.running == NodeStep::connect || job.running == NodeStep::discard) {
-      job.client = {};
-    } else if (job.client.hangs(folder(name), now)) {
-      job.client = {};
-      fail(name, job, Status(Code::unavailable, "the client of the volume hung, and is replaced"),
-           now);
-      start(job, NodeStep::discard, json::Members{{"volume", name}});
-    }
-    if (job.step.running()) return {};
-    SHOAL_ASSIGN(auto attachment, read_attachment(folder(name)));
-    if (attachment && attachment->mounted_bytes > 0)
-      job.meter.fill(*attachment, folder(name) + "/mount", now);
-    if (attachment && attachment->mounted_bytes > 0 && writer.phase == phase::mounted &&
-        volume->status.problem == job.failure && now >= job.attach_at)
-      job.failure.clear();  // repeats an expansion
-    const auto decision = decide_on_node(setup_.node, volume.value.get(), attachment, job.failure);
-    if (decision.step == NodeStep::none) {
-      job.checked = volume.revision;
-      job.check_at = now + client_check_every;
-      if (is_writer && writer.phase == phase::mounted)
-        return drop_abandoned_snapshot(view, name, job.snapshot_removal, now);
-    } else if (decision.step == NodeStep::report) {
-      ReplicatedVolume next = *volume;
-      next.status = decision.status;
-      return job.writes.write(setup_, view, volume.revision, only(objects::update_status_of(next)));
-    } else if (decision.step == NodeStep::connect) {
-      connect(view, *volume, job, now);
-    } else if (job.step.may_start(now)) {
-      start(job, decision.step, volume ? fields_of(*volume) : json::Members{{"volume", name}});
-    }
-    return {};
+
+    // A worker has no index of writers, so this reads all volumes.
+    std::shared_ptr<const Space> space;
+    (void)objects::read_leniently([&] { space = run.view.derived<Space>(); });
+    for (const auto& volume : space->volumes)
+      if (volume->status.writer.node == setup_.node) add_job(volume->metadata.name);
   }
 
-  void connect(const objects::View& view, const ReplicatedVolume& volume, MountJob& job,
-               MonoTime now) {
-    if (*job.containers == Containers::may_run)
-      stop_containers(setup_.runtime, volume.status.writer.pods, job.containers);
-    const auto pool = current_pool(view);
-    const auto busy = std::ranges::count_if(
-        jobs_, [](const auto& other) { return other.second.running == NodeStep::connect; });
-    if (*job.containers != Containers::stopped || !pool || now < job.attach_at ||
-        busy >= connects_max)
-      return;
-    const std::string& name = volume.metadata.name;
-    const auto request = request_of(view, *pool, volume_secret(name), fields_of(volume));
-    if (!request.ok()) return fail(name, job, request.status(), now);
-    start(job, NodeStep::connect, *request);
-  }
+  void add_job(const std::string& name) { jobs_.try_emplace(name, setup_, name); }
 
-  // A backup that was killed leaves its lock file behind (shoal_ceph/snapshots.py).
-  Status drop_abandoned_snapshot(const objects::View& view, const std::string& name, Step& step,
-                                 MonoTime now) const {
-    if (const auto result = step.finish(now); result && !result->ok())
-      log_warning("volume_step_failed", {{"volume", name}, {"error", result->status().message()}});
-    const std::string holder = folder(name) + "/snapshot";
-    const bool is_abandoned =
-        access((holder + ".lock").c_str(), F_OK) == 0 && !check_daemon(holder);
-    const auto pool = current_pool(view);
-    if (!is_abandoned || !pool || !step.may_start(now)) return {};
-    SHOAL_ASSIGN(const auto request,
-                 request_of(view, *pool, volume_secret(name), {{"volume", name}}));
-    step.start(setup_, "drop_snapshot", request);
-    return {};
-  }
-
-  static json::Members fields_of(const ReplicatedVolume& volume) {
-    const auto& status = volume.status;
-    const auto* repair = volume.metadata.annotations.get(repair_annotation);
-    return {{"volume", volume.metadata.name},        {"uid", volume.metadata.uid},
-            {"epoch", status.writer.epoch},          {"client", status.writer.client},
-            {"bytes", status.reservedBytes},         {"is_new", status.fileSystemBytes == 0},
-            {"repair", repair && *repair == "true"}, {"for_restore", volume.spec.forRestore}};
-  }
-
-  void start(MountJob& job, NodeStep step, const json::Value& request) const {
-    const char* name = step == NodeStep::connect   ? "connect"
-                       : step == NodeStep::mount   ? "mount"
-                       : step == NodeStep::release ? "release"
-                                                   : "discard";
-    log_info("volume_step", {{"volume", json::text_at(request, "volume")}, {"step", name}});
-    job.running = step;
-    job.step.start(setup_, name, request);
+  int count_connects() const {
+    const auto connects = [](const auto& entry) { return entry.second.runs(NodeStep::connect); };
+    return int(std::ranges::count_if(jobs_, connects));
   }
 
   const StorageSetup setup_;
   std::map<std::string, MountJob> jobs_;  // by the name of the volume
+  MonoTime next_health_check_;
 };
 
 }  // namespace
 
 node::SyncSpec mount_sync(const StorageSetup& setup) {
-  return {.name = "ceph-mounts",
-          .sources = {volumes_prefix},
-          .make = [setup] { return std::make_unique<MountSync>(setup); },
-          .poll_gap = 100ms};
+  return {.name = "ceph-mounts", .sources = {pools_prefix, volumes_prefix}, .make = [setup] {
+            return std::make_unique<MountSync>(setup);
+          }};
 }
 
 }  // namespace shoal::replicated

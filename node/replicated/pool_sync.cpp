@@ -1,231 +1,139 @@
-// The Sync that checks the pool, and carries out the decisions of rules/pool.hpp.
+// The Sync that checks the pool, and changes the members of Ceph. rules/pool_checks.hpp decides.
 
 #include "actors/controllers/replicated/space.hpp"
-#include "node/replicated/rules/pool.hpp"
-#include "node/replicated/step.hpp"
+#include "node/replicated/daemon_process.hpp"
+#include "node/replicated/rules/pool_checks.hpp"
 #include "schema/base/metrics/metrics.hpp"
-#include "schema/model/walk/json_decode.hpp"
 #include "storage/objects/operation.hpp"
 #include "storage/objects/readable.hpp"
 
 namespace shoal::replicated {
 namespace {
 
-constexpr Duration check_settled_every = 5s, check_unsettled_every = 2s;
-// The step ends itself sooner, unless it waits for a disk that hangs.
-constexpr Duration check_time_max = 35s;
-constexpr Duration replace_after = 10min;  // longer than a reboot
-
-Observation observation_in(const Result<json::Value>& result) {
-  StoragePoolStatus status;
-  const Status read =
-      result.ok() ? schema::decode_json_tree(*result, StoragePoolStatus::descriptor(), &status)
-                  : result.status();
-  Observation seen;
-  seen.health.problem = read.message();
-  if (!read.ok()) return seen;
-  seen = {status.monitors, status.disks, status.health};
-  for (const PoolDisk& disk : seen.disks)
-    seen.shares[disk.uuid] = json::number_at(*result, {"shares", disk.uuid});
-  return seen;
-}
+constexpr int64_t health_age_max_s = 60;  // the metrics do not trust an older check
 
 // After the cluster has gone back to a backup, volumes can lack images, and images can lack
 // volumes. Such an image gets a volume again, so that its space counts and it can be deleted.
-std::vector<objects::Operation> match_images(const objects::View& view, const json::Value& result) {
-  std::vector<objects::Operation> writes;
-  for (const auto& missing : json::list_at(result, "missing")) {
-    const auto volume = view.get<ReplicatedVolume>("", json::text_at(missing, "name"));
-    if (!volume || volume->metadata.uid != json::text_at(missing, "uid")) continue;
+Status match_images(const SyncRun& run, const PoolReport& report) {
+  for (const MissingImage& missing : report.missing) {
+    const auto volume = run.view.get<ReplicatedVolume>("", missing.name);
+    if (!volume || volume->metadata.uid != missing.uid) continue;
     ReplicatedVolume lost = *volume;
     lost.status.pool = "deleted";
-    writes.push_back(objects::update_status_of(std::move(lost)));
+    SHOAL_TRY(write_together(run, only(objects::update_status_of(std::move(lost)))));
   }
-  for (const auto& unknown : json::list_at(result, "unknown")) {
+
+  for (const UnknownImage& unknown : report.unknown) {
+    if (run.view.get<ReplicatedVolume>("", unknown.name)) continue;
     ReplicatedVolume found;
-    found.metadata.name = json::text_at(unknown, "name");
+    found.metadata.name = unknown.name;
     found.metadata.finalizers = {data_finalizer};
     found.metadata.annotations[found_annotation] = "true";
-    found.spec.bytes = json::integer_at(unknown, "bytes");
-    if (!view.get<ReplicatedVolume>("", found.metadata.name))
-      writes.push_back(objects::create_of(std::move(found)));
+    found.spec.bytes = unknown.bytes;
+    SHOAL_TRY(write_together(run, only(objects::create_of(std::move(found)))));
   }
-  return writes;
+  return {};
 }
 
-// The host keeps this between its checks.
-struct CheckHistory {
-  std::string pool_id;
-  Step step;
-  MonoTime next_check;
-  MonoTime overdue_at;                 // of the running check
-  int64_t began_s = 0;                 // of the running check
-  std::optional<Observation> pending;  // until the status shows it
-  PoolChanges changes;                 // for the next check
-  std::map<std::string, MonoTime> down_since;
-  std::set<NodeName> dead;
-  MonoTime repair_began;
-  int64_t repair_bytes = 0;  // at that time
-};
+void observe_volumes(const objects::View& view, CheckInput& input) {
+  std::shared_ptr<const Space> space;
+  const Status read = objects::read_leniently([&] { space = view.derived<Space>(); });
+
+  const StoragePool& pool = input.pool.pool;
+  std::map<std::string, std::string> volumes;
+  for (const auto& volume : space->volumes) {
+    const bool must_have_image = volume->status.pool == pool.spec.id;
+    volumes[volume->metadata.name] = must_have_image ? volume->metadata.uid : "";
+    input.pool.writers.insert(volume->status.writer.node);
+  }
+
+  // An unreadable volume may have any size, so the pool then counts as full.
+  input.pool.reserved_bytes = read.ok() ? space->reserved_bytes : pool.status.capacityBytes;
+  if (read.ok()) input.volumes = std::move(volumes);
+}
 
 class PoolSync final : public node::Sync {
  public:
   explicit PoolSync(StorageSetup setup) : setup_(std::move(setup)) {}
-  bool in_progress() const override { return !history_.pool_id.empty(); }
 
-  Status run(const objects::View& view, bool) override {
+  Status run(const objects::View& view, bool verify) override {
+    const SyncRun run{setup_, view, context(), verify};
     const auto pool = current_pool(view);
+    manager_.show_in_tree(run, pool && manager_.runs(run, *pool));
+
     const auto members = pool ? cluster::members_of(view.snapshot()) : cluster::Members();
-    const std::string id = pool && pool_host(*pool, members) == setup_.node ? pool->spec.id : "";
-    if (id != history_.pool_id) history_ = {id};
-    if (id.empty()) return {};
-    const MonoTime now = setup_.clock->mono();
-    if (const auto result = history_.step.finish(now)) {
-      remember(observation_in(*result), now);
-      if (result->ok())
-        for (auto& write : match_images(view, **result))
-          SHOAL_TRY(StatusWrites().write(setup_, view, {}, only(std::move(write))));
-    }
-    if (history_.step.running() && now >= history_.overdue_at) {
-      history_.overdue_at = now + check_time_max;
-      remember(observation_in(Status(Code::timeout, "the check hangs on " + setup_.node)), now);
-    }
-    if (pool->status.monitors.empty()) history_.pending.emplace();
-    if (history_.pending) return record(view, pool, members);
-    if (std::exchange(nodes_, pool->status.nodes) != pool->status.nodes) history_.next_check = now;
-    const bool is_due = now >= history_.next_check || generation_ != pool->metadata.generation;
-    return is_due && !history_.step.running() ? start_check(view, *pool) : Status();
+    const bool is_host = pool && pool_host(*pool, members) == setup_.node;
+    host(is_host ? pool->spec.id : "");
+    if (!is_host) return {};
+
+    SHOAL_ASSIGN(const CephAccess access, access_with(view, *pool, pool_secret(pool->spec.id)));
+    CheckInput input{.pool = {.pool = *pool, .members = members, .host = setup_.node},
+                     .step = step_.observe(run),
+                     .now = run.now,
+                     .now_s = unix_seconds(setup_.clock->wall())};
+    observe_volumes(view, input);
+    const CheckDecision decision = decide_check(input, memory_);
+    memory_ = decision.memory;
+
+    run.wake_at(decision.wake_at);
+    if (decision.step) step_.start(run, *decision.step, access);
+    if (const auto* report = input.step.returned<PoolReport>())
+      SHOAL_TRY(match_images(run, *report));
+
+    if (!decision.status) return {};
+    StoragePool next = *pool;
+    next.status = *decision.status;
+    return writes_.write(run, pool.revision, only(objects::update_status_of(std::move(next))));
   }
 
  private:
-  Status start_check(const objects::View& view, const StoragePool& pool) {
-    PoolChanges changes = std::exchange(history_.changes, {});
-    if (std::exchange(generation_, pool.metadata.generation) != pool.metadata.generation)
-      changes = {};
-    // While a volume is unreadable, the check still takes out sick disks, but changes nothing else.
-    std::shared_ptr<const Space> space;
-    const bool knows_volumes = objects::read_leniently([&] { space = view.derived<Space>(); }).ok();
-    if (!knows_volumes) changes = {};
-    json::Members weights;
-    for (const auto& [uuid, bytes] : changes.weights) weights.push_back({uuid, bytes});
-    json::Array keep_down;
-    for (const PoolDisk& disk : pool.status.disks)
-      if (disk.takenOutAt != 0 || (!disk.node.empty() && disk.node == pool.status.isolated))
-        keep_down.push_back(disk.uuid);
-    json::Members volumes;  // the uid of each that must have an image
-    for (const auto& each : space->volumes)
-      volumes.push_back(
-          {each->metadata.name, each->status.pool == pool.spec.id ? each->metadata.uid : ""});
-    SHOAL_ASSIGN(
-        const auto request,
-        request_of(view, pool, pool_secret(pool.spec.id),
-                   {{"remove_monitor", changes.remove_monitor},
-                    {"weights", std::move(weights)},
-                    {"volumes", knows_volumes ? json::Value(std::move(volumes)) : json::Value()},
-                    {"keep_down", std::move(keep_down)},
-                    {"purge_disk", changes.purge_disk}}));
-    history_.began_s = unix_seconds(setup_.clock->wall());
-    history_.overdue_at = setup_.clock->mono() + check_time_max;
-    history_.step.start(setup_, "check_pool", request);
-    return {};
-  }
-
-  void remember(Observation seen, MonoTime now) {
-    PoolHealth& health = seen.health;
-    health.checkedAt = history_.began_s;
-    const int64_t repaired = history_.repair_bytes - health.repairBytes;
-    if (repaired > 0 && health.repairBytes > 0) {
-      const double seconds = double((now - history_.repair_began) / 1s);
-      health.repairSeconds = 1 + int64_t(seconds * double(health.repairBytes) / double(repaired));
-    } else {
-      history_.repair_began = now;
-      history_.repair_bytes = health.repairBytes;
-    }
-    history_.pending = std::move(seen);
-  }
-
-  Status record(const objects::View& view, const objects::Typed<StoragePool>& pool,
-                const cluster::Members& members) {
-    const MonoTime now = setup_.clock->mono();
-    PoolInput input{.pool = *pool, .members = members, .host = setup_.node};
-    std::shared_ptr<const Space> space;
-    const Status read = objects::read_leniently([&] { space = view.derived<Space>(); });
-    input.reserved_bytes = read.ok() ? space->reserved_bytes : pool->status.capacityBytes;
-    for (const auto& volume : space->volumes) input.writers.insert(volume->status.writer.node);
-    for (const PoolMonitor& each : pool->status.monitors) {
-      if (members.contains(each.node) && members.at(each.node).dead)
-        history_.dead.insert(each.node);
-      else if (history_.dead.erase(each.node))
-        history_.down_since.erase(each.name);  // it needs time to join again
-    }
-    input.long_down = long_down(pool->status, *history_.pending, now);
-    const PoolDecision decision = decide_pool(input, *history_.pending);
-    if (decision.status != pool->status) {
-      input.pool.status = decision.status;
-      return writes_.write(setup_, view, pool.revision,
-                           only(objects::update_status_of(input.pool)));
-    }
-    history_.pending.reset();
-    history_.changes = decision.changes;
-    const bool is_calm = decision.status.health.settled && decision.changes == PoolChanges() &&
-                         std::ranges::all_of(decision.status.monitors, &PoolMonitor::inQuorum);
-    history_.next_check = now + (is_calm ? check_settled_every : check_unsettled_every);
-    // Volumes wait until the next check has marked such a disk down.
-    for (const PoolDisk& disk : decision.status.disks)
-      if (disk.up && disk.takenOutAt == decision.status.health.checkedAt) history_.next_check = now;
-    return {};
-  }
-
-  // The time counts only while Ceph has a quorum.
-  std::set<std::string> long_down(const StoragePoolStatus& status, const Observation& seen,
-                                  MonoTime now) {
-    std::set<std::string> down;
-    for (const PoolMonitor& monitor : status.monitors)
-      if (!seen.monitors.empty()) down.insert(monitor.name);
-    for (const PoolMonitor& monitor : seen.monitors)
-      if (monitor.inQuorum) down.erase(monitor.name);
-    for (const PoolDisk& disk : seen.disks)
-      if (!disk.up) down.insert(disk.uuid);
-    auto& since = history_.down_since;
-    std::erase_if(since, [&](const auto& each) { return !down.contains(each.first); });
-    std::erase_if(down, [&](const std::string& name) {
-      return now - since.try_emplace(name, now).first->second < replace_after;
-    });
-    return down;
+  // Another node may have made checks meanwhile, so a new host begins anew. The age of a peering
+  // still holds, and hosts can change faster than a peering becomes stuck.
+  void host(const std::string& pool_id) {
+    if (pool_id == hosted_id_) return;
+    hosted_id_ = pool_id;
+    memory_ = {.peerings = std::move(memory_.peerings)};
+    step_ = Step::for_pool();
   }
 
   const StorageSetup setup_;
-  CheckHistory history_;
-  int64_t generation_ = 0;  // of the pool at the last check
-  std::vector<PoolNode> nodes_;
+  std::string hosted_id_;  // of the pool that this node checks; empty if it is not the host
+  CheckMemory memory_;
+  Step step_ = Step::for_pool();
+  CephDaemon manager_{"mgr"};  // a check starts it, and it ends by itself
   StatusWrites writes_;
 };
+
+bool has_problem(const StoragePool& pool, const Space& space) {
+  const auto is_stalled = [](const auto& volume) { return volume->status.stalled; };
+  return !pool.status.health.problem.empty() || std::ranges::any_of(space.volumes, is_stalled) ||
+         !std::ranges::all_of(pool.status.monitors, &PoolMonitor::inQuorum);
+}
 
 }  // namespace
 
 void measure_pool(metrics::Registry& metrics, std::function<objects::View()> view,
                   const Clock& clock) {
-  const auto read = [view, &clock](const metrics::Registry::Emit& emit) {
+  const auto read_copies = [view, &clock](const metrics::Registry::Emit& emit) {
     const auto pool = current_pool(view());
-    if (!pool || pool->spec.id.empty()) return;
+    if (!pool) return;
     const PoolHealth& health = pool->status.health;
-    emit({}, std::abs(unix_seconds(clock.wall()) - health.checkedAt) <= 60 ? health.copies : 0);
+    const int64_t age_s = std::abs(unix_seconds(clock.wall()) - health.checkedAt);
+    emit({}, age_s <= health_age_max_s ? health.copies : 0);
   };
   metrics.gauges_read("shoal_storage_copies",
                       "Current copies of replicated volumes; 0: not counted in the last minute", {},
-                      read);
+                      read_copies);
+
   const auto read_problem = [view](const metrics::Registry::Emit& emit) {
-    const auto space = view().derived<Space>();
-    const auto is_stalled = [](const auto& volume) { return volume->status.stalled; };
-    if (const auto pool = current_pool(view()))
-      emit({}, std::ranges::any_of(space->volumes, is_stalled) ||
-                   !pool->status.health.problem.empty() ||
-                   !std::ranges::all_of(pool->status.monitors, &PoolMonitor::inQuorum));
+    const auto pool = current_pool(view());
+    if (pool) emit({}, has_problem(*pool, *view().derived<Space>()));
   };
   metrics.gauges_read(
       "shoal_storage_problem",
       "Whether the last check has found a sick disk, a missing monitor or another problem", {},
       read_problem);
+
   const auto read_usage = [view](const metrics::Registry::Emit& emit) {
     const auto space = view().derived<Space>();
     for (const auto& volume : space->volumes)
@@ -238,10 +146,9 @@ void measure_pool(metrics::Registry& metrics, std::function<objects::View()> vie
 }
 
 node::SyncSpec pool_sync(const StorageSetup& setup) {
-  return {.name = "ceph-pool",
-          .sources = {pools_prefix, cluster::members_prefix},
-          .make = [setup] { return std::make_unique<PoolSync>(setup); },
-          .poll_gap = 250ms};
+  return {.name = "ceph-pool", .sources = {pools_prefix, cluster::members_prefix}, .make = [setup] {
+            return std::make_unique<PoolSync>(setup);
+          }};
 }
 
 }  // namespace shoal::replicated

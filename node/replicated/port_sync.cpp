@@ -19,13 +19,18 @@
 namespace shoal::replicated {
 namespace {
 
+constexpr uint32_t root_uid = 0;
+
 // The clients run as root, and the daemons as ceph.
 std::set<uint32_t> users_of_ceph() {
   passwd entry{};
   passwd* found = nullptr;
   char buffer[4096];
   getpwnam_r("ceph", &entry, buffer, sizeof buffer, &found);
-  return {0, found ? found->pw_uid : 0};
+
+  std::set<uint32_t> users{root_uid};
+  if (found) users.insert(found->pw_uid);
+  return users;
 }
 
 bool is_labeled(const objects::View& view, const NodeName& name) {
@@ -34,30 +39,32 @@ bool is_labeled(const objects::View& view, const NodeName& name) {
   return value && *value == "true";
 }
 
-// False for an address that a router translates.
-bool can_bind(uint32_t address) {
+// Returns false for an address that a router translates.
+bool can_bind(const std::string& host) {
+  const auto address = parse_ipv4(host);
+  if (!address) return false;
   const Fd probe(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  const sockaddr_in local{.sin_family = AF_INET, .sin_addr = {htonl(address)}};
+  const sockaddr_in local{.sin_family = AF_INET, .sin_addr = {htonl(*address)}};
   return ::bind(probe.get(), reinterpret_cast<const sockaddr*>(&local), sizeof local) == 0;
 }
 
-PortAccess port_access(const objects::View& view, const Space& space, const NodeName& self) {
-  // A worker that has lost its label must still flush its volumes, and a former replica runs its
-  // daemons until others have replaced them.
-  std::set<NodeName> writers, with_daemons;
-  for (const auto& volume : space.volumes) writers.insert(volume->status.writer.node);
-  for (const auto& each : space.pool->status.monitors) with_daemons.insert(each.node);
-  for (const auto& each : space.pool->status.disks) with_daemons.insert(each.node);
-  PortAccess access{.users = users_of_ceph()};
-  for (const auto& [name, member] : cluster::members_of(view.snapshot())) {
-    const auto address = parse_ipv4(member.host);
-    if (!address) continue;
-    if (name == self && can_bind(*address)) access.own = *address;
-    const bool serves = member.has_replica() || with_daemons.contains(name);
-    if (serves) access.servers.insert(*address);
-    if (serves || writers.contains(name) || is_labeled(view, name)) access.clients.insert(*address);
+PortInput observe_ports(const objects::View& view, const StoragePool& pool, const NodeName& self) {
+  PortInput input{.pool = pool.status,
+                  .members = cluster::members_of(view.snapshot()),
+                  .node = self,
+                  .users = users_of_ceph()};
+  input.has_own_address = input.members.contains(self) && can_bind(input.members.at(self).host);
+
+  // A worker that has lost its label must still flush its volumes.
+  std::shared_ptr<const Space> space;  // an unreadable volume must not leave the ports open
+  (void)objects::read_leniently([&] { space = view.derived<Space>(); });
+  for (const auto& volume : space->volumes) input.writers.insert(volume->status.writer.node);
+
+  for (const auto& [name, member] : input.members) {
+    const bool needs_label = !member.has_replica() && !input.writers.contains(name);
+    if (needs_label && is_labeled(view, name)) input.writers.insert(name);
   }
-  return access;
+  return input;
 }
 
 class PortSync final : public node::Sync {
@@ -65,10 +72,11 @@ class PortSync final : public node::Sync {
   explicit PortSync(NodeName self) : self_(std::move(self)) {}
 
   Status run(const objects::View& view, bool verify) override {
-    if (!view.get<StoragePool>("", pool_name)) return remove_table();
-    std::shared_ptr<const Space> space;  // an unreadable volume must not leave the ports open
-    (void)objects::read_leniently([&] { space = view.derived<Space>(); });
-    table_.put("ports", port_rules(port_access(view, *space, self_)));
+    const auto pool = view.get<StoragePool>("", pool_name);
+    if (!pool) return remove_table();
+
+    const PortAccess access = decide_ports(observe_ports(view, *pool, self_));
+    table_.put("ports", port_rules(access));
     return network::apply_table(table_, verify);
   }
 

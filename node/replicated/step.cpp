@@ -2,71 +2,107 @@
 
 #include <sys/mman.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 
 #include "node/base/spawn/spawn.hpp"
 #include "node/base/sync/writer.hpp"
-#include "schema/base/files.hpp"
-#include "schema/base/json/writer.hpp"
+#include "schema/base/backoff.hpp"
 #include "schema/kinds/core/core.hpp"
 
 namespace shoal::replicated {
 namespace {
 
-constexpr Duration step_backoff_min = 250ms, step_backoff_max = 10s;
-constexpr off_t daemon_log_bytes_max = 1 << 20;
+constexpr Duration step_backoff_min = 250ms;
+constexpr Duration step_backoff_max = 10s;
+constexpr Duration repeat_write_after = 1s;
 
-// The request contains secrets, so it goes through standard input, not the command line.
-Result<Fd> spawn_step(const StorageSetup& setup, const char* name, const json::Value& request) {
+// Returns the program's standard output.
+Result<Fd> spawn_step(const StorageSetup& setup, const std::string& name,
+                      const std::string& input) {
   if (access("/usr/bin/python3", X_OK) != 0)
     return Status(Code::not_found,
                   "Ceph is missing; on this node, run `apt-get install --no-install-recommends "
                   "/usr/share/shoal/shoal-storage.deb`");
   if (access(setup.program.c_str(), X_OK) != 0) return file_status(setup.program);
-  const Fd input(memfd_create("request", MFD_CLOEXEC));
+
+  // The request contains secrets, so it goes through standard input, not the command line.
+  const Fd file(memfd_create("request", MFD_CLOEXEC));
+  if (!write_all(file.get(), input)) return file_status(setup.program);
+  if (lseek(file.get(), 0, SEEK_SET) != 0) return file_status(setup.program);
+
   int ends[2];
-  if (!write_all(input.get(), json::print(request)) || lseek(input.get(), 0, SEEK_SET) != 0 ||
-      socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
     return file_status(setup.program);
-  Fd ours(ends[0]), theirs(ends[1]);
+  Fd ours(ends[0]);
+  const Fd theirs(ends[1]);
+
+  // setsid forks and ends at once. So the program is no child of shoald, and outlives it.
   SHOAL_ASSIGN(
       const pid_t parent,
       node::spawn_program({.command = {"setsid", "--fork", setup.program, name, setup.volumes_dir},
-                           .files = {input.get(), theirs.get(), node::null_device}}));
+                           .files = {file.get(), theirs.get(), node::null_device}}));
   TEMP_FAILURE_RETRY(waitpid(parent, nullptr, 0));
   return ours;
 }
 
 }  // namespace
 
-void Step::start(const StorageSetup& setup, const char* name, const json::Value& request) {
-  auto output = spawn_step(setup, name, request);
+void Step::start(const SyncRun& run, const PlannedStep& step,
+                 const std::optional<CephAccess>& access) {
+  const std::string name = step_name(step.request);
+  run.context.trace_decided(object_, name, step.reason);
+  Result<Fd> output = spawn_step(run.setup, name, step_input(step.request, access));
+
+  request_ = step.request;
   start_error_ = output.status();
-  output_ = output.ok() ? std::move(*output) : Fd();
   received_.clear();
-  running_ = true;
+  if (output.ok()) {
+    output_ = std::move(*output);
+    run.context.trace_started(object_, name);
+    run.context.wake_when_readable(output_.get());
+  } else {
+    output_.reset();
+    run.wake_at(run.now);  // observe() returns the error
+  }
 }
 
-std::optional<Result<json::Value>> Step::finish(MonoTime now) {
-  if (!running_) return std::nullopt;
-  char bytes[4096];
-  ssize_t count = 0;
-  while (output_ && (count = recv(output_.get(), bytes, sizeof bytes, MSG_DONTWAIT)) > 0)
-    received_.append(bytes, size_t(count));
-  if (count < 0 && errno == EAGAIN) return std::nullopt;
-  running_ = false;
-  output_.reset();
-  const json::Value value = json::parse_or_null(received_);
-  if (value.is_object() && !value.find("error")) {
-    backoff_ = {};
-    return Result<json::Value>(value);
+// Returns whether the output has ended.
+bool Step::read_output() {
+  while (output_) {
+    char bytes[4096];
+    const ssize_t count = recv(output_.get(), bytes, sizeof bytes, MSG_DONTWAIT);
+    if (count < 0 && errno == EAGAIN) return false;
+    if (count > 0)
+      received_.append(bytes, size_t(count));
+    else
+      output_.reset();
   }
-  backoff_ = std::clamp(2 * backoff_, step_backoff_min, step_backoff_max);
-  retry_at_ = now + backoff_;
-  if (!start_error_.ok()) return start_error_;
-  return Status(json::is_true_at(value, {"not_installed"}) ? Code::not_found : Code::unavailable,
-                json::text_at(value, "error", "shoal-ceph has taken too long, or was killed"));
+  return true;
+}
+
+StepStatus Step::observe(const SyncRun& run) {
+  StepStatus status;
+  if (request_) {
+    const bool has_ended = read_output();
+    if (!has_ended) {
+      run.context.wake_when_readable(output_.get());
+      return {.state = StepState::running};
+    }
+
+    status.result = start_error_.ok() ? step_result(*request_, received_) : start_error_;
+    run.context.trace_finished(object_, step_name(*request_), status.result->status());
+    request_.reset();
+    backoff_ = status.has_failed() ? next_backoff(step_backoff_min, step_backoff_max, backoff_)
+                                   : Duration();
+    retry_at_ = run.now + backoff_;
+    run.wake_at(run.now);  // an object that this run has passed may wait for the free place
+  }
+
+  if (run.now < retry_at_) {
+    status.state = StepState::backing_off;
+    run.wake_at(retry_at_);
+  }
+  return status;
 }
 
 objects::Typed<StoragePool> current_pool(const objects::View& view) {
@@ -75,34 +111,23 @@ objects::Typed<StoragePool> current_pool(const objects::View& view) {
   return {};
 }
 
-Result<json::Value> request_of(const objects::View& view, const StoragePool& pool,
-                               const std::string& secret, json::Members fields) {
+Result<CephAccess> access_with(const objects::View& view, const StoragePool& pool,
+                               const std::string& secret) {
   const auto keys = view.get<core::Secret>(secrets_namespace, secret);
   if (!keys) return Status(Code::not_found, "the Secret kube-system/" + secret + " is missing");
-  for (const char* name : {"key", "monitor_key"})
-    if (const auto* value = keys->data.get(name)) fields.push_back({name, *value});
-  json::Array monitors;
-  for (const PoolMonitor& each : pool.status.monitors)
-    monitors.push_back(json::Members{{"name", each.name}, {"address", each.address}});
-  fields.push_back({"monitors", std::move(monitors)});
-  fields.push_back({"id", pool.spec.id});
-  fields.push_back({"release", int64_t(pool.spec.cephRelease)});
-  return json::Value(std::move(fields));
+  const std::string* key = keys->data.get("key");
+  if (!key) return Status(Code::invalid, "the Secret kube-system/" + secret + " has no key");
+
+  CephAccess access{.id = pool.spec.id, .key = *key, .release = pool.spec.cephRelease};
+  if (const std::string* monitor_key = keys->data.get("monitor_key"))
+    access.monitor_key = *monitor_key;
+  for (const PoolMonitor& monitor : pool.status.monitors)
+    access.monitors.push_back({.name = monitor.name, .address = monitor.address});
+  return access;
 }
 
-std::optional<pid_t> lock_holder(const std::string& path) {
-  const Fd file(open((path + ".lock").c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file && errno == ENOENT) return std::nullopt;
-  struct flock lock{.l_type = F_WRLCK};
-  if (!file || fcntl(file.get(), F_GETLK, &lock) != 0) return 0;
-  return lock.l_type == F_UNLCK ? std::nullopt : std::optional(lock.l_pid);
-}
-
-bool check_daemon(const std::string& path) {
-  const std::string log = path + ".log";
-  if (struct stat facts{}; stat(log.c_str(), &facts) == 0 && facts.st_size > daemon_log_bytes_max)
-    std::ignore = truncate(log.c_str(), 0);
-  return lock_holder(path).has_value();
+bool is_missing(const std::string& path) {
+  return access(path.c_str(), F_OK) != 0 && errno == ENOENT;
 }
 
 std::vector<objects::Operation> only(objects::Operation operation) {
@@ -111,14 +136,22 @@ std::vector<objects::Operation> only(objects::Operation operation) {
   return all;
 }
 
-Status StatusWrites::write(const StorageSetup& setup, const objects::View& view, Revision version,
-                           std::vector<objects::Operation> operations) {
-  const MonoTime now = setup.clock->mono();
-  if (std::exchange(version_, version) == version && now < repeat_at_) return {};
-  repeat_at_ = now + 1s;
+Status write_together(const SyncRun& run, std::vector<objects::Operation> operations) {
   objects::Plan plan;
   plan.units.push_back({std::move(operations), "record the state of Ceph"});
-  return node::Writer("ceph", {setup.node, setup.writer, setup.clock}).write(view, plan);
+  node::Writer writer("ceph", {run.setup.node, run.setup.writer, run.setup.clock});
+  return writer.write(run.view, plan);
+}
+
+Status StatusWrites::write(const SyncRun& run, Revision version,
+                           std::vector<objects::Operation> operations) {
+  const bool is_under_way = version == version_ && run.now < repeat_at_;
+  if (!is_under_way) {
+    version_ = version;
+    repeat_at_ = run.now + repeat_write_after;
+  }
+  run.wake_at(repeat_at_);  // nothing else tells the Sync that a write was lost
+  return is_under_way ? Status() : write_together(run, std::move(operations));
 }
 
 }  // namespace shoal::replicated

@@ -11,11 +11,29 @@
 namespace shoal::replicated {
 namespace {
 
-constexpr Duration measure_every = 10s, stalled_after = 30s;
+constexpr Duration measure_every = 10s;
+constexpr Duration stalled_after = 30s;
 constexpr int32_t percent_step = 5;
 
 int32_t percent_used(uint64_t available, uint64_t total) {
-  return total == 0 ? 0 : int32_t(100 * (total - available) / total) / percent_step * percent_step;
+  if (total == 0) return 0;
+  const auto percent = int32_t(100 * (total - available) / total);
+  return percent - percent % percent_step;
+}
+
+struct DeviceRequests {
+  uint64_t done = 0;  // reads and writes since the device was attached
+  uint64_t in_flight = 0;
+};
+
+DeviceRequests requests_of(dev_t device) {
+  const std::string number = std::to_string(major(device)) + ":" + std::to_string(minor(device));
+  std::istringstream line(read_file("/sys/dev/block/" + number + "/stat"));
+
+  enum Column { reads = 0, writes = 4, in_flight = 8 };
+  uint64_t counters[in_flight + 1] = {};
+  for (uint64_t& counter : counters) line >> counter;
+  return {.done = counters[reads] + counters[writes], .in_flight = counters[in_flight]};
 }
 
 }  // namespace
@@ -34,14 +52,9 @@ void VolumeMeter::measure(const std::string& path, MonoTime now) {
   used_percent_ = std::max(percent_used(space.f_bavail, space.f_blocks),
                            percent_used(space.f_favail, space.f_files));
 
-  const std::string device =
-      std::to_string(major(root.st_dev)) + ":" + std::to_string(minor(root.st_dev));
-  std::istringstream line(read_file("/sys/dev/block/" + device + "/stat"));
-  constexpr int reads = 0, writes = 4, in_flight = 8;  // its columns
-  uint64_t counters[in_flight + 1] = {};
-  for (uint64_t& each : counters) line >> each;
-  const uint64_t done = counters[reads] + counters[writes];
-  if (std::exchange(requests_done_, done) != done || counters[in_flight] == 0) moved_at_ = now;
+  const DeviceRequests requests = requests_of(root.st_dev);
+  if (requests.done != requests_done_ || requests.in_flight == 0) moved_at_ = now;
+  requests_done_ = requests.done;
   stalled_ = now - moved_at_ >= stalled_after;
 }
 

@@ -3,7 +3,7 @@
 // for a volume that hangs. Not thread safe.
 
 #include "actors/controllers/replicated/attachment.hpp"
-#include "node/replicated/syncs.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::replicated {
 
@@ -15,11 +15,12 @@ class VolumeMeter {
  private:
   void measure(const std::string& path, MonoTime now);
 
-  MonoTime measure_at_;  // each change costs a write to the log, so measurements are rare
-  int32_t used_percent_ = 0;
+  // The time of the next measurement. They are rare, because each change costs a write to the log.
+  MonoTime measure_at_;
+  int32_t used_percent_ = 0;    // as in ReplicatedVolumeStatus
   uint64_t requests_done_ = 0;  // by the block device, at the last measurement
-  MonoTime moved_at_;  // the last measurement that found the device idle, or further than before
-  bool stalled_ = false;
+  MonoTime moved_at_;     // the last measurement that found the device idle, or further than before
+  bool stalled_ = false;  // likewise
 };
 
 }  // namespace shoal::replicated

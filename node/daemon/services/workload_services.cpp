@@ -51,7 +51,8 @@ void publish_authorities(const Parts& node, ControlPlaneSetup& setup) {
   };
 }
 
-void add_storage_syncs(Parts& node, std::vector<node::SyncSpec>& syncs) {
+void add_storage_syncs(Parts& node, const SupervisorRef& daemons,
+                       std::vector<node::SyncSpec>& syncs) {
   using namespace replicated;
   const agent::AgentSetup& agent = node.agents->own_setup();
   const StorageSetup setup{
@@ -62,7 +63,8 @@ void add_storage_syncs(Parts& node, std::vector<node::SyncSpec>& syncs) {
       .runtime = agent.runtime.ref,
       .clock = &node.clock,
       .reserve = node.images->setup().reserve,
-      .is_connected = std::bind_front(&cluster::Cluster::connected, node.cluster.get())};
+      .is_connected = std::bind_front(&cluster::Cluster::connected, node.cluster.get()),
+      .daemons = daemons};
   const auto add = [&](auto make) {
     syncs.emplace_back(make(setup)).area = cluster::Area::storage;
   };
@@ -176,7 +178,8 @@ Status add_machine(Parts& node) {
   else if (node.images)
     others.push_back(
         images::copies_sync(node.images, {node.options.name, node.propose(), &node.clock}));
-  if (node.images) add_storage_syncs(node, others);
+  const SupervisorRef ceph_daemons = make_supervisor_ref();
+  if (node.images) add_storage_syncs(node, ceph_daemons, others);
   if (!node.state->self().worker) replicated::measure_pool(node.metrics, node.view(), node.clock);
   SHOAL_ASSIGN(node.syncs, open_syncs(node.options, setup, *node.state, *node.agents, node.clock,
                                       address, std::move(others)));
@@ -184,7 +187,10 @@ Status add_machine(Parts& node) {
     node.state->on_object_changed(api::api_settings_key, address->wake);
   node.metrics.gauge_read("shoal_api_address_owned", "Whether this node has the API address",
                           [address] { return address->owns ? 1.0 : 0.0; });
-  node.add(supervisor("machine", {}, node.syncs->actors()));
+  std::vector<ActorSpec> machine = node.syncs->actors();
+  if (node.images && !node.state->self().worker)
+    machine.insert(machine.begin(), supervisor("ceph-daemons", {}, {}, ceph_daemons));
+  node.add(supervisor("machine", {}, std::move(machine)));
   node.state->on_changed(
       [&node](const store::ResourceFilter& changed, Revision) { node.syncs->changed(changed); });
   return {};

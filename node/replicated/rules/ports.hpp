@@ -6,7 +6,9 @@
 #include <optional>
 #include <set>
 
+#include "actors/cluster/rules/member.hpp"
 #include "node/network/rules/table.hpp"
+#include "schema/kinds/replicated/replicated.hpp"
 
 namespace shoal::replicated {
 
@@ -18,6 +20,17 @@ struct PortAccess {
   // The address of this node, if one of its interfaces has it.
   std::optional<uint32_t> own = {};
 };
+
+struct PortInput {
+  const StoragePoolStatus& pool;
+  cluster::Members members;
+  NodeName node;
+  std::set<NodeName> writers;    // the nodes that have a volume, or the label that allows one
+  std::set<uint32_t> users;      // as in PortAccess
+  bool has_own_address = false;  // false if a router translates the node's address
+};
+
+PortAccess decide_ports(const PortInput& input);
 
 // Returns the content of the table `shoal-ceph`, which every node needs.
 network::Items port_rules(const PortAccess& access);

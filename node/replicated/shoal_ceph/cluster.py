@@ -1,19 +1,24 @@
-"""The settings of Ceph, and the connection to it.
-
-Each request names the pool's `id`, its `monitors` (name and address), and a `key`.
-"""
+"""The settings of Ceph, and the connection to it."""
 
 import json
+from typing import Any, TypeAlias
 
+from shoal_ceph.messages import CephAccess
 from shoal_ceph.system import Failure
 
-POOL, IMAGE = "shoal", "image"
-PLACEMENT_GROUPS = 32
-IMAGE_BYTES, OBJECT_BYTES = 1 << 44, 4 << 20
+# Ceph's bindings and the JSON of its commands have no types.
+Json: TypeAlias = Any
+Objects: TypeAlias = Any  # a rados.Ioctx: the objects of one namespace
+
+POOL = "shoal"
+IMAGE = "image"  # the only image in the namespace of a volume
+PLACEMENT_GROUPS = 32  # also in node/replicated/rules/pool.hpp
+IMAGE_BYTES = 1 << 44
+OBJECT_BYTES = 4 << 20
 FEATURES = 1  # only layering
 MONITOR_PORT = 3300  # the ports are also in schema/kinds/replicated/replicated_names.hpp
 
-SETTINGS = {
+SETTINGS: dict[str, object] = {
     # All connections are authenticated and encrypted.
     **{
         f"ms_{each}_mode": "secure"
@@ -66,10 +71,11 @@ SETTINGS = {
     "osd_op_queue": "wpq",
     # This test of new placement rules may take only as long as mon_lease.
     "mon_osd_crush_smoke_test": "false",
-    # Virtual disks often claim to rotate, which would slow down repairs and the removal of snapshots.
+    # Virtual disks often claim to rotate. That would slow down repairs and the removal of
+    # snapshots.
     "osd_recovery_sleep_hdd": 0,
     "osd_snap_trim_sleep_hdd": 0,
-    # They are not needed, and crash on the default CPU model of QEMU.
+    # These plugins are not needed, and crash on the default CPU model of QEMU.
     "osd_erasure_code_plugins": "",
     # Only errors are logged, and nothing is written outside the daemon's folder.
     "log_to_file": "false",
@@ -85,47 +91,44 @@ SETTINGS = {
 }
 
 
-def monitor_address(monitor):
-    return f"[v2:{monitor['address']}:{MONITOR_PORT}]"
+def monitor_address(ip_address: str) -> str:
+    return f"[v2:{ip_address}:{MONITOR_PORT}]"
 
 
-def settings_for(request, **more):
-    return {
-        **SETTINGS,
-        "fsid": request.id,
-        "mon_host": ",".join(map(monitor_address, request.monitors)),
-        **more,
-    }
+def settings_for(access: CephAccess) -> dict[str, object]:
+    hosts = ",".join(monitor_address(monitor.address) for monitor in access.monitors)
+    return {**SETTINGS, "fsid": access.id, "mon_host": hosts}
 
 
-def configuration(request, **more):
-    return "[global]\n" + "".join(
-        f'{name} = "{value}"\n' for name, value in settings_for(request, **more).items()
-    )
+def configuration(access: CephAccess, **more: str) -> str:
+    """Returns the text of a ceph.conf."""
+    settings = settings_for(access) | more
+    return "[global]\n" + "".join(f'{name} = "{value}"\n' for name, value in settings.items())
 
 
-def volume_user(volume, epoch):
+def volume_user(volume: str, epoch: int | str) -> str:
     return f"client.{volume}.{epoch}"
 
 
 class Cluster:
-    """Each call fails after `timeout_s`."""
+    """A connection as `user`, whose key is in `access`. Each call fails after `timeout_s`."""
 
-    def __init__(self, request, user="client.admin", key=None, timeout_s=10, **more):
+    def __init__(
+        self, access: CephAccess, user: str = "client.admin", timeout_s: int = 10, **more: str
+    ) -> None:
         import rados  # the steps that stop things must work without Ceph
 
-        settings = settings_for(
-            request,
-            key=key or request.key,
-            keyring="/dev/null",
-            client_mount_timeout=5,
-            rados_mon_op_timeout=timeout_s,
-            rados_osd_op_timeout=timeout_s,
+        settings = {
+            **settings_for(access),
+            "key": access.key,
+            "keyring": "/dev/null",
+            "client_mount_timeout": 5,
+            "rados_mon_op_timeout": timeout_s,
+            "rados_osd_op_timeout": timeout_s,
             **more,
-        )
-        self.rados = rados.Rados(
-            name=user, conf={name: str(value) for name, value in settings.items()}
-        )
+        }
+        texts = {name: str(value) for name, value in settings.items()}
+        self.rados = rados.Rados(name=user, conf=texts)
         try:
             self.rados.connect()
         except rados.TimedOut as error:
@@ -133,27 +136,30 @@ class Cluster:
                 f"no majority of Ceph's monitors answers at port {MONITOR_PORT}"
             ) from error
 
-    def command(self, prefix, data=b"", **arguments):
+    def command(self, prefix: str, data: bytes = b"", **arguments: object) -> bytes:
         """Sends a command to the monitors, and returns its output."""
-        return output_of(
-            prefix, self.rados.mon_command(json.dumps({"prefix": prefix, **arguments}), data)
-        )
+        command = json.dumps({"prefix": prefix, **arguments})
+        return output_of(prefix, self.rados.mon_command(command, data))
 
-    def read(self, prefix, **arguments):
+    def read(self, prefix: str, **arguments: Any) -> Json:
+        """Like command(), for an output in JSON."""
         return json.loads(self.command(prefix, format="json", **arguments))
 
-    def objects_of(self, volume):
+    def objects_of(self, volume: str) -> Objects:
         objects = self.rados.open_ioctx(POOL)
         objects.set_namespace(volume)
         return objects
 
 
-def image_id(objects):
-    return objects.read(f"rbd_id.{IMAGE}")[4:].decode()
+def image_id(objects: Objects) -> str:
+    content: bytes = objects.read(f"rbd_id.{IMAGE}")
+    return content[4:].decode()  # the id follows its length
 
 
-def checked(objects):
-    """A writer can change the header of its image. With a parent or a migration, librbd would open other images or local files."""
+def check_header(objects: Objects) -> None:
+    """Call this before librbd opens an image, because its writer can change the header.
+
+    With a parent or a migration in the header, librbd would open other images or local files."""
     import rados
 
     with rados.ReadOpCtx() as read:
@@ -163,10 +169,9 @@ def checked(objects):
             raise Failure(
                 "somebody has changed the header of the image; use `shoal volume restore --to`"
             )
-    return objects
 
 
-def output_of(prefix, answer):
+def output_of(prefix: str, answer: tuple[int, bytes, str]) -> bytes:
     code, output, text = answer
     if code != 0:
         raise Failure(f"Ceph's command '{prefix}' has failed: {text or code}")

@@ -1,343 +1,272 @@
-"""The steps of NodeStep (actors/controllers/replicated/attachment.hpp), in the folder .replicated/VOLUME.
+"""The steps for the attachment of a volume. node/replicated/rules/mounts.hpp chooses them.
 
-shoald reads record.json there. The record need not survive the machine, because the client does not either.
+They work in the folder .replicated/VOLUME, which has the file system at `mount`.
 """
 
 import contextlib
-import errno
 import fcntl
 import glob
-import json
 import os
 import pathlib
 import re
-import signal
 import stat
-import struct
 import subprocess
 import tempfile
 
-from shoal_ceph.cluster import IMAGE, POOL, Cluster, checked, configuration, volume_user
+from shoal_ceph import kernel, rules
+from shoal_ceph.cluster import IMAGE, POOL, Cluster, check_header, configuration, volume_user
+from shoal_ceph.messages import (
+    AttachmentRecord,
+    CephAccess,
+    ConnectVolume,
+    DiscardVolume,
+    MountVolume,
+    ReleaseVolume,
+)
 from shoal_ceph.system import (
     BLOCK_BYTES,
-    LIBC,
+    RECORD,
     Failure,
     await_daemon,
     enter,
     ext4_bytes,
+    kill_lock_holder,
     opened,
-    pid_of,
     read_record,
+    require,
     run,
     start_daemon,
     stop_daemon,
     sync_file_system,
     wait_for,
     write_file,
+    write_record,
 )
 
 SOCKET = "/proc/self/cwd/socket"  # the real path may be too long for a socket
+FUSE_IMAGE = "fuse/image"
 SNAPSHOT_LOCK = "snapshot.lock"  # see snapshots.py
-# Every node must be able to check a volume, but newer systems enable features by default that e2fsck 1.46 refuses.
+# Every node must be able to check a volume, but newer systems enable features by default that
+# e2fsck 1.46 refuses.
 EXT4_FEATURES = (
-    "none,64bit,dir_index,dir_nlink,ext_attr,extent,extra_isize,filetype,flex_bg,has_journal,huge_file,large_file,"
-    "metadata_csum,resize_inode,sparse_super"
+    "none,64bit,dir_index,dir_nlink,ext_attr,extent,extra_isize,filetype,flex_bg,has_journal,"
+    "huge_file,large_file,metadata_csum,resize_inode,sparse_super"
 )
-# From the kernel's headers.
-LOOP_CTL_GET_FREE, LOOP_CONFIGURE, LO_FLAGS_AUTOCLEAR, LO_FLAGS_DIRECT_IO = 0x4C82, 0x4C0A, 4, 16
-FIFREEZE, FITHAW = 0xC0045877, 0xC0045878
-MNT_DETACH, UMOUNT_NOFOLLOW, CAP_SYS_RESOURCE = 2, 8, 24
+# A file system can be this much smaller than asked, because ext4 drops a last group that has no
+# room for data.
+EXT4_SHORTFALL_BYTES = 4 << 20
+E2FSCK_SUCCESS = (0, 1)  # it has found no errors, or has corrected them
+STOP_FLUSH_S = 20
 
 
-def folder_of(request):
-    return f"{request.volumes_dir}/.replicated/{request.volume}"
+def attachment_folder(volumes_dir: str, volume: str) -> str:
+    return f"{volumes_dir}/.replicated/{volume}"
 
 
-def mount_table():
-    """Returns the device number, the mount point and the source of each mount. Touches no file system, so it cannot hang."""
-    rows = (
-        line.split(" ")
-        for line in os.fsdecode(pathlib.Path("/proc/self/mountinfo").read_bytes()).split("\n")
-        if line
-    )
-    return [
-        (row[2], re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), row[4]), row[-2])
-        for row in rows
-    ]
-
-
-def mounted_device(name):
-    return next(
-        (source for _, path, source in mount_table() if path == os.path.abspath(name)), None
-    )
-
-
-def free_nbd_device():
-    """Returns None if the kernel has no NBD, or if all its devices are taken."""
-    if not os.path.exists("/dev/nbd0"):
-        with contextlib.suppress(Failure, FileNotFoundError):
-            run("modprobe", "nbd", "nbds_max=64", "max_part=0")
-    for name in sorted(glob.glob("nbd*", root_dir="/sys/block")):
-        # O_EXCL fails while a container still has the file system of a previous volume.
-        with contextlib.suppress(OSError), opened(f"/dev/{name}", os.O_RDONLY | os.O_EXCL):
-            if not os.path.exists(f"/sys/block/{name}/pid"):
-                return f"/dev/{name}"
-    return None
-
-
-def start_client(request):
-    """Returns the NBD device, or None if the image is the file fuse/image."""
+def start_client(request: ConnectVolume) -> str | None:
+    """Returns the NBD device, or None if the image is the file FUSE_IMAGE."""
     user = volume_user(request.volume, request.epoch).removeprefix("client.")
-    command = [
-        "qemu-nbd",
-        "--cache=none",
-        "--image-opts",
-        f"driver=rbd,pool={POOL},namespace={request.volume},image={IMAGE},user={user},conf=ceph.conf",
-    ]
+    image = f"pool={POOL},namespace={request.volume},image={IMAGE}"
+    options = f"driver=rbd,{image},user={user},conf=ceph.conf"
+    command = ["qemu-nbd", "--cache=none", "--image-opts", options]
+
     with opened("/dev") as devices:
-        fcntl.flock(devices, fcntl.LOCK_EX)
-        if device := free_nbd_device():
-            # Without --verbose, it would fork. It connects to its own socket after it has left this folder.
-            start_daemon(
-                "qemu-nbd",
-                *command,
-                "--socket",
-                f"/run/shoal-{os.path.basename(device)}.socket",
-                "--verbose",
-                "--connect",
-                device,
-            )
-            await_daemon(
-                "qemu-nbd", lambda: os.path.exists(f"/sys/block/{os.path.basename(device)}/pid"), 30
-            )
-            return device
-    start_daemon("qemu-nbd", *command, "--socket", SOCKET, "--pid-file", "pid")
-    await_daemon("qemu-nbd", lambda: os.path.exists("pid"), 30)
+        fcntl.flock(devices, fcntl.LOCK_EX)  # no other step may choose the same device
+        name = kernel.free_nbd_device()
+        if name:
+            # qemu-nbd connects to its own socket after it has left this folder. Without --verbose,
+            # it would fork.
+            socket = f"/run/shoal-{name}.socket"
+            start_daemon(*command, "--socket", socket, "--verbose", "--connect", f"/dev/{name}")
+            await_daemon("qemu-nbd", lambda: kernel.is_nbd_connected(name), timeout_s=30)
+            return f"/dev/{name}"
+
+    start_daemon(*command, "--socket", SOCKET, "--pid-file", "pid")
+    await_daemon("qemu-nbd", lambda: os.path.exists("pid"), timeout_s=30)
     os.mkdir("fuse")
-    start_daemon("nbdfuse", "nbdfuse", "--connections", 1, "fuse/image", "--unix", SOCKET)
-    await_daemon("nbdfuse", lambda: mounted_device("fuse"), 10)
+    start_daemon("nbdfuse", "--connections", 1, FUSE_IMAGE, "--unix", SOCKET)
+    await_daemon("nbdfuse", lambda: kernel.mounted_device("fuse"), timeout_s=10)
     return None
 
 
-def connect(request):
-    """Starts a client with the `key` of an `epoch`, and records its address."""
-    import rbd
+def connect(volumes_dir: str, access: CephAccess, request: ConnectVolume) -> None:
+    import rbd  # the steps that stop things must work without Ceph
 
-    enter(folder_of(request))
-    if os.path.exists("record.json"):
+    enter(attachment_folder(volumes_dir, request.volume))
+    if os.path.exists(RECORD):
         return
-    record = {"uid": request.uid, "epoch": request.epoch}
-    write_file("record.json", json.dumps(record))
-    write_file("ceph.conf", configuration(request, key=request.key, keyring="/dev/null"))
-    cluster = Cluster(request, volume_user(request.volume, request.epoch), timeout_s=30)
-    image = rbd.Image(checked(cluster.objects_of(request.volume)), IMAGE, read_only=True)
+    record = AttachmentRecord(uid=request.uid, epoch=request.epoch)
+    write_record(record, synced=False)
+    write_file("ceph.conf", configuration(access, key=access.key, keyring="/dev/null"))
+
+    cluster = Cluster(access, volume_user(request.volume, request.epoch), timeout_s=30)
+    objects = cluster.objects_of(request.volume)
+    check_header(objects)
+    image = rbd.Image(objects, IMAGE, read_only=True)
     if list(image.list_snaps()):  # the previous writer may have died during a backup
         pathlib.Path(SNAPSHOT_LOCK).touch()
-    device = start_client(request)
 
-    # Each client that can write watches the image. Blocked and dead ones vanish from the list.
-    def only_watcher():
-        addresses = [each["addr"] for each in image.watchers_list()]
-        return len(addresses) == 1 and addresses[0]
+    def only_watcher() -> str | None:
+        """Each client that can write watches the image. Blocked and dead ones leave the list."""
+        addresses: list[str] = [watcher["addr"] for watcher in image.watchers_list()]
+        return addresses[0] if len(addresses) == 1 else None
 
-    client = wait_for(only_watcher, 20, "another client has the image open", every_s=0.1)
-    write_file("record.json", json.dumps({**record, "client": client, "device": device}))
-
-
-def attach_loop_device(access=os.O_RDWR):
-    """The device exists until this process has ended and its file system is unmounted."""
-    with (
-        opened("/dev/loop-control") as control,
-        opened("fuse/image", access | os.O_DIRECT) as image,
-    ):
-        for _ in range(100):
-            name = f"loop{fcntl.ioctl(control, LOOP_CTL_GET_FREE)}"
-            if not os.path.exists(f"/dev/{name}"):  # in a container
-                number = os.makedev(
-                    *map(int, pathlib.Path(f"/sys/block/{name}/dev").read_text().split(":"))
-                )
-                os.mknod(f"/dev/{name}", stat.S_IFBLK | 0o600, number)
-            device = os.open(f"/dev/{name}", os.O_RDWR)
-            try:
-                fcntl.ioctl(
-                    device,
-                    LOOP_CONFIGURE,
-                    struct.pack("II52xI240x", image, 512, LO_FLAGS_AUTOCLEAR | LO_FLAGS_DIRECT_IO),
-                )
-                return f"/dev/{name}"
-            except OSError as error:
-                os.close(device)
-                if error.errno != errno.EBUSY:
-                    raise
-    raise Failure("the kernel has no free loop device")
+    record.device = start_client(request)
+    record.client = wait_for(
+        only_watcher, timeout_s=20, failure="another client has the image open", every_s=0.1
+    )
+    write_record(record, synced=False)
 
 
-def file_system_bytes(device):
+def file_system_bytes(device: str) -> int:
     with opened(device) as descriptor:
         return ext4_bytes(os.pread(descriptor, BLOCK_BYTES, 0))
 
 
-def grows_while_mounted():
-    capabilities = re.search(r"CapEff:\s*(\w+)", pathlib.Path("/proc/self/status").read_text())[1]
-    return int(capabilities, 16) >> CAP_SYS_RESOURCE & 1
+def is_too_small(device: str, request: MountVolume) -> bool:
+    return file_system_bytes(device) < request.bytes - EXT4_SHORTFALL_BYTES
 
 
-def is_too_small(device, request):
-    return file_system_bytes(device) < request.bytes - (
-        4 << 20
-    )  # ext4 drops a last group that has no room for data
+def make_file_system(device: str, request: MountVolume) -> None:
+    # The device is full of zeros. Before version 1.47, mkfs.ext4 relies on that only for the
+    # journal.
+    major, minor = re.findall(r"(\d+)\.(\d+)", run("mkfs.ext4", "-V"))[0]
+    is_recent = (int(major), int(minor)) >= (1, 47)
+    zeroed = "assume_storage_prezeroed=1" if is_recent else "lazy_journal_init=1"
+    options = ["-q", "-b", BLOCK_BYTES, "-m", 0, "-T", "default", "-O", EXT4_FEATURES]
+    options += ["-e", "remount-ro", "-E", f"nodiscard,{zeroed}"]
 
-
-def make_file_system(device, size):
-    """The device must be full of zeros. Before version 1.47, mkfs.ext4 can rely on that only for the journal."""
-    version = tuple(map(int, re.search(r"(\d+)\.(\d+)", run("mkfs.ext4", "-V")).groups()))
-    zeroed = "assume_storage_prezeroed=1" if version >= (1, 47) else "lazy_journal_init=1"
-    run(
-        "mkfs.ext4",
-        "-q",
-        "-b",
-        BLOCK_BYTES,
-        "-m",
-        0,
-        "-T",
-        "default",
-        "-O",
-        EXT4_FEATURES,
-        "-e",
-        "remount-ro",
-        "-E",
-        f"nodiscard,{zeroed}",
-        device,
-        size // BLOCK_BYTES,
+    require(
+        rules.may_format_volume(file_system_bytes(device), request.is_new),
+        "the volume has lost its file system; use `shoal volume restore --to`",
     )
+    run("mkfs.ext4", *options, device, request.bytes // BLOCK_BYTES)
 
 
-def prepare_file_system(device, request):
-    if not file_system_bytes(device):
-        if not request.is_new:
-            raise Failure("the volume has lost its file system; use `shoal volume restore --to`")
-        make_file_system(device, request.bytes)
-        return
-    grow_now = is_too_small(device, request) and not grows_while_mounted()
+def check_file_system(device: str, request: MountVolume) -> None:
+    """Also enlarges the file system, if that is not possible after the mount."""
+    grows_now = is_too_small(device, request) and not kernel.can_grow_mounted_file_system()
     try:
-        run("e2fsck", "-fp" if grow_now else "-p", device, accept=(0, 1))
+        run("e2fsck", "-fp" if grows_now else "-p", device, accept=E2FSCK_SUCCESS)
     except Failure as error:
-        if not request.repair:
-            raise Failure(
-                f"{error}; for a repair that can lose files, run `kubectl annotate replicatedvolume {request.volume} "
-                "shoal.dev/repair=true`"
-            ) from error
-        run("e2fsck", "-fy", device, accept=(0, 1))
-    if grow_now:
+        require(
+            request.repair,
+            f"{error}; for a repair that can lose files, run `kubectl annotate replicatedvolume "
+            f"{request.volume} shoal.dev/repair=true`",
+        )
+        run("e2fsck", "-fy", device, accept=E2FSCK_SUCCESS)
+
+    if grows_now:
         run("resize2fs", device, request.bytes // BLOCK_BYTES)
 
 
-def prepare_folders(request):
+def mount_file_system(device: str, request: MountVolume) -> None:
+    if file_system_bytes(device) == 0:
+        make_file_system(device, request)
+    else:
+        check_file_system(device, request)
+    os.makedirs("mount", exist_ok=True)
+    run("mount", "-t", "ext4", "-o", "nodev,errors=remount-ro,_netdev", device, "mount")
+
+
+def prepare_folders(request: MountVolume) -> None:
     # A previous writer may have left links to the files of this machine.
     for path in ("mount/data", "mount/.restic"):
         if os.path.lexists(path) and not stat.S_ISDIR(os.lstat(path).st_mode):
             os.remove(path)
+
     if request.is_new and not request.for_restore and not os.path.exists("mount/data"):
-        os.umask(0)
+        previous_mask = os.umask(0)
         os.mkdir("mount/data", 0o777)
-        os.umask(0o077)
+        os.umask(previous_mask)
     sync_file_system("mount")
 
 
-def mount(request):
-    """Mounts the file system through the recorded `client`, and gives it the size `bytes`."""
-    enter(folder_of(request))
-    record = read_record("record.json")
-    if record.get("client") != request.client:
+def mount(volumes_dir: str, request: MountVolume) -> None:
+    enter(attachment_folder(volumes_dir, request.volume))
+    record = read_record(AttachmentRecord)
+    if not record or record.client != request.client:
         raise Failure("the client has ended")
-    if not (device := mounted_device("mount")):
-        device = record["device"] or attach_loop_device()
-        prepare_file_system(device, request)
-        os.makedirs("mount", exist_ok=True)
-        run("mount", "-t", "ext4", "-o", "nodev,errors=remount-ro,_netdev", device, "mount")
-    if "mounted_bytes" not in record:
+
+    device = kernel.mounted_device("mount")
+    if not device:
+        device = record.device or kernel.attach_loop_device(FUSE_IMAGE, os.O_RDWR)
+        mount_file_system(device, request)
+
+    if record.mounted_bytes is None:
         prepare_folders(request)
         errors = pathlib.Path("/sys/fs/ext4", os.path.basename(device), "errors_count")
-        record.update(errors_file=str(errors), errors=errors.read_text())
+        record.errors_file = str(errors)
+        record.errors = errors.read_text()
+        record.mounted_bytes = file_system_bytes(device)
+
     if is_too_small(device, request):
-        write_file(
-            "record.json", json.dumps({"mounted_bytes": file_system_bytes(device), **record})
-        )
-        if not grows_while_mounted():
+        write_record(record, synced=False)  # pods can use the volume even if it does not grow
+        if not kernel.can_grow_mounted_file_system():
             raise Failure(
-                "the file system grows when all its pods have been stopped, because the node lacks CAP_SYS_RESOURCE"
+                "the file system grows when all its pods have been stopped, because the node lacks "
+                "CAP_SYS_RESOURCE"
             )
         run("resize2fs", device, request.bytes // BLOCK_BYTES)
-    write_file("record.json", json.dumps({**record, "mounted_bytes": request.bytes}))
+    record.mounted_bytes = request.bytes
+    write_record(record, synced=False)
 
 
-def unmount_everywhere(name):
-    """Also removes the bind mounts in the folders of pods."""
-    table = mount_table()
-    numbers = [number for number, path, _ in table if path == os.path.abspath(name)]
-    for number, path, _ in reversed(table):
-        if number in numbers:
-            LIBC.umount2(os.fsencode(path), MNT_DETACH | UMOUNT_NOFOLLOW)
-
-
-def thaw(root):
-    """Returns whether the file system of this descriptor was frozen."""
-    with contextlib.suppress(OSError):
-        fcntl.ioctl(root, FITHAW)
-        return True
-    return False
-
-
-def thaw_mount():
-    if mounted_device("mount"):
+def thaw_mount() -> None:
+    if kernel.mounted_device("mount"):
         with contextlib.suppress(OSError), opened("mount") as root:
-            thaw(root)
+            kernel.thaw(root)
 
 
-def remove_attachment():
+def remove_mount_point(name: str) -> None:
+    kernel.unmount_everywhere(name)
+    # A container runtime creates the folders that it misses, and a pod may have written to them.
+    if os.path.exists(name) and os.listdir(name):
+        os.rename(name, tempfile.mkdtemp(prefix=".stray-", dir="../.."))
+    with contextlib.suppress(FileNotFoundError):
+        os.rmdir(name)
+
+
+def remove_attachment() -> None:
     """The client ends first, so nothing waits for Ceph, and nothing more is written."""
     stop_daemon("nbdfuse")
     stop_daemon("qemu-nbd")
     thaw_mount()  # a frozen file system would keep its device and block its pods forever
-    for name in ("mount", "fuse"):
-        unmount_everywhere(name)
-        if os.path.exists(name) and os.listdir(
-            name
-        ):  # a container runtime creates the folders that it misses
-            os.rename(name, tempfile.mkdtemp(prefix=".stray-", dir="../.."))
-        with contextlib.suppress(FileNotFoundError):
-            os.rmdir(name)
+    remove_mount_point("mount")
+    remove_mount_point("fuse")
+
+    # The lock goes last, so that no other step begins in this folder.
     for name in sorted(os.listdir(), key=lambda each: each == "step.lock"):
         os.remove(name)
     os.rmdir(os.getcwd())
 
 
-def release(request):
-    enter(folder_of(request))
+def release(volumes_dir: str, request: ReleaseVolume) -> None:
+    enter(attachment_folder(volumes_dir, request.volume))
     thaw_mount()
-    if mounted_device("mount"):
+    if kernel.mounted_device("mount"):
         with contextlib.suppress(Failure, OSError):  # a file system with errors cannot be flushed
             sync_file_system("mount")
-        unmount_everywhere("mount")
+        kernel.unmount_everywhere("mount")
     remove_attachment()
 
 
-def discard(request):
-    folder = folder_of(request)
-    if step := pid_of(f"{folder}/step"):  # it may wait for Ceph forever
-        with contextlib.suppress(ProcessLookupError):
-            os.kill(step, signal.SIGKILL)
-    for daemon in ("nbdfuse", "qemu-nbd"):
-        stop_daemon(f"{folder}/{daemon}")
+def discard(volumes_dir: str, request: DiscardVolume) -> None:
+    folder = attachment_folder(volumes_dir, request.volume)
+    kill_lock_holder(f"{folder}/step")  # that step may wait for Ceph forever
+    stop_daemon(f"{folder}/nbdfuse")
+    stop_daemon(f"{folder}/qemu-nbd")
     enter(folder)
     remove_attachment()
 
 
-def stop(request):
-    for request.volume in glob.glob("*", root_dir=f"{request.volumes_dir}/.replicated"):
-        with subprocess.Popen(["sync", "--file-system", f"{folder_of(request)}/mount"]) as flush:
+def stop(volumes_dir: str) -> None:
+    for volume in glob.glob("*", root_dir=f"{volumes_dir}/.replicated"):
+        root = f"{attachment_folder(volumes_dir, volume)}/mount"
+        with subprocess.Popen(["sync", "--file-system", root]) as flush:
             with contextlib.suppress(subprocess.TimeoutExpired):
-                flush.wait(20)
-            discard(request)
-    for lock in glob.glob(f"{glob.escape(request.volumes_dir)}/.ceph/*/*/ceph-*.lock"):
+                flush.wait(STOP_FLUSH_S)
+            discard(volumes_dir, DiscardVolume(volume=volume))
+
+    for lock in glob.glob(f"{glob.escape(volumes_dir)}/.ceph/*/*/ceph-*.lock"):
         stop_daemon(lock.removesuffix(".lock"))

@@ -29,6 +29,7 @@ set(SHOAL_LIBRARIES
     "volume_rules   node/operations/backup/volume_rules"
     "volume_backups node/operations/backup/volumes"
     "ceph           node/replicated"
+    "ceph_messages  node/replicated/messages"
     "daemon         node/api node/daemon node/options"
     # The smaller programs of a node link only these parts of it.
     "dns            node/network/dns"

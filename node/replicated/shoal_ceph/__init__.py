@@ -1,0 +1,1 @@
+"""The steps of the program shoal-ceph, and what they share."""
