@@ -322,7 +322,7 @@ class Images(unittest.TestCase):
             trace.stdout.readline()  # the trace has begun
             self.cluster.api.call("DELETE", f"{CORE}/pods/traced?gracePeriodSeconds=1")
             wanted = f'object = "replicatedvolume/{volume}", step = "release"'
-            types = (line.split()[1] for line in trace.stdout if wanted in line)
+            types = (line.split()[1].rstrip(",") for line in trace.stdout if wanted in line)
             steps = list(itertools.islice(types, 3))
             trace.kill()
         self.assertEqual(steps, ["StepDecided", "StepStarted", "StepFinished"])

@@ -10,9 +10,8 @@
 
 #include "node/base/spawn/spawn.hpp"
 #include "node/operations/backup/volume_rules/snapshots.hpp"
+#include "node/replicated/messages/steps.hpp"
 #include "schema/base/files.hpp"
-#include "schema/base/json/lookup.hpp"
-#include "schema/base/json/writer.hpp"
 
 namespace shoal::backup {
 namespace {
@@ -107,22 +106,25 @@ Status restore_archive(Restic& restic, const std::string& snapshot) {
 
 Result<CephSnapshot> CephSnapshot::take(const Order& order) {
   using std::filesystem::path;
-  json::Array monitors;
-  for (const auto& each : order.monitors) monitors.push_back(json::Members{{"address", each}});
-  const std::string target = order.work + "/snapshot";
-  const std::string volume = path(order.folder).parent_path().parent_path().filename();
-  const json::Members request{{"volume", volume}, {"monitors", monitors}, {"target", target}};
+  replicated::HoldSnapshot request{
+      .volume = path(order.folder).parent_path().parent_path().filename(),
+      .target = order.work + "/snapshot"};
+  for (const std::string& address : order.monitors) request.monitors.push_back({address});
+
   std::error_code ignored;
   const std::string program =
       std::filesystem::read_symlink("/proc/self/exe", ignored).replace_filename("shoal-ceph");
   const Fd input(memfd_create("request", MFD_CLOEXEC));
+  const std::string text = replicated::step_input(request, /*access=*/std::nullopt);
+  if (!write_all(input.get(), text)) return file_status(program);
+  if (lseek(input.get(), 0, SEEK_SET) != 0) return file_status(program);
+
   int ends[2];
-  if (!write_all(input.get(), json::print(request)) || lseek(input.get(), 0, SEEK_SET) != 0 ||
-      socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    return file_status(program);
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return file_status(program);
   CephSnapshot snapshot;
   snapshot.socket_.reset(ends[0]);
-  snapshot.folder_ = target + "/mount/data";
+  snapshot.folder_ = request.target + "/mount/data";
+
   // In a session of its own, it survives this job and cleans up.
   const auto pid =
       node::spawn_program({.command = {program, "hold_snapshot", path(order.work).parent_path()},
@@ -143,10 +145,11 @@ Status CephSnapshot::release() {
 Status CephSnapshot::read_answer() {
   std::string line;
   for (char next = 0; read(socket_.get(), &next, 1) == 1 && next != '\n';) line += next;
-  const json::Value answer = json::parse_or_null(line);
-  if (answer.is_object() && !answer.find("error")) return {};
-  return {Code::internal,
-          json::text_at(answer, "error", "shoal-ceph was killed while it held the snapshot")};
+  if (line.empty()) return {Code::internal, "shoal-ceph was killed while it held the snapshot"};
+
+  // The codes of step_result() are meant for the Syncs.
+  const auto answer = replicated::step_result(replicated::HoldSnapshot(), line);
+  return answer.ok() ? Status() : Status(Code::internal, answer.status().message());
 }
 
 }  // namespace shoal::backup
