@@ -116,6 +116,7 @@ class ReplicatedVolumes(unittest.TestCase):
             **pool,
             **self.cluster.writer_of(volume),
             "volume": volume,
+            "release": 0,
             "source": "",
             "stopped": False,
             "key": base64.b64decode(key).decode(),
