@@ -12,10 +12,10 @@ struct BrokerMail $Mail.mailbox {
 }
 
 struct AskBroker {
-  question @0 :Text $Mail.max(65536);  # JSON, because most come from shoal-backup. Untrusted.
+  question @0 :Text $Mail.max(65536);  # A question of backup_orders.capnp, as JSON. Untrusted.
   reply @1 :Mail.Reply(BrokerAnswer);  # unavailable: ask again.
 }
 
 struct BrokerAnswer {
-  text @0 :Text $Mail.secret;  # An order, a signed URL, or nothing.
+  text @0 :Text $Mail.secret;  # An Order as JSON, a signed URL, or nothing.
 }

@@ -24,6 +24,10 @@ Option volume_timeout_option() {
   return {"timeout", "DURATION", "how long to wait; the nodes continue afterwards", "6h"};
 }
 
+json::Array json_texts(const std::vector<std::string>& texts) {
+  return {texts.begin(), texts.end()};
+}
+
 // Returns "" if there is no word.
 Result<std::string> claim_word(const Arguments& arguments) {
   const auto& words = arguments.words();
@@ -107,9 +111,9 @@ Status run_volume_backup(const Arguments& arguments) {
     SHOAL_TRY(back_up_and_wait(session, timeout_s));
   }
   if (arguments.json())
-    print(json::print(json::Members{{"saved", backup::json_list(progress.saved)},
-                                    {"changed_while_read", backup::json_list(progress.changed)},
-                                    {"problems", backup::json_list(progress.problems)}}) +
+    print(json::print(json::Members{{"saved", json_texts(progress.saved)},
+                                    {"changed_while_read", json_texts(progress.changed)},
+                                    {"problems", json_texts(progress.problems)}}) +
           "\n");
   else
     for (const auto& name : progress.saved) print("Saved " + name + "\n");

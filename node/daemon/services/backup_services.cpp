@@ -37,19 +37,18 @@ node::SyncSpec state_backups(Parts& node) {
 }
 
 // The error omits the output, because users who cannot read the pod's logs may see it.
-void run_backup_command(const Parts& node, const backup::PodCommand& command,
+void run_backup_command(const Parts& node, const backup::Order& order,
                         const backup::Answered& done) {
-  const Reply<runtime::ExecResult> ran([done, pod = command.pod](const auto& end) {
+  const Reply<runtime::ExecResult> ran([done, pod = order.pod](const auto& end) {
     if (end.ok() && !end->timed_out && end->exit_code == 0) return done(std::string());
     const std::string how = !end.ok()        ? "cannot run: " + end.status().message()
                             : end->timed_out ? "has not ended within an hour"
                                              : "has exited with " + std::to_string(end->exit_code);
     done(Status(Code::internal, "the backup command of pod " + pod + " " + how));
   });
-  const runtime::ContainerKey container{command.pod_uid, command.container,
-                                        uint32_t(command.restarts)};
+  const runtime::ContainerKey container{order.pod_uid, order.container, uint32_t(order.restarts)};
   ask(node.agents->own_setup().runtime.ref,
-      runtime::RunCommand{container, command.words, backup_command_timeout, ran,
+      runtime::RunCommand{container, order.command, backup_command_timeout, ran,
                           /*replaces=*/true});
 }
 
@@ -98,6 +97,8 @@ Status add_backups(Parts& node) {
       node::SyncSetup{node.state.get(), node.catch_up(), &node.metrics, node.health},
       std::move(syncs));
   node.add(node.backups->actors());
+  node.state->on_changed(
+      [&node](const store::ResourceFilter& changed, Revision) { node.backups->changed(changed); });
   return {};
 }
 

@@ -23,15 +23,19 @@ class RecoveryKeyApi final : public api::Extensions {
 
   bool serve(const api::Call& call, const std::shared_ptr<http::Exchange>& exchange) override {
     if (call.target.path != recovery_key_path) return others_->serve(call, exchange);
+
     const auto key = key_for(call);
-    api::Answer answer = key.ok() ? api::Answer() : api::status_answer(key.status(), {});
+    api::Answer answer;
     if (key.ok()) {
       answer.content_type = "application/x-pem-file";
       answer.body = key->to_pem();
+    } else {
+      answer = api::status_answer(key.status(), {});
     }
     api::respond(*exchange, std::move(answer));
     return true;
   }
+
   void add_to_document(const api::Call& call, api::Answer& answer) const override {
     others_->add_to_document(call, answer);
   }
@@ -41,6 +45,7 @@ class RecoveryKeyApi final : public api::Extensions {
     const objects::View view = replica_.view();
     SHOAL_TRY(api::check_administrator(view, call.caller));
     if (call.method != "POST") return api::method_not_allowed();
+
     const StoredObjects stored(view);
     if (!stored.key) return Status(Code::not_found, "the cluster has no recovery key yet");
     return private_half(stored.key->data, data_keys_());
@@ -51,10 +56,12 @@ class RecoveryKeyApi final : public api::Extensions {
   const std::function<DataKeys()> data_keys_;
 };
 
+// Returns seconds, or infinity without a backup.
 double age_of(const std::optional<Backup>& backup, int64_t now_s) {
   return backup ? double(std::max<int64_t>(now_s - backup->taken_s, 0)) : INFINITY;
 }
 
+// Only for metrics. Nothing may be deleted by these defaults.
 Settings settings_or_defaults(const StoredObjects& stored) {
   const auto settings = parse_settings(stored.settings_entries());
   return settings.ok() ? *settings : Settings();
@@ -71,6 +78,7 @@ std::shared_ptr<api::Extensions> with_recovery_key(std::shared_ptr<api::Extensio
 void measure_backups(metrics::Registry& metrics, const objects::LocalReplica& replica,
                      const Clock& clock) {
   const auto stored = [&replica] { return StoredObjects(replica.view()); };
+
   metrics.gauge_read("shoal_backup_age_seconds",
                      "Age of the newest backup of any node that was restored on trial; +Inf: none",
                      [=, &clock] {
@@ -78,6 +86,7 @@ void measure_backups(metrics::Registry& metrics, const objects::LocalReplica& re
                        const Reports reports = parse_reports(stored().status_entries());
                        return age_of(newest_good(reports, now_s), now_s);
                      });
+
   metrics.gauge_read(
       "shoal_backup_s3_age_seconds",
       "Age of the newest good backup in the bucket; +Inf: none; NaN: no bucket is set",
@@ -89,9 +98,11 @@ void measure_backups(metrics::Registry& metrics, const objects::LocalReplica& re
         const Reports reports = parse_reports(objects.status_entries());
         return age_of(newest_upload(reports, *bucket, now_s), now_s);
       });
+
   metrics.gauge_read("shoal_backup_interval_seconds",
                      "Time between two backups of one node; 0: scheduled backups are off",
                      [=] { return double(settings_or_defaults(stored()).interval_s); });
+
   metrics.gauge_read("shoal_backup_key_unsaved",
                      "1 if no administrator has fetched the recovery key of the backups", [=] {
                        const auto key = stored().key;

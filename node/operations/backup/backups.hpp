@@ -1,13 +1,13 @@
 #pragma once
-// Scheduled backups on a node (docs/how-to/backups.md). actors/cluster/backup/rules decides; the
-// Sync here starts the jobs, deletes old files, and publishes the node's report.
+// Scheduled backups on a node (docs/how-to/backups.md). state_rules/ decides; the Sync
+// here starts the jobs, deletes old files, and publishes the node's report.
 
 #include "actors/api/server/extensions.hpp"
-#include "actors/cluster/backup/rules/schedule.hpp"
 #include "node/agent/resources/eviction/policy/policy.hpp"
 #include "node/base/sync/sync.hpp"
 #include "node/base/sync/writer.hpp"
 #include "node/operations/backup/job/recovery_key.hpp"
+#include "node/operations/backup/state_rules/state_backups.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
 
 namespace shoal::backup {
@@ -15,12 +15,12 @@ namespace shoal::backup {
 // The references must outlive the Sync.
 struct BackupSetup {
   node::WriterSetup writer;
-  std::string program;  // the path of shoal-backup
-  std::string data_dir;
-  std::string cluster;  // its id
+  std::string program;   // the path of shoal-backup
+  std::string data_dir;  // of the node
+  std::string cluster;   // its id
   std::function<DataKeys()> data_keys;
-  disk_pressure::DiskLimit soft_limit;
-  std::vector<agent::Thresholds> evictions;
+  disk_pressure::DiskLimit soft_limit;       // below this free space, the node refuses writes
+  std::vector<agent::Thresholds> evictions;  // at which the node evicts pods
   std::function<bool()> has_leader;
   metrics::Registry* metrics = nullptr;
 };
@@ -42,11 +42,14 @@ std::shared_ptr<api::Extensions> with_recovery_key(std::shared_ptr<api::Extensio
 
 // The functions below manage the backups on the node's disk. They block. For this folder only.
 
-// Creates the folder if it is missing, deletes the backups that have expired or need too much
-// space, and returns the others, the newest first. Files with other names are never touched.
-Result<Backups> prune_folder(const BackupSetup& setup, const Retention& retention, int64_t now_s);
+// Creates the folder if it is missing, and lists it. Files with other names are ignored.
+Result<BackupFolder> read_folder(const BackupSetup& setup, int64_t now_s);
 
-// Deletes the temporary files of a job that has ended.
+// Deletes the `expired` backups, and returns the others.
+Result<BackupFolder> delete_from_folder(const BackupSetup& setup, BackupFolder folder,
+                                        const Backups& expired, int64_t now_s);
+
+// Deletes the temporary files of a job that saves. No such job may be running.
 void remove_leftovers(const std::string& data_dir);
 
 // Returns the bytes that must stay free on the disk of `folder`, on which `backups` are stored.

@@ -8,6 +8,7 @@
 
 namespace shoal::backup {
 
+// Each object is null if it does not exist.
 struct StoredObjects {
   explicit StoredObjects(const objects::View& view)
       : settings(view.get<core::Secret>(objects_namespace, settings_secret)),
@@ -17,8 +18,9 @@ struct StoredObjects {
   Entries settings_entries() const { return settings ? settings->data : Entries(); }
   Entries status_entries() const { return status ? status->data : Entries(); }
 
-  objects::Typed<core::Secret> settings, key;
-  objects::Typed<core::ConfigMap> status;
+  objects::Typed<core::Secret> settings;   // the schedule, the retention and the bucket
+  objects::Typed<core::Secret> key;        // the recovery key
+  objects::Typed<core::ConfigMap> status;  // the reports of the nodes, and the last request
 };
 
 // Unreadable settings are an error and not the defaults, whose retention could delete backups.

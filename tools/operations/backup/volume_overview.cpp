@@ -65,15 +65,15 @@ std::string job_of(const Coverage& coverage, int64_t now_s) {
 TableRow details_of(const Coverage& coverage, int64_t now_s) {
   std::string job = job_of(coverage, now_s);
   if (!job.empty() && !coverage.is_being_restored)
-    job += " for " + age_text(coverage.current->activity_s, now_s);
-  return {coverage.size, coverage.best ? images::size_text(coverage.best->bytes) : "", job};
+    job += " for " + age_text(coverage.current->activity_began_s, now_s);
+  return {coverage.size, coverage.best ? images::size_text(coverage.best->content.bytes) : "", job};
 }
 
 void add_images(const objects::View& view, const Overview& overview, const std::string& bucket,
                 VolumeSummary& summary) {
   std::set<std::string> saved;
   for (const auto& each : all_repositories(view))
-    if (each.bucket == bucket) saved.insert(each.images.begin(), each.images.end());
+    if (each.bucket == bucket) saved.insert(each.content.images.begin(), each.content.images.end());
   json::Array unsaved, warnings;
   for (const auto& image : view.list<images::PushedImage>(""))
     if (!saved.contains(mark_of(image->metadata)))
@@ -126,7 +126,7 @@ VolumeSummary summarize_volumes(const Result<objects::View>& view, const Overvie
                       {"node", each.node},
                       {"excluded", each.excluded},
                       {"age_seconds", each.best ? json::Value(age) : json::Value()},
-                      {"bytes", each.best ? json::Value(each.best->bytes) : json::Value()},
+                      {"bytes", each.best ? json::Value(each.best->content.bytes) : json::Value()},
                       {"size", each.size},
                       {"job", job_of(each, overview.now_s)},
                       {"changed_while_read", each.best && each.best->last_has_changed()},
@@ -156,8 +156,8 @@ VolumeSummary list_snapshots(const objects::View& view, const std::string& claim
   for (const auto& each : repositories) {
     const bool deleted = !each.claim.empty() && !existing.contains(each.claim_uid);
     const char* state = deleted ? "deleted" : "exists";
-    for (const GoodBackup& backup : each.backups) {
-      if (claim.empty() ? !deleted || &backup != &each.backups.back() : each.claim != claim)
+    for (const GoodBackup& backup : each.content.backups) {
+      if (claim.empty() ? !deleted || &backup != &each.content.backups.back() : each.claim != claim)
         continue;
       const std::string time = api::Time::from_unix_s(backup.time_s).to_string();
       rows.push_back({each.claim, time, each.node, state, each.folder(),
@@ -201,7 +201,7 @@ VolumeProgress volume_progress(const objects::View& view, const std::string& cla
       progress.problems.push_back(name + ": " + (each.is_lost ? not_in_pool : not_local));
     } else if (node != any_node && !is_node_ready(view, node)) {
       progress.problems.push_back(name + ": node " + node + " is not ready");
-    } else if (!was_asked || current->served != current->request) {
+    } else if (!was_asked || current->has_open_request()) {
       progress.waiting.push_back(name);
       if (current && !was_asked) progress.to_ask.push_back(current->id);
     } else if (current->error.empty()) {

@@ -25,18 +25,21 @@ constexpr const char* local_provisioner = "local-path.shoal.dev";
 Result<Repository> choose_repository(const objects::View& view, const RestoreWish& wish) {
   // It is 0 without a suitable backup. Times count only if the user has named one.
   const auto merit = [&](const Repository& each) {
-    if (wish.at_s == 0) return int64_t(!each.backups.empty());
+    if (wish.at_s == 0) return int64_t(!each.content.backups.empty());
     int64_t last_s = 0;
-    for (const GoodBackup& backup : each.backups)
+    for (const GoodBackup& backup : each.content.backups)
       if (backup.time_s <= wish.at_s) last_s = std::max(last_s, backup.time_s);
     return last_s;
   };
   const std::string name = wish.namespace_ + "/" + wish.claim;
   auto all = all_repositories(view);
   std::erase_if(all, [&](const Repository& each) { return each.claim != name; });
+  // A damaged one may have the newest backup, so no other may take its place.
+  for (const auto& each : all)
+    if (each.is_damaged) return Status(Code::conflict, each.error);
   std::set<std::string> claims;  // with backups
   for (const auto& each : all)
-    if (!each.backups.empty()) claims.insert(each.claim_uid);
+    if (!each.content.backups.empty()) claims.insert(each.claim_uid);
   const auto target = view.get<core::PersistentVolumeClaim>(wish.namespace_, wish.target);
   if (target && (wish.own_only || (wish.at_s == 0 && claims.contains(target->metadata.uid))))
     std::erase_if(all, [&](const auto& each) { return each.claim_uid != target->metadata.uid; });
@@ -50,7 +53,7 @@ Result<Repository> choose_repository(const objects::View& view, const RestoreWis
   Repository best = all.front();
   for (const auto& each : all)
     if (merit(each) > 0 && merit(each) >= merit(best)) best = each;
-  if (merit(best) == 0 && !best.backups.empty())
+  if (merit(best) == 0 && !best.content.backups.empty())
     return Status(Code::not_found, "no backup is that old; see `shoal volume list " + name + "`");
   return best;
 }
@@ -170,8 +173,8 @@ bool must_move(const objects::View& view, const RestoreWish& wish, const Source&
   if (!view.get<core::Node>("", source.node)) return true;
   const auto* text = source.volume->metadata.annotations.get(restored_annotation);
   if (!text || wish.own_only || wish.node.empty() || wish.node == source.node) return false;
-  const OrderResult last = result_in(json::parse_or_null(*text));
-  return !last.error.empty() && !last.folder_exists;
+  const auto last = node::parse_message<OrderResult>(*text);
+  return last.ok() && !last->error.empty() && !last->folder_exists;
 }
 
 // The node refuses this order if the folder exists.
@@ -228,10 +231,10 @@ Result<RestoreStep> restore_replicated(const objects::View& view, const RestoreW
   // A local volume can hold more than its size. Only the bytes of the newest backup are known here.
   const auto size = api::Quantity::parse(size_of_new_claim(wish, from));
   if (!claim && wish.at_s == 0 && size.ok() &&
-      from.bytes > std::max(size->value(), replicated::volume_bytes_min))
+      from.content.bytes > std::max(size->value(), replicated::volume_bytes_min))
     return Status(Code::too_large,
                   fmt::format("the files need {} MiB, which is more than {}; pass a larger --size",
-                              from.bytes >> 20, size->to_string()));
+                              from.content.bytes >> 20, size->to_string()));
   if (!claim) return create_claim(wish, from);
   // The author of a claim chooses its volumeName, so that must not become the handle.
   return post_volume(wish, from, *claim,
@@ -277,8 +280,11 @@ std::optional<OrderResult> restore_result(const objects::View& view, const Resto
   const auto source = claim ? source_of(view, claim->spec.volumeName) : std::nullopt;
   if (!source) return OrderResult{"the claim or its volume was deleted"};
   const auto& annotations = source->volume->metadata.annotations;
-  if (const auto* result = annotations.get(restored_annotation))
-    return result_in(json::parse_or_null(*result));
+  if (const auto* text = annotations.get(restored_annotation)) {
+    const auto result = node::parse_message<OrderResult>(*text);
+    return result.ok() ? *result
+                       : OrderResult{"its result is damaged: " + result.status().message()};
+  }
   if (!annotations.contains(restore_annotation)) return OrderResult{"the restore was cancelled"};
   if (source->is_replicated) return lack_of_room(view, *source);
   if (is_node_ready(view, source->node)) return std::nullopt;

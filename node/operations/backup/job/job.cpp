@@ -1,123 +1,117 @@
+// Starts shoal-backup, exchanges lines with it, and finds out how it has ended.
+
 #include "node/operations/backup/job/job.hpp"
 
 #include <signal.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cstring>
 
+#include "node/base/message_json/message_json.hpp"
 #include "node/base/spawn/spawn.hpp"
-#include "schema/base/json/lookup.hpp"
-#include "schema/base/json/writer.hpp"
 
 namespace shoal::backup {
 namespace {
 
-constexpr size_t error_bytes_max = 600;
 constexpr int kill_wait_ms = 1000;
+constexpr size_t receive_bytes_max = 16 << 10;  // in one call; more than an Outcome needs
 
-Status cannot_run(const std::string& program, const std::string& reason) {
-  return {Code::internal, "cannot run " + program + ": " + reason};
+// Does not block. Returns false unless the whole line fits into the socket's buffer.
+bool send_whole_line(const Fd& socket, const std::string& line) {
+  const std::string bytes = line + "\n";
+  const ssize_t sent = send(socket.get(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+  return sent == std::ssize(bytes);
+}
+
+std::string describe_exit(int wait_status) {
+  if (!WIFSIGNALED(wait_status))
+    return "shoal-backup has exited with " + std::to_string(WEXITSTATUS(wait_status));
+
+  const int signal = WTERMSIG(wait_status);
+  return "shoal-backup has died of signal " + std::to_string(signal) +
+         (signal == SIGKILL ? "; the machine may lack memory" : "");
 }
 
 }  // namespace
 
-std::string print_task(const Task& task) {
-  json::Members entries;
-  for (const auto& [name, value] : task.entries) entries.push_back({name, value});
-  return json::print(json::Members{
-             {"step", task.step == Task::Step::save ? "save" : "upload"},
-             {"data_dir", task.data_dir},
-             {"name", task.backup.name()},
-             {"bytes", static_cast<int64_t>(task.backup.bytes)},
-             {"entries", std::move(entries)},
-             {"free_min", static_cast<int64_t>(task.free_min)},
-             {"trial_free_min", static_cast<int64_t>(task.trial_free_min)},
-             {"public_key", task.public_key},
-         }) +
-         "\n";
+Job::Job(const std::string& program, const std::string& request) {
+  const Status spawned = spawn(program, request);
+  if (!spawned.ok())
+    outcome_ = Outcome{.error = "cannot run " + program + ": " + spawned.message()};
 }
 
-Result<Task> parse_task(std::string_view line) {
-  const json::Value value = json::parse_or_null(line);
-  const auto backup = parse_backup(json::text_at(value, "name"), json::integer_at(value, "bytes"));
-  const json::Value& entries = json::at(value, "entries");
-  const bool saves = json::text_at(value, "step") == "save";
-  if (!backup || !entries.is_object() || (!saves && !value.find("public_key")))
-    return Status(Code::bad_request, "shoal-backup does not understand its task; restart shoald");
-  Task task{saves ? Task::Step::save : Task::Step::upload, json::text_at(value, "data_dir"),
-            *backup};
-  for (const auto& entry : entries.members()) task.entries[entry.key] = entry.value.text_or_empty();
-  task.free_min = json::integer_at(value, "free_min");
-  task.trial_free_min = json::integer_at(value, "trial_free_min");
-  task.public_key = json::text_at(value, "public_key");
-  return task;
-}
-
-std::string print_outcome(const Outcome& outcome) {
-  return json::print(json::Members{{"done", outcome.done},
-                                   {"error", outcome.error.substr(0, error_bytes_max)}}) +
-         "\n";
-}
-
-Result<std::unique_ptr<Job>> Job::start(const std::string& program, const Task& task) {
-  return start(program, print_task(task));
-}
-
-Result<std::unique_ptr<Job>> Job::start(const std::string& program, const std::string& line) {
+Status Job::spawn(const std::string& program, const std::string& request) {
   int ends[2];
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    return cannot_run(program, std::strerror(errno));
-  std::unique_ptr<Job> job(new Job());
-  job->socket_.reset(ends[0]);
-  // The limits of the settings make the task fit into the socket's buffer.
-  const bool sent = send(ends[0], line.data(), line.size(), MSG_DONTWAIT) == std::ssize(line);
-  const node::Spawn spawn{{job_program}, program, {ends[1], STDOUT_FILENO, STDERR_FILENO}};
-  const auto pid =
-      sent ? node::spawn_program(spawn) : Status(Code::internal, "its task is too long");
-  close(ends[1]);
-  if (!pid.ok()) return cannot_run(program, pid.status().message());
-  job->pid_ = *pid;
-  return job;
-}
+    return {Code::internal, std::strerror(errno)};
+  socket_.reset(ends[0]);
+  const Fd end_of_job(ends[1]);
 
-// The wait is limited, because a process that waits for a broken disk cannot be killed.
-Job::~Job() {
-  socket_.reset();
-  if (pid_ == 0) return;
-  kill(pid_, SIGKILL);
-  for (int ms = 0; ms < kill_wait_ms && waitpid(pid_, nullptr, WNOHANG) == 0; ++ms) usleep(1000);
-}
-
-std::string Job::take_line() {
-  char bytes[16 << 10];
-  const ssize_t size = recv(socket_.get(), bytes, sizeof bytes, MSG_DONTWAIT);
-  if (size > 0) received_.append(bytes, size);
-  return received_.ends_with('\n') ? std::exchange(received_, "") : "";
-}
-
-// The job has read all earlier lines, so the buffer has room. If not, the shutdown ends the job.
-void Job::send_line(std::string line) {
-  line += '\n';
-  if (send(socket_.get(), line.data(), line.size(), MSG_DONTWAIT | MSG_NOSIGNAL) !=
-      std::ssize(line))
-    shutdown(socket_.get(), SHUT_WR);
+  // The limits of the settings make the request fit into the socket's buffer.
+  if (!send_whole_line(socket_, request)) return {Code::internal, "its task is too long"};
+  const node::Spawn spawn{.command = {job_program},
+                          .path = program,
+                          .files = {end_of_job.get(), STDOUT_FILENO, STDERR_FILENO}};
+  SHOAL_ASSIGN(pid_, node::spawn_program(spawn));
+  process_.reset(int(syscall(SYS_pidfd_open, pid_, 0)));
+  return {};
 }
 
 std::optional<Outcome> Job::outcome() {
-  int status = 0;
-  if (waitpid(pid_, &status, WNOHANG) == 0) return std::nullopt;
-  pid_ = 0;
-  char line[8 * error_bytes_max];
-  const ssize_t size = recv(socket_.get(), line, sizeof line, MSG_DONTWAIT);
-  const json::Value value = json::parse_or_null({line, size_t(std::max<ssize_t>(size, 0))});
-  if (value.is_object())
-    return Outcome{json::at(value, "done") == json::Value(true), json::text_at(value, "error")};
-  if (!WIFSIGNALED(status))
-    return Outcome{false, "shoal-backup has exited with " + std::to_string(WEXITSTATUS(status))};
-  return Outcome{false, "shoal-backup has died of signal " + std::to_string(WTERMSIG(status)) +
-                            (WTERMSIG(status) == SIGKILL ? "; the machine may lack memory" : "")};
+  if (outcome_) return outcome_;
+
+  int wait_status = 0;
+  const bool has_exited = waitpid(pid_, &wait_status, WNOHANG) != 0;
+  receive();
+  if (!has_exited) return std::nullopt;
+
+  const auto written = node::parse_message<Outcome>(received_);
+  outcome_ = written.ok() ? *written : Outcome{.error = describe_exit(wait_status)};
+  return outcome_;
+}
+
+// The wait is limited, because a process that waits for a broken disk cannot be killed.
+void Job::kill(const std::string& error) {
+  socket_.reset();
+  if (outcome_) return;
+  outcome_ = Outcome{.error = error};
+
+  ::kill(pid_, SIGKILL);
+  for (int waited_ms = 0; waited_ms < kill_wait_ms; ++waited_ms) {
+    const bool has_exited = waitpid(pid_, nullptr, WNOHANG) != 0;
+    if (has_exited) return;
+    usleep(1000);
+  }
+}
+
+std::optional<Result<std::string>> Job::take_line() {
+  if (pid_ == 0) return Status(Code::internal, outcome_->error);
+
+  const auto ended = outcome();  // also receives
+  if (received_.ends_with('\n')) return std::exchange(received_, "");
+  if (ended) return Status(Code::internal, "the job has ended early: " + ended->error);
+  return std::nullopt;
+}
+
+// The job has read all earlier lines, so the buffer has room. If not, the shutdown ends the job.
+void Job::send_line(const std::string& line) {
+  const bool sent = send_whole_line(socket_, line);
+  if (!sent) shutdown(socket_.get(), SHUT_WR);
+}
+
+std::optional<int> Job::descriptor_to_watch() const {
+  if (outcome_) return std::nullopt;
+  return socket_ ? socket_.get() : process_.get();
+}
+
+void Job::receive() {
+  char bytes[receive_bytes_max];
+  const ssize_t size = recv(socket_.get(), bytes, sizeof bytes, MSG_DONTWAIT);
+  if (size > 0) received_.append(bytes, size);
+  if (size == 0) socket_.reset();  // it would be readable forever
 }
 
 }  // namespace shoal::backup

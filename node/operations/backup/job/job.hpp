@@ -1,16 +1,20 @@
 #pragma once
 // A job is one run of the program shoal-backup. It is a process of its own, because a trial restore
 // needs as much memory as the state, and because it parses the responses of an untrusted server
-// (docs/decisions/0044-scheduled-backups.md). Its standard input is a socket to shoald: it reads
-// its Task from there, writes its Outcome, and exits at once if shoald closes the socket or dies.
+// (docs/decisions/0044-scheduled-backups.md). Its standard input is a socket to shoald, on which
+// each message is one line of JSON. The job exits at once if shoald closes the socket or dies.
+//
+// The first line is a Task or an Order. The job of a Task writes its Outcome and exits. The job of
+// an Order writes one Question at a time, and waits for each AnswerToJob. The last question
+// contains its result.
 
 #include <sys/types.h>
 
 #include <memory>
 
-#include "actors/cluster/backup/rules/backup.hpp"
-#include "actors/cluster/backup/rules/settings.hpp"
+#include "node/operations/backup/protocol/backup_tasks.capnp.hpp"
 #include "schema/base/fd.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::backup {
 
@@ -23,51 +27,42 @@ inline std::string backup_folder(const std::string& data_dir) {
 inline std::string trial_folder(const std::string& data_dir) {
   return data_dir + "/backup-trial";
 }
-// The file that is being saved. Its temporary file has the same beginning.
-inline constexpr std::string_view unfinished_name = ".unfinished";
+// The file that is being saved. The name of its temporary file has the same beginning.
+inline std::string unfinished_file(const std::string& data_dir) {
+  return backup_folder(data_dir) + "/.unfinished";
+}
 
-struct Task {
-  enum class Step : uint8_t { save, upload } step = Step::save;
-  std::string data_dir;
-  Backup backup;
-  Entries entries;  // save: those of key_secret. upload: those of settings_secret.
-  // For save: the bytes that must stay free on the disks of the two folders.
-  uint64_t free_min = 0, trial_free_min = 0;
-  std::string public_key = "";  // for upload: that entry of key_secret
-};
-
-struct Outcome {
-  bool done = false;  // an upload can be done although the deletion of old backups has failed
-  std::string error;
-};
-
-// Each text is one line. A Task contains credentials.
-std::string print_task(const Task& task);
-Result<Task> parse_task(std::string_view line);
-std::string print_outcome(const Outcome& outcome);
-
-// A running job. Not thread safe.
+// The process of a job, as shoald sees it. Only kill() and the destructor block, for at most a
+// second. Not thread safe.
 class Job {
  public:
-  static Result<std::unique_ptr<Job>> start(const std::string& program, const Task& task);
-  // `line` is a Task, or an Order for a volume. The job of an order asks questions, one line at a
-  // time, and waits for each answer. The last one contains its result.
-  static Result<std::unique_ptr<Job>> start(const std::string& program, const std::string& line);
-  ~Job();  // kills the process
+  // Starts the program. If that fails, outcome() returns the error. `request` has no line break.
+  Job(const std::string& program, const std::string& request);
+  ~Job() { kill(""); }
   Job(const Job&) = delete;
 
-  // Does not block. Returns nothing while the process runs. Do not call it again after it has
-  // returned an outcome.
+  // Returns nothing while the process runs, and afterwards always the same value.
   std::optional<Outcome> outcome();
-  // These do not block. take_line() returns "" until a line is complete.
-  std::string take_line();
-  void send_line(std::string line);
+  // Ends the process. `error` becomes the outcome, unless there is one already.
+  void kill(const std::string& error);
+
+  // For the job of an Order. Returns its next line once that is complete, or an error if the
+  // process has ended.
+  std::optional<Result<std::string>> take_line();
+  void send_line(const std::string& line);
+
+  // Becomes readable when outcome() or take_line() may have news. Empty if there is an outcome.
+  std::optional<int> descriptor_to_watch() const;
 
  private:
-  Job() = default;
-  pid_t pid_ = 0;
-  Fd socket_;
-  std::string received_;
+  Status spawn(const std::string& program, const std::string& request);
+  void receive();
+
+  pid_t pid_ = 0;                   // 0 if the program could not start
+  Fd process_;                      // its pidfd
+  Fd socket_;                       // closed when the job has closed its end
+  std::string received_;            // not yet taken
+  std::optional<Outcome> outcome_;  // set exactly if no process is left to wait for
 };
 
 }  // namespace shoal::backup

@@ -1,2 +1,2 @@
 # The part of shoal-backup that runs restic for one order. shoald does not link it.
-shoal_module(backup_restic LINKS volume_backup_rules backup_s3 http_server spawn base json values EXTERNAL fmt)
+shoal_module(backup_restic LINKS volume_backup_rules backup_protocol backup_s3 http_server spawn base json values EXTERNAL fmt)

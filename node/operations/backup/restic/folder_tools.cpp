@@ -1,3 +1,5 @@
+// Surveys a folder, runs tar, and holds a snapshot of Ceph.
+
 #include "node/operations/backup/restic/folder_tools.hpp"
 
 #include <fmt/format.h>
@@ -17,54 +19,61 @@
 namespace shoal::backup {
 namespace {
 
-constexpr int tar_files_changed = 1, tar_failed = 2;  // exit codes
+constexpr int tar_exit_files_changed = 1;
+constexpr int tar_exit_failed = 2;
 constexpr off_t tar_errors_bytes_max = 1 << 20;
 
 void add_to_survey(FolderSurvey& survey, const std::filesystem::path& path) {
   struct stat facts{};
   if (lstat(path.c_str(), &facts) != 0) return survey.fingerprint.reset();
+
   if (survey.fingerprint)
     *survey.fingerprint += std::hash<std::string>()(fmt::format(
         "{} {} {} {}", facts.st_ino, facts.st_size, facts.st_ctim.tv_sec, facts.st_ctim.tv_nsec));
   if (!S_ISREG(facts.st_mode)) return;
+
   const Fd file(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
   // A write through mmap() changes the time of the file only if the page was clean.
   sync_file_range(file.get(), 0, 0, SYNC_FILE_RANGE_WRITE);
+
   const int64_t used = facts.st_blocks * S_BLKSIZE;
   survey.used_bytes += used;
   // A file system that compresses also has files with fewer blocks than bytes.
-  if (used < facts.st_size && lseek(file.get(), 0, SEEK_HOLE) < facts.st_size)
-    survey.hole_bytes += facts.st_size - used;
+  const bool has_holes = used < facts.st_size && lseek(file.get(), 0, SEEK_HOLE) < facts.st_size;
+  if (has_holes) survey.hole_bytes += facts.st_size - used;
 }
 
-// Runs tar while `use` has the other end of its standard output, or of its input if it `extracts`.
-Result<ResticRun> run_tar(bool extracts, const std::function<void(int pipe)>& use) {
+// Runs tar with a pipe as its `stream`, which is the standard input or output. Meanwhile, `use` has
+// the other end of the pipe.
+Result<ProgramRun> run_tar(const std::vector<std::string>& words, int stream,
+                           const std::function<void(int pipe)>& use) {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) return file_status("cannot run tar");
-  Fd ours(ends[extracts ? 1 : 0]), theirs(ends[extracts ? 0 : 1]);
+  Fd end_of_tar(ends[0]);
+  Fd own_end(ends[1]);
+  if (stream == STDOUT_FILENO) std::swap(end_of_tar, own_end);
+
+  // The file cannot grow, so the errors about the files of a pod cannot fill the memory.
   const Fd errors(memfd_create("errors", MFD_CLOEXEC | MFD_ALLOW_SEALING));
-  if (ftruncate(errors.get(), tar_errors_bytes_max) != 0 ||
-      fcntl(errors.get(), F_ADD_SEALS, F_SEAL_GROW) != 0)
-    return file_status("cannot run tar");
+  if (ftruncate(errors.get(), tar_errors_bytes_max) != 0) return file_status("cannot run tar");
+  if (fcntl(errors.get(), F_ADD_SEALS, F_SEAL_GROW) != 0) return file_status("cannot run tar");
+
   node::Spawn spawn{.command = {"setpriv", "--pdeathsig=KILL", "tar", "--file=-", "--numeric-owner",
                                 "--xattrs", "--xattrs-include=*", "--warning=none"},
                     .files = {node::null_device, node::null_device, errors.get()}};
-  spawn.files[extracts ? STDIN_FILENO : STDOUT_FILENO] = theirs.get();
-  auto& words = spawn.command;
-  if (extracts)  // it reads the padding too, or restic would die of SIGPIPE
-    words.insert(words.end(), {"--extract", "--ignore-zeros", "--directory=target"});
-  else  // unchanged files give the same bytes, which restic does not upload again
-    words.insert(words.end(), {"--create", "--sparse", "--sort=name", "--format=posix",
-                               "--pax-option=delete=atime,delete=ctime", "data"});
+  spawn.command.insert(spawn.command.end(), words.begin(), words.end());
+  spawn.files[stream] = end_of_tar.get();
   SHOAL_ASSIGN(const pid_t pid, node::spawn_program(spawn));
-  theirs.reset();
-  use(ours.get());
-  ours.reset();
+
+  end_of_tar.reset();
+  use(own_end.get());
+  own_end.reset();
+
   int status = 0;
   if (waitpid(pid, &status, 0) != pid) return file_status("cannot wait for tar");
-  const std::string text = content_of(errors);
-  return ResticRun{WIFEXITED(status) ? WEXITSTATUS(status) : tar_failed, "",
-                   text.substr(0, text.find('\0'))};
+  const std::string padded_errors = content_of(errors);
+  return ProgramRun{.exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : tar_exit_failed,
+                    .errors = padded_errors.substr(0, padded_errors.find('\0'))};
 }
 
 }  // namespace
@@ -72,35 +81,52 @@ Result<ResticRun> run_tar(bool extracts, const std::function<void(int pipe)>& us
 FolderSurvey survey_folder(const std::string& folder) {
   FolderSurvey survey{.fingerprint = 0};
   add_to_survey(survey, folder);
+
   // A folder that vanishes must not hide the sparse files of the others.
-  for (std::vector<std::string> folders{folder}; !folders.empty();) {
-    std::error_code error, ignored;
-    std::filesystem::directory_iterator at(folders.back(), error), end;
-    for (folders.pop_back(); !error && at != end; at.increment(error)) {
+  std::vector<std::string> unvisited{folder};
+  while (!unvisited.empty()) {
+    std::error_code error;
+    std::filesystem::directory_iterator at(unvisited.back(), error);
+    unvisited.pop_back();
+
+    for (; !error && at != std::filesystem::directory_iterator(); at.increment(error)) {
       add_to_survey(survey, at->path());
-      if (!at->is_symlink(ignored) && at->is_directory(ignored)) folders.push_back(at->path());
+      std::error_code ignored;
+      if (!at->is_symlink(ignored) && at->is_directory(ignored)) unvisited.push_back(at->path());
     }
     if (error) survey.fingerprint.reset();
   }
   return survey;
 }
 
-Result<ResticRun> save_archive(Restic& restic, std::vector<std::string> words) {
+Result<ProgramRun> save_archive(Restic& restic, std::vector<std::string> words) {
   words.insert(words.end(),
                {"--stdin", "--stdin-filename=data.tar", fmt::format("--tag={}", archive_tag)});
-  Result<ResticRun> saved = ResticRun();
+  // Unchanged files give the same bytes, which restic does not upload again.
+  const std::vector<std::string> create{"--create",
+                                        "--sparse",
+                                        "--sort=name",
+                                        "--format=posix",
+                                        "--pax-option=delete=atime,delete=ctime",
+                                        "data"};
+
+  Result<ProgramRun> saved = ProgramRun();
   const auto save = [&](int pipe) { saved = restic.attempt(words, {.input = pipe}); };
-  SHOAL_ASSIGN(const auto tar, run_tar(false, save));
-  if (!saved.ok() || tar.exit_code <= tar_files_changed) return saved;
-  return ResticRun{tar_failed, saved->output, tar.errors + saved->errors};
+  SHOAL_ASSIGN(const auto tar, run_tar(create, STDOUT_FILENO, save));
+  if (!saved.ok() || tar.exit_code <= tar_exit_files_changed) return saved;
+  return ProgramRun{
+      .exit_code = tar_exit_failed, .output = saved->output, .errors = tar.errors + saved->errors};
 }
 
 Status restore_archive(Restic& restic, const std::string& snapshot) {
+  // tar reads the padding too, or restic would die of SIGPIPE.
+  const std::vector<std::string> extract{"--extract", "--ignore-zeros", "--directory=target"};
+
   Status dumped;
   const auto dump = [&](int pipe) {
     dumped = restic.run({"dump", snapshot, "/data.tar"}, {.output = pipe}).status();
   };
-  SHOAL_ASSIGN(const auto tar, run_tar(true, dump));
+  SHOAL_ASSIGN(const auto tar, run_tar(extract, STDIN_FILENO, dump));
   SHOAL_TRY(dumped);
   return tar.exit_code == 0 ? Status() : failure_of("tar", tar);
 }

@@ -5,16 +5,18 @@
 
 namespace shoal::backup {
 
+// A summary of all files below a folder.
 struct FolderSurvey {
   // Changes with each write, rename or deletion. Missing if a file has vanished during the survey.
   std::optional<uint64_t> fingerprint;
-  uint64_t used_bytes = 0, hole_bytes = 0;
+  uint64_t used_bytes = 0;  // on the disk, by regular files
+  uint64_t hole_bytes = 0;  // of sparse files, which use no space
 };
 FolderSurvey survey_folder(const std::string& folder);
 
 // Runs `restic backup` with these words on an archive of the folder `data`. If tar fails, the run
 // has its exit code and errors, and restic has saved an incomplete snapshot.
-Result<ResticRun> save_archive(Restic& restic, std::vector<std::string> words);
+Result<ProgramRun> save_archive(Restic& restic, std::vector<std::string> words);
 // Unpacks such a snapshot into the folder `target`.
 Status restore_archive(Restic& restic, const std::string& snapshot);
 

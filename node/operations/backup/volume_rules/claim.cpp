@@ -1,3 +1,5 @@
+// Describes a claim for a later restore, and finds the command of the pod that uses it.
+
 #include "node/operations/backup/volume_rules/claim.hpp"
 
 #include <fmt/format.h>
@@ -17,6 +19,7 @@ constexpr size_t saved_entries_bytes_max = 32 << 10;
 constexpr std::string_view binding_prefixes[] = {"pv.kubernetes.io/", "volume.kubernetes.io/",
                                                  "volume.beta.kubernetes.io/"};
 
+// Leaves out the entries that describe the old binding, and those that do not fit.
 json::Members saved_entries(const Entries& entries) {
   json::Members saved;
   size_t room = saved_entries_bytes_max;
@@ -24,13 +27,15 @@ json::Members saved_entries(const Entries& entries) {
     const size_t bytes = entry.first.size() + entry.second.size();
     const auto is_prefix = [&](std::string_view each) { return entry.first.starts_with(each); };
     if (bytes > room || std::ranges::any_of(binding_prefixes, is_prefix)) continue;
+
     room -= bytes;
     saved.push_back({entry.first, entry.second});
   }
   return saved;
 }
 
-// A claim cannot shrink, so its manifest would not apply to one with the rounded size.
+// Returns the capacity of the volume, or the claim's request if the pool has only rounded it up. A
+// claim cannot shrink, so its manifest would not apply to one with the rounded size.
 api::Quantity size_to_request(const Source& source) {
   const auto capacity = controllers::storage_in(source.volume->spec.capacity);
   const auto request = controllers::storage_in(source.claim->spec.resources.requests);
@@ -57,16 +62,19 @@ std::string container_with(const core::Pod& pod, const std::string& claim) {
   return "";
 }
 
-PodCommand command_in(const core::Pod& pod, const std::string& container, const std::string& text) {
-  auto words = json::texts_at(json::parse_or_null(text), {});
-  if (words.empty()) words = {"sh", "-c", text};
+// Returns null unless the container is running.
+const core::ContainerStatus* running_status(const core::Pod& pod, const std::string& container) {
   for (const auto* statuses : {&pod.status.containerStatuses, &pod.status.initContainerStatuses})
     for (const auto& status : *statuses)
-      if (status.name == container && status.state.running)
-        return {pod.metadata.name, pod.metadata.uid, container, status.restartCount, words};
-  return {.obstacle = fmt::format("the backup command of pod {0} cannot run, because its container "
-                                  "{1} is not running; see `shoal why pod/{0} -n {2}`",
-                                  pod.metadata.name, container, pod.metadata.namespace_)};
+      if (status.name == container && status.state.running) return &status;
+  return nullptr;
+}
+
+// The annotation is a JSON list of words, or a script for the shell.
+std::vector<std::string> command_words(const std::string& annotation) {
+  const auto words = json::texts_at(json::parse_or_null(annotation), {});
+  if (words.empty()) return {"sh", "-c", annotation};
+  return words;
 }
 
 }  // namespace
@@ -74,6 +82,7 @@ PodCommand command_in(const core::Pod& pod, const std::string& container, const 
 void describe_claim(Repository& repository, const Source& source) {
   const auto& spec = source.volume->spec;
   const auto& claim = source.claim->metadata;
+
   if (source.is_replicated) repository.node = any_node;
   repository.claim = full_name(*source.claim);
   repository.claim_uid = claim.uid;
@@ -85,28 +94,42 @@ void describe_claim(Repository& repository, const Source& source) {
       {"labels", saved_entries(claim.labels)}, {"annotations", saved_entries(claim.annotations)}});
 }
 
-std::optional<PodCommand> command_before(const objects::View& view, const Source& source,
-                                         const Repository& repository) {
+std::optional<Order> with_command(Order order, const objects::View& view, const Source& source,
+                                  const Repository& repository) {
   const auto& claim = source.claim->metadata;
-  PodCommand command;
-  bool is_used = false, is_starting = false;
+  bool is_used = false;      // a pod mounts the claim
+  bool is_starting = false;  // a pod with a command is pending
+
   for (const auto& pod : view.by_index<core::Pod>("node", source.node)) {
     if (pod->metadata.namespace_ != claim.namespace_ || controllers::is_finished(*pod)) continue;
     const std::string container = container_with(*pod, claim.name);
     if (container.empty()) continue;
     is_used = true;
-    const std::string* text = pod->metadata.annotations.get(command_annotation);
-    if (!text) continue;
-    command = command_in(*pod, container, *text);
-    if (command.obstacle.empty()) return command;
-    is_starting |= pod->status.phase == "Pending";
+    const std::string* annotation = pod->metadata.annotations.get(command_annotation);
+    if (!annotation) continue;
+
+    if (const auto* status = running_status(*pod, container)) {
+      order.pod = pod->metadata.name;
+      order.pod_uid = pod->metadata.uid;
+      order.container = container;
+      order.restarts = status->restartCount;
+      order.command = command_words(*annotation);
+      order.obstacle.clear();
+      return order;
+    }
+    order.obstacle = fmt::format(
+        "the backup command of pod {0} cannot run, because its container {1} is not running; see "
+        "`shoal why pod/{0} -n {2}`",
+        pod->metadata.name, container, pod->metadata.namespace_);
+    if (pod->status.phase == "Pending") is_starting = true;
   }
-  if (is_starting && repository.request == repository.served) return std::nullopt;
+
+  if (is_starting && !repository.has_open_request()) return std::nullopt;
   if (!is_used && repository.command_unfinished)
-    command.obstacle =
+    order.obstacle =
         "the last backup command has not succeeded, and its pod is gone; start a pod that mounts "
         "the claim, with or without a command";
-  return command;
+  return order;
 }
 
 }  // namespace shoal::backup

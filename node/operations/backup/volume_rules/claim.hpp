@@ -8,9 +8,10 @@ namespace shoal::backup {
 // Records all that a restore needs to create the claim again.
 void describe_claim(Repository& repository, const Source& source);
 
-// Returns the command that precedes the backup, which may be empty or have an obstacle. Returns
-// nothing if a scheduled backup should wait, because the pod with the command is still starting.
-std::optional<PodCommand> command_before(const objects::View& view, const Source& source,
-                                         const Repository& repository);
+// Adds to the order the command that precedes the backup, or the obstacle that prevents it, if
+// there is one. Returns nothing if a scheduled backup should wait, because the pod with the command
+// is still starting.
+std::optional<Order> with_command(Order order, const objects::View& view, const Source& source,
+                                  const Repository& repository);
 
 }  // namespace shoal::backup

@@ -1,3 +1,5 @@
+// Reads repositories and sources from a view, and converts a repository to its ConfigMap.
+
 #include "node/operations/backup/volume_rules/repository.hpp"
 
 #include <map>
@@ -6,71 +8,69 @@
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
 #include "actors/controllers/replicated/space.hpp"
+#include "schema/base/invariant.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/sha256.hpp"
-#include "schema/base/text.hpp"
 #include "schema/kinds/images/image_constants.hpp"
 
 namespace shoal::backup {
 namespace {
 
-constexpr std::pair<const char*, std::string Repository::*> text_entries[] = {
-    {"salt", &Repository::salt},
-    {"node", &Repository::node},
-    {"claim", &Repository::claim},
-    {"claim-uid", &Repository::claim_uid},
-    {"size", &Repository::size},
-    {"class", &Repository::storage_class},
-    {"access-mode", &Repository::access_modes},
-    {"claim-metadata", &Repository::claim_metadata},
-    {"activity", &Repository::activity},
-    {"reclaim-policy", &Repository::reclaim_policy},
-    {"request", &Repository::request},
-    {"served", &Repository::served},
-    {"error", &Repository::error},
-    {"bucket", &Repository::bucket}};
-constexpr std::pair<const char*, int64_t Repository::*> number_entries[] = {
-    {"created", &Repository::created_s},
-    {"rank", &Repository::rank},
-    {"cluster-epoch", &Repository::cluster_epoch},
-    {"command-unfinished", &Repository::command_unfinished},
-    {"activity-began", &Repository::activity_s},
-    {"alive", &Repository::alive_s},
-    {"attempts", &Repository::attempts},
-    {"attempted", &Repository::attempted_s},
-    {"failures", &Repository::failures},
-    {"good", &Repository::good_s},
-    {"reads", &Repository::reads},
-    {"read", &Repository::read_s}};
+constexpr size_t folder_suffix_digits = 8;
 
-Repository repository_in(const core::ConfigMap& map) {
-  const auto entry = [&](const char* name) {
-    return map.data.contains(name) ? *map.data.get(name) : "";
-  };
-  Repository repository{.id = map.metadata.name.substr(std::string_view(repository_prefix).size())};
-  for (const auto& [name, field] : text_entries) repository.*field = entry(name);
-  for (const auto& [name, field] : number_entries)
-    repository.*field = parse_integer<int64_t>(entry(name)).value_or(0);
-  const json::Value content = json::parse_or_null(entry("content"));
-  repository.backups = good_backups_in(json::list_at(content, "snapshots"));
-  repository.bytes = json::integer_at(content, "bytes");
-  repository.images = json::texts_at(content, {"images"});
-  return repository;
+// The entry claim-uid stores the JSON field claim_uid.
+std::string entry_name(std::string field) {
+  std::ranges::replace(field, '_', '-');
+  return field;
 }
 
-// By the uid of the claim, or by the node of the images.
+// A ConfigMap has only texts. The JSON of an empty state tells which of them contain JSON.
+Result<RepositoryState> parse_state(const Entries& entries) {
+  json::Value state = node::message_to_json(RepositoryState());
+  for (json::Member& field : state.members()) {
+    const std::string* text = entries.get(entry_name(field.key));
+    if (!text) return Status(Code::invalid, "the entry " + entry_name(field.key) + " is missing");
+    field.value = field.value.is_text() ? json::Value(*text) : json::parse_or_null(*text);
+  }
+  return node::message_from_json<RepositoryState>(state);
+}
+
+Repository repository_in(const core::ConfigMap& map) {
+  const std::string id = map.metadata.name.substr(std::string_view(repository_prefix).size());
+  auto state = parse_state(map.data);
+  if (state.ok()) return {std::move(*state), id};
+
+  // These entries let `shoal volume list` show the error beside its claim.
+  Entries entries = map.data;
+  RepositoryState damaged{.node = entries["node"],
+                          .claim = entries["claim"],
+                          .claim_uid = entries["claim-uid"],
+                          .error = "the ConfigMap kube-system/" + map.metadata.name +
+                                   " is damaged, so repair it: " + state.status().message()};
+  return {std::move(damaged), id, /*is_damaged=*/true};
+}
+
+std::string images_key(const std::string& node) {
+  return "node/" + node;
+}
+
+bool was_used_after(const Repository& repository, const std::optional<Repository>& other) {
+  if (!other) return true;
+  if (repository.rank != other->rank) return repository.rank > other->rank;
+  return repository.created_s > other->created_s;
+}
+
+// Fills `current` and `best`. The key is the uid of a claim, or images_key().
 std::map<std::string, Coverage> known_coverage(const objects::View& view,
                                                const std::string& bucket) {
   std::map<std::string, Coverage> known;
-  for (const auto& each : all_repositories(view)) {
-    Coverage& coverage = known[each.claim.empty() ? "node/" + each.node : each.claim_uid];
-    const auto follows = [&](const std::optional<Repository>& other) {
-      return !other ||
-             std::pair(each.rank, each.created_s) > std::pair(other->rank, other->created_s);
-    };
-    if (follows(coverage.current)) coverage.current = each;
-    if (each.bucket == bucket && each.good_s > 0 && follows(coverage.best)) coverage.best = each;
+  for (const Repository& each : all_repositories(view)) {
+    Coverage& coverage = known[each.claim.empty() ? images_key(each.node) : each.claim_uid];
+    if (was_used_after(each, coverage.current)) coverage.current = each;
+
+    const bool has_backup = each.bucket == bucket && each.good_s > 0;
+    if (has_backup && was_used_after(each, coverage.best)) coverage.best = each;
   }
   return known;
 }
@@ -79,21 +79,25 @@ std::map<std::string, Coverage> known_coverage(const objects::View& view,
 
 // If an administrator deletes the ConfigMap, the next one has the same id but another password.
 std::string Repository::folder() const {
-  return "volumes/" + id + "-" + sha256_hex(salt).substr(0, 8) + "/";
+  return "volumes/" + id + "-" + sha256_hex(salt).substr(0, folder_suffix_digits) + "/";
 }
 
 core::ConfigMap config_map_of(const objects::View& view, const Repository& repository) {
-  const auto old = view.get<core::ConfigMap>(objects_namespace, repository_prefix + repository.id);
+  const std::string name = repository_prefix + repository.id;
+  const auto old = view.get<core::ConfigMap>(objects_namespace, name);
+  const std::string* old_salt = old ? old->data.get("salt") : nullptr;
+  const bool keeps_salt = !old || (old_salt && *old_salt == repository.salt);
+  SHOAL_INVARIANT(keeps_salt && !repository.is_damaged,
+                  "a write must not lose the salt, without which no backup can be opened");
+
   core::ConfigMap map = old ? *old : core::ConfigMap();
   map.metadata.namespace_ = objects_namespace;
-  map.metadata.name = repository_prefix + repository.id;
+  map.metadata.name = name;
   map.metadata.labels[repository_label] = "true";
-  for (const auto& [name, field] : text_entries) map.data[name] = repository.*field;
-  for (const auto& [name, field] : number_entries)
-    map.data[name] = std::to_string(repository.*field);
-  map.data["content"] = json::print(json::Members{{"snapshots", json_of(repository.backups)},
-                                                  {"bytes", repository.bytes},
-                                                  {"images", json_list(repository.images)}});
+
+  const json::Value state = node::message_to_json<RepositoryState>(repository);
+  for (const auto& [field, value] : state.members())
+    map.data[entry_name(field)] = value.is_text() ? value.text() : json::print(value);
   return map;
 }
 
@@ -115,17 +119,30 @@ std::optional<Source> source_of(const objects::View& view, const std::string& na
   const auto& reference = *volume->spec.claimRef;
   const auto claim = view.get<core::PersistentVolumeClaim>(reference.namespace_, reference.name);
   if (!claim || claim->metadata.uid != reference.uid) return std::nullopt;
+
   if (const auto folder = controllers::local_folder_of(*volume))
-    return Source{volume, claim, folder->node, folder->name};
-  using namespace replicated;
-  const std::string handle = handle_of(*volume);
+    return Source{.volume = volume, .claim = claim, .node = folder->node, .folder = folder->name};
+
+  const std::string handle = replicated::handle_of(*volume);
   if (handle.empty()) return std::nullopt;
-  Source source{volume, claim, "", mount_point(handle) + "/" + data_folder, true};
-  const auto data = view.get<ReplicatedVolume>("", handle);
-  if (!data || view.derived<Space>()->is_lost(*data)) return source;
+  Source source{.volume = volume,
+                .claim = claim,
+                .folder = replicated::mount_point(handle) + "/" + replicated::data_folder,
+                .is_replicated = true};
+  const auto data = view.get<replicated::ReplicatedVolume>("", handle);
+  if (!data || view.derived<replicated::Space>()->is_lost(*data)) return source;
+
   source.data = data;
-  if (data->status.writer.phase == phase::mounted) source.node = data->status.writer.node;
+  const auto& writer = data->status.writer;
+  if (writer.phase == replicated::phase::mounted) source.node = writer.node;
   return source;
+}
+
+std::optional<Source> held_source(const objects::View& view, const std::string& node,
+                                  const Ticket& ticket) {
+  const auto source = source_of(view, ticket.volume);
+  const bool is_held = source && source->node == node && source->epoch() == ticket.epoch;
+  return is_held ? source : std::nullopt;
 }
 
 bool is_excluded(const core::PersistentVolumeClaim& claim) {
@@ -149,14 +166,16 @@ std::vector<Coverage> coverage_of_claims(const objects::View& view, const std::s
   std::vector<Coverage> all;
   for (const auto& claim : view.list<core::PersistentVolumeClaim>("")) {
     if (claim->status.phase != "Bound" && claim->status.phase != "Lost") continue;
+
     Coverage& coverage = all.emplace_back(std::move(known[claim->metadata.uid]));
     coverage.claim = full_name(*claim);
     coverage.excluded = is_excluded(*claim);
     coverage.is_being_deleted = is_being_deleted(view, *claim);
+
     const auto source = source_of(view, claim->spec.volumeName);
     if (!source || source->claim->metadata.uid != claim->metadata.uid) continue;
     coverage.node = source->is_replicated ? any_node : source->node;
-    coverage.is_lost = source->is_replicated && !source->data;
+    coverage.is_lost = source->is_lost();
     coverage.is_being_restored = source->volume->metadata.annotations.contains(restore_annotation);
     coverage.size = controllers::storage_in(source->volume->spec.capacity).to_string();
   }
@@ -164,12 +183,16 @@ std::vector<Coverage> coverage_of_claims(const objects::View& view, const std::s
 }
 
 std::vector<Coverage> coverage_of_images(const objects::View& view, const std::string& bucket) {
-  auto known = known_coverage(view, bucket);
   std::set<std::string> nodes;
   for (const auto& image : view.list<images::PushedImage>(""))
     nodes.insert(image->status.nodes.begin(), image->status.nodes.end());
+
+  auto known = known_coverage(view, bucket);
   std::vector<Coverage> all;
-  for (const auto& node : nodes) all.emplace_back(std::move(known["node/" + node])).node = node;
+  for (const std::string& node : nodes) {
+    Coverage& coverage = all.emplace_back(std::move(known[images_key(node)]));
+    coverage.node = node;
+  }
   return all;
 }
 

@@ -1,9 +1,10 @@
 #pragma once
-// Repository describes one repository of restic in the bucket. It holds the backups of one volume,
-// or of the pushed images of one node. Its ConfigMap outlives the claim. Pure.
+// The repositories of restic in the bucket, the volumes that they save, and which claims they
+// cover. schema/messages/backup_repository.capnp explains the state of a repository. Pure.
 
 #include "actors/cluster/backup/rules/volume_names.hpp"
-#include "node/operations/backup/volume_rules/order.hpp"
+#include "node/operations/backup/protocol/backup_repository.capnp.hpp"
+#include "node/operations/backup/protocol/questions.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/replicated/replicated.hpp"
@@ -13,54 +14,29 @@ namespace shoal::backup {
 
 // Repositories and Coverages of replicated volumes have this in place of a node.
 inline constexpr const char* any_node = "(replicated)";
+// A running attempt renews RepositoryState::alive_s after this time.
 inline constexpr int64_t alive_every_s = 60;
 
-struct Repository {
+// A repository as its ConfigMap describes it. The ConfigMap outlives the claim.
+struct Repository : RepositoryState {
+  // The end of the ConfigMap's name: a hash of the source and of Situation::series.
   std::string id;
-  std::string salt;  // random; the password is derived from it and a key of the replicas
-  std::string node;
-  std::string claim, claim_uid;  // NAMESPACE/NAME; empty for images
-  // A restore creates the claim and its volume again from these. Commas separate the modes.
-  std::string size, storage_class, access_modes, reclaim_policy;
-  std::string claim_metadata;  // JSON with the labels and annotations
-  int64_t created_s = 0;
-  // Orders the repositories of the claims with one name. The one used last has the highest.
-  int64_t rank = 0;
-  int64_t cluster_epoch = 0;  // in which it was used
+  // Whether an entry of the ConfigMap is missing or malformed. `error` then names it, and the other
+  // fields serve only to show that error. Brokers neither use nor change such a repository.
+  bool is_damaged = false;
 
-  // `shoal volume backup` writes a new `request`. The attempt that began with it copies it to
-  // `served`. A backup is due while they differ.
-  std::string request, served;
-  int64_t attempts = 0;     // that have ended; also the number of the next one
-  int64_t attempted_s = 0;  // when the last one ended
-  int64_t failures = 0;     // in a row
-  std::string error;        // of the last attempt
-  // Not 0 from the start of a pod's command until one succeeds. The volume may have half a dump.
-  int64_t command_unfinished = 0;
-
-  // The running attempt. These stay if its node dies, so they count only while `alive_s` is recent.
-  std::string activity;    // empty: none
-  int64_t activity_s = 0;  // when that began
-  int64_t alive_s = 0;     // renewed after alive_every_s
-
-  GoodBackups backups;  // that the bucket still has; the newest last
-  // The last good backup.
-  std::string bucket;               // Bucket::location()
-  int64_t good_s = 0;               // when it began
-  int64_t bytes = 0;                // of its files
-  std::vector<std::string> images;  // see mark_of()
-  // Once a day, the check also reads a part of the data. The count selects the next part.
-  int64_t reads = 0;
-  int64_t read_s = 0;  // when that last succeeded
-
-  bool last_has_changed() const { return !backups.empty() && backups.back().changed; }
+  bool has_open_request() const { return request != served_request; }
+  bool last_has_changed() const {
+    return !content.backups.empty() && content.backups.back().changed;
+  }
   // Below the prefix of the bucket. Ends with a slash.
   std::string folder() const;
 };
 
 // A short form of the uid of a pushed image.
 inline std::string mark_of(const meta::ObjectMeta& image) {
-  return image.uid.substr(0, 13);
+  constexpr size_t mark_length = 13;
+  return image.uid.substr(0, mark_length);
 }
 
 // Returns the ConfigMap with this content, based on the one in the view.
@@ -71,31 +47,42 @@ std::vector<Repository> all_repositories(const objects::View& view);
 // A volume that a node can save, because its files are in a folder there.
 struct Source {
   objects::Typed<core::PersistentVolume> volume;
-  objects::Typed<core::PersistentVolumeClaim> claim;
-  std::string node, folder;  // a replicated volume has a node only while it is mounted
+  objects::Typed<core::PersistentVolumeClaim> claim;  // to which the volume is bound
+  std::string node;    // that has the files; empty while a replicated volume is not mounted
+  std::string folder;  // relative to that node's folder of volumes
   bool is_replicated = false;
-  objects::Typed<replicated::ReplicatedVolume> data = {};  // null unless the pool has it
+  // The state of a replicated volume. Null unless the storage pool has that volume.
+  objects::Typed<replicated::ReplicatedVolume> data = {};
+
+  // Changes whenever a replicated volume is attached again. 0 for a local volume.
   int64_t epoch() const { return data ? data->status.writer.epoch : 0; }
+  bool is_lost() const { return is_replicated && !data; }
 };
-// Returns nothing unless the volume is of such a type and belongs to a claim.
+// Returns nothing unless the volume is local or replicated, and belongs to a claim.
 std::optional<Source> source_of(const objects::View& view, const std::string& volume);
+// Returns the volume of the ticket if the node has had it without a break since the order.
+std::optional<Source> held_source(const objects::View& view, const std::string& node,
+                                  const Ticket& ticket);
+
+// Whether the claim's annotation, or its being ephemeral, excludes it from backups.
 bool is_excluded(const core::PersistentVolumeClaim& claim);
 // Whether the deletion of the claim's namespace has begun. A claim that was deleted alone stays as
 // long as a pod writes to it, and then needs its backups the most.
 bool is_being_deleted(const objects::View& view, const core::PersistentVolumeClaim& claim);
+// Returns NAMESPACE/NAME.
 std::string full_name(const core::PersistentVolumeClaim& claim);
 
-// The state of the backups of one claim.
+// The state of the backups of one claim, or of the pushed images of one node.
 struct Coverage {
-  std::string claim;
-  std::string node;  // empty: shoal cannot save its volume
-  bool excluded = false;
+  std::string claim;                  // NAMESPACE/NAME; empty for images
+  std::string node;                   // or any_node; empty: shoal cannot save its volume
+  bool excluded = false;              // see is_excluded()
   std::optional<Repository> current;  // the one that was last used
   std::optional<Repository> best;     // the one with the newest good backup in the bucket
   bool is_lost = false;               // the storage pool does not have its volume
-  bool is_being_deleted = false;
-  bool is_being_restored = false;
-  std::string size;  // of its volume
+  bool is_being_deleted = false;      // see is_being_deleted()
+  bool is_being_restored = false;     // its volume has restore_annotation
+  std::string size;                   // of its volume, as a quantity
 };
 // Returns an entry for each claim that has or had a volume. `bucket` is a Bucket::location().
 std::vector<Coverage> coverage_of_claims(const objects::View& view, const std::string& bucket);

@@ -2,10 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/controllers/testing/story.hpp"
-#include "node/operations/backup/volume_rules/dispatch.hpp"
-#include "node/operations/backup/volume_rules/snapshots.hpp"
-#include "schema/base/json/lookup.hpp"
-#include "schema/base/json/writer.hpp"
+#include "node/operations/backup/volume_rules/tickets.hpp"
 
 namespace shoal::backup {
 namespace {
@@ -66,7 +63,7 @@ status: {{phase: {}, containerStatuses: [{{name: c, state: {{{}: {{}}}}}}]}})",
 
 TEST_F(VolumeDispatch, a_worker_reaches_only_the_repository_of_its_own_volume) {
   const Order order = order_of("w1").value();
-  EXPECT_EQ(order.bucket.secret_access_key, "");
+  EXPECT_EQ(node::print_message(order).find("secret-key"), std::string::npos);
   const Ticket own = order.ticket, foreign = order_of("w2").value().ticket;
   EXPECT_TRUE(may("w1", own, "PUT", "data/" + std::string(64, 'a')));
   EXPECT_TRUE(may("w1", own, "GET", "keys/"));
@@ -149,16 +146,16 @@ TEST_F(VolumeDispatch, a_command_that_is_skipped_or_unfinished_prevents_the_back
   put_pod("Pending", "waiting");
   EXPECT_FALSE(order_of("w1"));
   put_pod("Running", "waiting");
-  EXPECT_NE(order_of("w1").value().command.obstacle, "");
+  EXPECT_NE(order_of("w1").value().obstacle, "");
   put_pod("Succeeded", "terminated");
-  EXPECT_EQ(order_of("w1").value().command.obstacle, "");
+  EXPECT_EQ(order_of("w1").value().obstacle, "");
   put_pod("Running", "running");
   const Order order = order_of("w1").value();
-  EXPECT_EQ(order.command.words.at(2), "dump");
-  store(record_activity(at("w1"), order.ticket, activity::command)->at(0));
-  EXPECT_TRUE(record_activity(at("w1", noon_s + 59), order.ticket, activity::command)->empty());
+  EXPECT_EQ(order.command.at(2), "dump");
+  store(record_activity(at("w1"), order.ticket, Activity::command)->at(0));
+  EXPECT_TRUE(record_activity(at("w1", noon_s + 59), order.ticket, Activity::command)->empty());
   put_pod("Failed", "terminated");
-  EXPECT_NE(order_of("w1").value().command.obstacle, "");
+  EXPECT_NE(order_of("w1").value().obstacle, "");
 }
 
 TEST_F(VolumeDispatch, a_busy_node_gets_the_orders_of_other_claims) {
@@ -168,16 +165,15 @@ TEST_F(VolumeDispatch, a_busy_node_gets_the_orders_of_other_claims) {
   EXPECT_EQ(order_of("w1").value().ticket.volume, "a");
   for (const Busy& busy :
        {Busy{.volumes = {"a"}}, Busy{.pods = {"p"}}, Busy{.namespaces = {"default"}}})
-    EXPECT_EQ(next_backup(at("w1"), {}, "", busy_in(json_of(busy))).order.value().ticket.volume,
-              "b");
+    EXPECT_EQ(next_backup(at("w1"), {}, "", busy).order.value().ticket.volume, "b");
 }
 
 TEST_F(VolumeDispatch, an_order_ends_with_its_namespace) {
   const Ticket ticket = order_of("w2").value().ticket;
-  EXPECT_TRUE(record_activity(at("w2"), ticket, activity::saving).ok());
+  EXPECT_TRUE(record_activity(at("w2"), ticket, Activity::saving).ok());
   given(
       "kind: Namespace\nmetadata: {name: kube-system, deletionTimestamp: '2026-01-01T00:00:00Z'}");
-  EXPECT_EQ(record_activity(at("w2"), ticket, activity::saving).status().code(), Code::forbidden);
+  EXPECT_EQ(record_activity(at("w2"), ticket, Activity::saving).status().code(), Code::forbidden);
   EXPECT_FALSE(order_of("w2"));
 }
 
@@ -186,7 +182,7 @@ TEST_F(VolumeDispatch, a_deleted_claim_is_saved_until_it_is_gone) {
       "kind: PersistentVolumeClaim\nmetadata: {name: a, uid: claim-a, deletionTimestamp: "
       "'2026-01-01T00:00:00Z'}");
   const Ticket ticket = order_of("w1").value().ticket;
-  EXPECT_TRUE(record_activity(at("w1"), ticket, activity::saving).ok());
+  EXPECT_TRUE(record_activity(at("w1"), ticket, Activity::saving).ok());
 }
 
 TEST_F(VolumeDispatch, no_clock_decides_which_backup_is_the_newest) {
@@ -199,8 +195,85 @@ TEST_F(VolumeDispatch, no_clock_decides_which_backup_is_the_newest) {
   store(record_result(at("w1"), forged, {.snapshots = {year_2100_s}}).at(0));
   const Repository best = coverage_of_claims(at("w1").view, forged.bucket).at(0).best.value();
   EXPECT_EQ(best.id, forged.repository);
-  ASSERT_EQ(best.backups.size(), 1u);
-  EXPECT_EQ(best.backups[0].time_s, noon_s);
+  ASSERT_EQ(best.content.backups.size(), 1u);
+  EXPECT_EQ(best.content.backups[0].time_s, noon_s);
+}
+
+// All entries, as version 0.1.0 has written them.
+const Entries released_entries{
+    {"access-mode", "ReadWriteOnce"},
+    {"activity", "saving"},
+    {"activity-began", "11"},
+    {"alive", "12"},
+    {"attempted", "13"},
+    {"attempts", "14"},
+    {"bucket", "s3://b/p/ at https://s3"},
+    {"claim", "default/a"},
+    {"claim-metadata", R"({"labels":{},"annotations":{}})"},
+    {"claim-uid", "claim-a"},
+    {"class", "local-path"},
+    {"cluster-epoch", "15"},
+    {"command-unfinished", "1"},
+    {"content", R"({"snapshots":[{"id":"ab","time":16,"changed":true}],"bytes":17,"images":[]})"},
+    {"created", "18"},
+    {"error", "no space"},
+    {"failures", "19"},
+    {"good", "16"},
+    {"node", "w1"},
+    {"rank", "20"},
+    {"read", "21"},
+    {"reads", "22"},
+    {"reclaim-policy", "Delete"},
+    {"request", "123"},
+    {"salt", "456"},
+    {"served", "789"},
+    {"size", "1Gi"}};
+
+class StoredRepository : public VolumeDispatch {
+ protected:
+  Repository store_entries(const Entries& entries) {
+    const Situation situation = at("w1");
+    const std::string id = repository_id(situation, source_of(situation.view, "a").value());
+    core::ConfigMap map;
+    map.metadata.namespace_ = objects_namespace;
+    map.metadata.name = repository_prefix + id;
+    map.data = entries;
+    store(objects::create_of(map));
+    return find_repository(at("w1").view, id).value();
+  }
+};
+
+TEST_F(StoredRepository, keeps_the_entries_of_the_first_release) {
+  const Repository repository = store_entries(released_entries);
+  EXPECT_EQ(repository.served_request, "789");
+  EXPECT_EQ(repository.parts_read, 22);
+  EXPECT_EQ(repository.part_read_s, 21);
+  EXPECT_TRUE(repository.last_has_changed());
+  EXPECT_EQ(config_map_of(at("w1").view, repository).data, released_entries);
+  EXPECT_EQ(config_map_of(at("w1").view, {repository, "new"}).data, released_entries);
+}
+
+// With 0 in place of its `attempts`, the next backup would delete all earlier ones.
+TEST_F(StoredRepository, is_neither_used_nor_changed_if_an_entry_is_missing_or_malformed) {
+  Entries entries = released_entries;
+  const std::string id = store_entries(entries).id;
+  const Ticket ticket = order_of("w1").value().ticket;
+  put_volume("default", "copy", "w3", "shoal.dev/restore: " + id + " 0");
+
+  for (const bool is_missing : {false, true}) {
+    entries["attempts"] = "many";
+    if (is_missing) entries.erase("attempts");
+    const Repository damaged = store_entries(entries);
+    EXPECT_NE(damaged.error.find("attempts"), std::string::npos) << damaged.error;
+    EXPECT_EQ(coverage_of_claims(at("w1").view, "").at(0).current->error, damaged.error);
+
+    const Dispatch next = next_backup(at("w1"), {}, "salt");
+    EXPECT_FALSE(next.order || next.write);
+    EXPECT_FALSE(may("w1", ticket, "DELETE"));
+    EXPECT_TRUE(record_result(at("w1"), ticket, {}).empty());
+    EXPECT_FALSE(next_restore(at("w3")).order);
+    EXPECT_THROW(config_map_of(at("w1").view, damaged), std::logic_error);
+  }
 }
 
 // The claim default/a has a replicated volume.
@@ -233,7 +306,7 @@ TEST_F(ReplicatedDispatch, an_order_ends_with_its_attachment) {
   set_writer("node: w1, phase: Mounted, epoch: 1");
   const Order order = order_of("w1").value();
   EXPECT_EQ(order.folder, ".replicated/r/mount/data");
-  EXPECT_TRUE(may("w1", ticket_in(json_of(order.ticket)), "PUT"));
+  EXPECT_TRUE(may("w1", order.ticket, "PUT"));
   for (const char* writer :
        {"node: w1, phase: Fencing, epoch: 1", "node: w1, phase: Mounted, epoch: 2",
         "node: w3, phase: Mounted, epoch: 3"}) {
@@ -260,7 +333,7 @@ TEST_F(ReplicatedDispatch, an_idle_volume_is_attached_while_its_backup_is_due) {
 
 TEST(VolumeSchedule, follows_the_interval_the_bucket_and_requests) {
   const std::string bucket = hourly.bucket->location();
-  const std::pair<Repository, bool> cases[] = {
+  const std::pair<RepositoryState, bool> cases[] = {
       {{.bucket = bucket, .good_s = noon_s - 3599}, false},
       {{.bucket = bucket, .good_s = noon_s - 3600}, true},
       {{.bucket = bucket, .good_s = noon_s + 86400}, true},
@@ -269,63 +342,7 @@ TEST(VolumeSchedule, follows_the_interval_the_bucket_and_requests) {
       {{.attempted_s = noon_s - 899, .failures = 20}, false},
       {{.attempted_s = noon_s - 900, .failures = 20}, true}};
   for (const auto& each : cases)
-    EXPECT_EQ(is_due(each.first, hourly, noon_s), each.second) << &each - cases;
-}
-
-TEST(VolumeResult, is_bounded) {
-  const auto result = result_in(
-      json_of(OrderResult{"\x1b" + std::string(999, 'x'), false, std::vector<int64_t>(5000, 1)}));
-  EXPECT_EQ(result.error, " " + std::string(499, 'x'));
-  EXPECT_EQ(result.snapshots.size(), snapshots_listed_max);
-  EXPECT_NE(result_in({}).error, "");
-}
-
-TEST(VolumeSnapshots, are_chosen_by_time_and_grouped_by_folder) {
-  const VolumeSnapshots all{{"x", 10, "old"}, {"y", 20, "old"}};
-  for (const auto& [at_s, id] : {std::pair{0, "y"}, {10, "x"}, {19, "x"}, {20, "y"}})
-    EXPECT_EQ(choose_snapshot(all, at_s)->id, id);
-  EXPECT_FALSE(choose_snapshot(all, 9).ok());
-  EXPECT_EQ(*group_of("new", false, all), "new");
-  EXPECT_EQ(*group_of("old", true, all), "empty");
-  EXPECT_EQ(*group_of("new", true, {}), "empty");
-  EXPECT_FALSE(group_of("new", true, all).ok());
-}
-
-TEST(VolumeSnapshots, follow_the_record_unless_the_bucket_is_ahead_of_it) {
-  const VolumeSnapshots all{
-      {"ahead", 9000, "g", 0}, {"good", 20, "g", 1}, {"unchecked", 30, "g", 2}};
-  Order order{.recorded = {{"ahead", 10}, {"good", 20}}};
-  const auto chosen = [&](int64_t at_s) {
-    return choose_snapshot(in_recorded_order(all, order), at_s)->id;
-  };
-  EXPECT_EQ(chosen(0), "good");
-  EXPECT_EQ(chosen(9999), "good");
-  EXPECT_EQ(chosen(19), "ahead");
-  order.record_is_outdated = true;
-  EXPECT_EQ(chosen(0), "unchecked");
-  order = {.recorded = {{"ahead", 10}, {"replaced", 20}}};
-  EXPECT_EQ(chosen(0), "unchecked");
-}
-
-TEST(VolumeSnapshots, expire_by_their_order_within_each_group) {
-  const int64_t yesterday_s = noon_s - 86400;
-  const VolumeSnapshots earlier{{"forged", 1, "other", 99},     {"lost", 1, "old", 0},
-                                {"ahead", 9 * noon_s, "g", 1},  {"early", yesterday_s - 1, "g", 2},
-                                {"daily", yesterday_s, "g", 3}, {"third", noon_s - 2, "g", 4},
-                                {"second", noon_s - 1, "g", 5}};
-  const Order order{.ticket = {.attempt = 6, .began_s = noon_s}, .retention = {2, 2}};
-  EXPECT_EQ(expired_snapshots(earlier, order, "g"),
-            (std::vector<std::string>{"third", "early", "ahead", "forged"}));
-}
-
-TEST(VolumeSnapshots, may_lack_only_files_that_were_deleted) {
-  const std::string vanished = "error: lstat data/a: no such file or directory\n";
-  const std::string end = "Warning: at least one source file could not be read\n";
-  EXPECT_TRUE(only_vanished_files(vanished + end));
-  EXPECT_FALSE(only_vanished_files(vanished + "error: read data/b: input/output error\n" + end));
-  EXPECT_FALSE(only_vanished_files(end));
-  EXPECT_EQ(saved_snapshot("processed 1 files\nsnapshot 920faa6f saved\n"), "920faa6f");
-  EXPECT_EQ(saved_snapshot(""), "");
+    EXPECT_EQ(is_due({each.first}, hourly, noon_s), each.second) << &each - cases;
 }
 
 }  // namespace

@@ -4,7 +4,7 @@
 
 #include "actors/cluster/context/cluster.hpp"
 #include "node/base/sync/writer.hpp"
-#include "node/operations/backup/volume_rules/dispatch.hpp"
+#include "node/operations/backup/volume_rules/tickets.hpp"
 #include "node/runtime/images/cluster_images.hpp"
 #include "schema/actor/blocking.hpp"
 
@@ -14,10 +14,10 @@ inline constexpr std::string_view broker_target = "backups";
 
 struct BrokerSetup {
   node::WriterSetup writer;
-  std::function<objects::View()> view;
+  std::function<objects::View()> view;  // of the local replica
   std::function<bool()> has_leader;
   std::string key;  // the cluster's first data key, which every backup of the cluster contains
-  std::shared_ptr<images::ClusterImages> images;
+  std::shared_ptr<images::ClusterImages> images;  // the pushed images of this node
 };
 
 class Broker {
@@ -31,13 +31,17 @@ class Broker {
  private:
   Result<Situation> situation_of(const std::string& node) const;
   Result<std::string> next_order(const Situation& situation, bool restores, const Busy& busy);
+  Status accept_result(const Situation& situation, const Ticket& ticket, const OrderResult& result);
   std::vector<std::string> held_images(const objects::View& view) const;
+  std::vector<std::string> find_lost_blobs(const objects::View& view) const;
   std::optional<Order> next_image_restore(const Situation& situation);
   Status write(const objects::View& view, std::vector<objects::Operation> operations) const;
 
   const BrokerSetup setup_;
-  std::vector<std::string> lost_blobs_;
-  std::map<std::string, MonoTime> search_at_;  // for these blobs, by repository
+  // Only the own node's questions about restores use these two.
+  std::vector<std::string> lost_blobs_;  // as find_lost_blobs() has last returned them
+  // By repository: the time before which it is not searched for these blobs again.
+  std::map<std::string, MonoTime> search_at_;
 };
 
 // Returns the service of a replica for broker_target. The pool must outlive all requests.
