@@ -25,7 +25,7 @@ Backup taken_at(int64_t time_s, uint64_t epoch = 1) {
   return backup_of("c", epoch, "n1", time_s);
 }
 
-const char* name_of(StateStep::Kind kind) {
+const char* step_name(StateStep::Kind kind) {
   constexpr const char* names[] = {"create_key",    "start_save",    "finish_save", "start_upload",
                                    "finish_upload", "cancel_upload", "publish"};
   return names[size_t(kind)];
@@ -114,7 +114,7 @@ class StateStory {
   }
 
   std::string carry_out(const StateStep& step, const StatePlan& plan) {
-    const char* name = name_of(step.kind);
+    const char* name = step_name(step.kind);
     if (step.kind == StateStep::Kind::create_key) return name;
     if (step.kind != StateStep::Kind::publish)
       return fmt::format("{} {}: {}", name, step.backup.taken_s, step.reason);

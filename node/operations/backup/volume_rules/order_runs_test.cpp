@@ -60,7 +60,8 @@ std::string text_of(const order_step::CleanStaging&) {
   return "clean the staging folders";
 }
 std::string text_of(const order_step::EnterPhase& step) {
-  return fmt::format("{} enters the phase {}: {}", step.ticket.volume, name_of(step.phase), step.reason);
+  return fmt::format("{} enters the phase {}: {}", step.ticket.volume, name_of(step.phase),
+                     step.reason);
 }
 
 class OrderStory {

@@ -29,9 +29,12 @@ std::string entry_name(std::string field) {
 Result<RepositoryState> parse_state(const Entries& entries) {
   json::Value state = node::message_to_json(RepositoryState());
   for (json::Member& field : state.members()) {
-    const std::string* text = entries.get(entry_name(field.key));
-    if (!text) return Status(Code::invalid, "the entry " + entry_name(field.key) + " is missing");
+    const std::string name = entry_name(field.key);
+    const std::string* text = entries.get(name);
+    if (!text) return Status(Code::invalid, "the entry " + name + " is missing");
+
     field.value = field.value.is_text() ? json::Value(*text) : json::parse_or_null(*text);
+    if (field.value.is_null()) return Status(Code::invalid, "the entry " + name + " is malformed");
   }
   return node::message_from_json<RepositoryState>(state);
 }
