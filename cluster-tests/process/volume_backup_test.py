@@ -8,6 +8,7 @@ import hmac
 import json
 import os
 import pathlib
+import re
 import shutil
 import signal
 import subprocess
@@ -17,6 +18,7 @@ import unittest
 
 from harness import api
 from harness.archives import Image, write_archive
+from harness.controllers import Background
 from harness.local_cluster import inside, is_ready
 from harness.pod_cluster import CORE, PodCluster
 from harness.s3_server import BUCKET, CREDENTIALS, S3Server, TlsBucket
@@ -71,6 +73,17 @@ class VolumeBackups:
         )
         self.assertEqual(code, done.returncode, done.stdout + done.stderr)
         return done.stdout + (done.stderr if code else "")
+
+    def trace(self, path):
+        """Returns a function that lists the steps that the actor has finished since this call."""
+        trace = Background(
+            self.cluster.command("trace", path, "--type", "StepFinished"),
+            self.folder / "-".join(["trace", *path.split("/")]),
+            env=self.cluster.environment,
+        )
+        self.addCleanup(trace.end)
+        trace.wait_for("tracing")
+        return lambda: re.findall(r'"(\w+)/.*step = "(\w+)".*code = (\w+)', trace.output())
 
     def claims(self):
         return {
@@ -471,7 +484,19 @@ class SmallServer(VolumeBackups, unittest.TestCase):
             f"{CORE}/pods/db/binding",
             {**change, "target": {"name": "n1"}},
         )
+        volume_steps, state_steps = self.trace("n2/volume-backups"), self.trace("n1/backups")
         self.shoal("volume", "backup")
+        phases = ["command", "waiting", "working", "reporting"]
+        until(
+            "the trace shows each phase of the order",
+            volume_steps,
+            lambda steps: steps == [("persistentvolume", phase, "ok") for phase in phases],
+        )
+        until(
+            "the trace shows the backup of the state",
+            state_steps,
+            lambda steps: {("backup", "save", "ok"), ("backup", "upload", "ok")} <= set(steps),
+        )
         good = self.times("db")
         self.assertNotIn(b"planted", b"".join(self.server.objects.values()))
 
