@@ -71,8 +71,8 @@ std::string last_good_backup_text(const Coverage& coverage, int64_t now_s) {
 TableRow details_of(const Coverage& coverage, int64_t now_s) {
   std::string job = job_of(coverage, now_s);
   if (!job.empty() && !coverage.is_being_restored)
-    job += " for " + age_text(coverage.current->activity_s, now_s);
-  return {coverage.size, coverage.best ? images::size_text(coverage.best->bytes) : "", job};
+    job += " for " + age_text(coverage.current->activity_began_s, now_s);
+  return {coverage.size, coverage.best ? images::size_text(coverage.best->content.bytes) : "", job};
 }
 
 json::Value coverage_json(const Coverage& coverage, const std::string& problem, int64_t now_s) {
@@ -82,7 +82,7 @@ json::Value coverage_json(const Coverage& coverage, const std::string& problem, 
                        {"node", coverage.node},
                        {"excluded", coverage.excluded},
                        {"age_seconds", best ? json::Value(age_s) : json::Value()},
-                       {"bytes", best ? json::Value(best->bytes) : json::Value()},
+                       {"bytes", best ? json::Value(best->content.bytes) : json::Value()},
                        {"size", coverage.size},
                        {"job", job_of(coverage, now_s)},
                        {"changed_while_read", best && best->last_has_changed()},
@@ -93,7 +93,7 @@ void add_images(const objects::View& view, const Overview& overview, const std::
                 VolumeSummary& summary) {
   std::set<std::string> saved;
   for (const auto& each : all_repositories(view))
-    if (each.bucket == bucket) saved.insert(each.images.begin(), each.images.end());
+    if (each.bucket == bucket) saved.insert(each.content.images.begin(), each.content.images.end());
   json::Array unsaved, warnings;
   for (const auto& image : view.list<images::PushedImage>(""))
     if (!saved.contains(mark_of(image->metadata)))
@@ -176,8 +176,8 @@ VolumeSummary list_snapshots(const objects::View& view, const std::string& claim
   for (const auto& each : repositories) {
     const bool deleted = !each.claim.empty() && !existing.contains(each.claim_uid);
     const char* state = deleted ? "deleted" : "exists";
-    for (const GoodBackup& backup : each.backups) {
-      if (claim.empty() ? !deleted || &backup != &each.backups.back() : each.claim != claim)
+    for (const GoodBackup& backup : each.content.backups) {
+      if (claim.empty() ? !deleted || &backup != &each.content.backups.back() : each.claim != claim)
         continue;
       const std::string time = api::Time::from_unix_s(backup.time_s).to_string();
       rows.push_back({each.claim, time, each.node, state, each.folder(),
@@ -216,7 +216,7 @@ VolumeProgress volume_progress(const objects::View& view, const std::string& cla
     const bool was_asked = current && std::ranges::count(asked, current->id) > 0;
     if (const auto obstacle = obstacle_to_backup(view, each)) {
       progress.problems.push_back(name + ": " + *obstacle);
-    } else if (!was_asked || current->served != current->request) {
+    } else if (!was_asked || current->has_open_request()) {
       progress.waiting.push_back(name);
       if (current && !was_asked) progress.to_ask.push_back(current->id);
     } else if (current->error.empty()) {
