@@ -7,7 +7,7 @@
 #include <cstring>
 
 #include "schema/codec/capnp/message.hpp"
-#include "schema/model/walk/each_type.hpp"
+#include "schema/model/descriptor/each_type.hpp"
 #include "schema/model/walk/element_access.hpp"
 
 namespace shoal::schema {

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "schema/codec/protobuf/wire.hpp"
+#include "schema/model/descriptor/each_type.hpp"
 #include "schema/model/walk/decode_budget.hpp"
-#include "schema/model/walk/each_type.hpp"
 #include "schema/model/walk/element_access.hpp"
 
 namespace shoal::protobuf {

@@ -1,6 +1,6 @@
 #include "schema/codec/protobuf/protobuf.hpp"
 #include "schema/codec/protobuf/wire.hpp"
-#include "schema/model/walk/each_type.hpp"
+#include "schema/model/descriptor/each_type.hpp"
 #include "schema/model/walk/element_access.hpp"
 
 namespace shoal::protobuf {

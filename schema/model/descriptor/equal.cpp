@@ -1,86 +1,24 @@
 #include "schema/model/descriptor/equal.hpp"
 
-#include <string>
-
-#include "schema/model/api/int_or_string.hpp"
-#include "schema/model/api/json.hpp"
-#include "schema/model/api/quantity.hpp"
-#include "schema/model/api/time.hpp"
+#include "schema/model/descriptor/each_type.hpp"
 
 namespace shoal::schema {
 namespace {
 
-template <class T>
-bool same(const void* a, const void* b) {
-  return *static_cast<const T*>(a) == *static_cast<const T*>(b);
-}
-template <class T>
-bool zero(const void* value) {
-  return *static_cast<const T*>(value) == T();
-}
-
 bool is_zero_element(const Field& field, const void* value) {
-  switch (field.type) {
-    case Type::boolean:
-      return zero<bool>(value);
-    case Type::int32:
-      return zero<int32_t>(value);
-    case Type::int64:
-      return zero<int64_t>(value);
-    case Type::float64:
-      return zero<double>(value);
-    case Type::text:
-    case Type::data:
-      return zero<std::string>(value);
-    case Type::int_or_string:
-      return zero<api::IntOrString>(value);
-    case Type::quantity:
-      return zero<api::Quantity>(value);
-    case Type::time:
-      return zero<api::Time>(value);
-    case Type::micro_time:
-      return zero<api::MicroTime>(value);
-    case Type::duration:
-      return zero<api::Duration>(value);
-    case Type::json:
-      return zero<api::Json>(value);
-    case Type::structure:
-      return is_zero(*field.structure, value);
-  }
-  return true;
+  const auto is_zero_scalar = [&]<class T>(std::type_identity<T>) {
+    return *static_cast<const T*>(value) == T();
+  };
+  return visit_type(field.type, is_zero_scalar, [&] { return is_zero(*field.structure, value); });
 }
 
 }  // namespace
 
 bool equal_element(const Field& field, const void* a, const void* b) {
-  switch (field.type) {
-    case Type::boolean:
-      return same<bool>(a, b);
-    case Type::int32:
-      return same<int32_t>(a, b);
-    case Type::int64:
-      return same<int64_t>(a, b);
-    case Type::float64:
-      return same<double>(a, b);
-    case Type::text:
-    case Type::data:
-      return same<std::string>(a, b);
-    case Type::int_or_string:
-      return same<api::IntOrString>(a, b);
-    case Type::quantity:
-      return same<api::Quantity>(a, b);
-    case Type::time:
-      return same<api::Time>(a, b);
-    case Type::micro_time:
-      return same<api::MicroTime>(a, b);
-    case Type::duration:
-      return same<api::Duration>(a, b);
-    case Type::json:
-      return same<api::Json>(a, b);
-    case Type::structure:
-      return equal(*field.structure, a, b);
-  }
-  return true;
+  const auto equal_scalars = [&]<class T>(std::type_identity<T>) {
+    return *static_cast<const T*>(a) == *static_cast<const T*>(b);
+  };
+  return visit_type(field.type, equal_scalars, [&] { return equal(*field.structure, a, b); });
 }
 
 bool equal_field(const Field& field, const void* owner_a, const void* owner_b) {

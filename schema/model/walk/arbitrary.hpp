@@ -6,7 +6,7 @@
 
 #include "schema/base/random.hpp"
 #include "schema/model/descriptor/box.hpp"
-#include "schema/model/walk/each_type.hpp"
+#include "schema/model/descriptor/each_type.hpp"
 #include "schema/model/walk/element_access.hpp"
 
 namespace shoal::schema {

@@ -5,8 +5,8 @@
 
 #include "schema/base/json/writer.hpp"
 #include "schema/model/api/int_or_string.hpp"
+#include "schema/model/descriptor/each_type.hpp"
 #include "schema/model/descriptor/equal.hpp"
-#include "schema/model/walk/each_type.hpp"
 #include "schema/model/walk/element_access.hpp"
 #include "schema/model/walk/json_encode.hpp"
 #include "schema/model/walk/names.hpp"
