@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "schema/base/characters.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/view.hpp"
@@ -19,10 +20,6 @@ constexpr size_t pattern_length_max = 4096, pattern_bytes_max = 64 << 10;
 // The proxy embeds the expression in a larger one, and PCRE2 compiles at most 64 KiB.
 constexpr size_t pcre_bytes_max = 32 << 10;
 constexpr uint32_t pcre_depth_max = 50;
-
-bool is_alphanumeric(char c) {
-  return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
 
 std::string escaped(char c) {
   return "\\x" + to_hex(std::string_view(&c, 1));
@@ -62,7 +59,7 @@ std::string for_pcre(std::string_view text) {
     const bool is_escape = text[i] == '\\' && i + 1 < text.size();
     const char c = text[i += is_escape];
     if (is_escape && std::string_view("pPQE1234567").find(c) != text.npos) return "";
-    if (is_escape && is_alphanumeric(c))
+    if (is_escape && is_letter_or_digit(c))
       out += c == 'v' ? escaped('\v') : std::string{'\\', c};
     else if (is_escape || c <= ' ' || c > '~' || c == '"' || c == '\'' || c == '#')
       out += escaped(c);
@@ -161,7 +158,8 @@ Pattern possible_paths(std::string_view text, bool ignore_case) {
 
 std::string quoted_for_pattern(std::string_view text) {
   std::string out;
-  for (const char c : text) out += is_alphanumeric(c) || c == '/' ? std::string(1, c) : escaped(c);
+  for (const char c : text)
+    out += is_letter_or_digit(c) || c == '/' ? std::string(1, c) : escaped(c);
   return out;
 }
 

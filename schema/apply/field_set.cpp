@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "schema/base/characters.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 
@@ -146,10 +147,6 @@ FieldSet subtract(const FieldSet& a, const FieldSet& b) {
 }
 
 namespace {
-
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
 
 // Returns the number that begins at this place, if it is an integer and a whole value.
 std::optional<int64_t> integer_at(std::string_view text, size_t start) {

@@ -4,17 +4,9 @@
 #include <algorithm>
 #include <string_view>
 
-namespace shoal::cel {
+#include "schema/base/characters.hpp"
 
-constexpr bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
-constexpr bool is_letter(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
-constexpr bool is_hex(char c) {
-  return is_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
-}
+namespace shoal::cel {
 
 // Whether a byte continues a character that began before it.
 constexpr bool continues(char c) {

@@ -6,22 +6,13 @@
 #include <chrono>
 #include <string>
 
+#include "schema/base/characters.hpp"
 #include "schema/cel/opaque.hpp"
 #include "schema/cel/time_text.hpp"
 #include "schema/model/walk/names.hpp"
 
 namespace shoal::custom {
 namespace {
-
-constexpr bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
-constexpr bool is_letter(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
-constexpr bool is_hex(char c) {
-  return is_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
-}
 
 bool fits(std::string_view text, const re2::RE2& regex) {
   return re2::RE2::FullMatch(re2::StringPiece(text.data(), text.size()), regex);

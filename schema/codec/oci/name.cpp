@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/base/characters.hpp"
 #include "schema/base/text.hpp"
 #include "schema/codec/oci/digest.hpp"
 
@@ -10,29 +11,18 @@ namespace {
 
 constexpr size_t repository_bytes_max = 255, tag_bytes_max = 128;
 
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
-
-bool is_small(char c) {
-  return is_digit(c) || (c >= 'a' && c <= 'z');
-}
-
-bool is_alphanumeric(char c) {
-  return is_small(c) || (c >= 'A' && c <= 'Z');
-}
-
 bool is_host_label(std::string_view label) {
   return !label.empty() && label.front() != '-' && label.back() != '-' &&
-         std::ranges::all_of(label, [](char c) { return is_alphanumeric(c) || c == '-'; });
+         std::ranges::all_of(label, [](char c) { return is_letter_or_digit(c) || c == '-'; });
 }
 
 // Words are separated by a dot, by one or two underscores, or by any number of hyphens.
 bool is_path_segment(std::string_view segment) {
-  if (segment.empty() || !is_small(segment.front()) || !is_small(segment.back())) return false;
+  if (segment.empty() || !is_lower_or_digit(segment.front()) || !is_lower_or_digit(segment.back()))
+    return false;
   for (auto at = segment.begin(); at != segment.end();) {
-    const auto begin = std::find_if_not(at, segment.end(), is_small);
-    at = std::find_if(begin, segment.end(), is_small);
+    const auto begin = std::find_if_not(at, segment.end(), is_lower_or_digit);
+    at = std::find_if(begin, segment.end(), is_lower_or_digit);
     const std::string_view gap(begin, at);
     if (gap != "." && gap != "_" && gap != "__" && gap.find_first_not_of('-') != gap.npos)
       return false;
@@ -42,7 +32,7 @@ bool is_path_segment(std::string_view segment) {
 
 bool is_tag(std::string_view tag) {
   const auto allowed = [](char c) {
-    return is_alphanumeric(c) || c == '_' || c == '.' || c == '-';
+    return is_letter_or_digit(c) || c == '_' || c == '.' || c == '-';
   };
   return !tag.empty() && tag.size() <= tag_bytes_max && tag.front() != '.' && tag.front() != '-' &&
          std::ranges::all_of(tag, allowed);

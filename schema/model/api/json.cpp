@@ -2,15 +2,11 @@
 
 #include <algorithm>
 
+#include "schema/base/characters.hpp"
+
 namespace shoal::api {
 namespace {
 
-bool digit(char c) {
-  return c >= '0' && c <= '9';
-}
-bool hex(char c) {
-  return digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
-}
 bool is_whitespace(char c) {
   return c == ' ' || c == '\t' || c == '\n' || c == '\r';
 }
@@ -53,8 +49,8 @@ class Compactor {
     return true;
   }
   bool digits() {
-    if (!digit(peek())) return false;
-    while (digit(peek())) ++at_;
+    if (!is_digit(peek())) return false;
+    while (is_digit(peek())) ++at_;
     return true;
   }
   bool number() {
@@ -70,7 +66,7 @@ class Compactor {
   bool escape() {
     if (accept('u')) {
       for (int i = 0; i < 4; ++i) {
-        if (!hex(peek())) return false;
+        if (!is_hex(peek())) return false;
         ++at_;
       }
       return true;

@@ -6,20 +6,13 @@
 #include <charconv>
 #include <optional>
 
+#include "schema/base/characters.hpp"
+
 namespace shoal::schema {
 namespace {
 
 bool lower(char c) {
   return c >= 'a' && c <= 'z';
-}
-bool digit(char c) {
-  return c >= '0' && c <= '9';
-}
-bool lower_or_digit(char c) {
-  return lower(c) || digit(c);
-}
-bool letter_or_digit(char c) {
-  return lower_or_digit(c) || (c >= 'A' && c <= 'Z');
 }
 
 // True if the text is not empty, all characters match `inside`, and the first and last match
@@ -31,7 +24,7 @@ bool shaped(std::string_view text, Inside inside, Edge edge) {
 }
 
 bool is_label(std::string_view text) {
-  return shaped(text, [](char c) { return lower_or_digit(c) || c == '-'; }, lower_or_digit);
+  return shaped(text, [](char c) { return is_lower_or_digit(c) || c == '-'; }, is_lower_or_digit);
 }
 
 bool is_subdomain(std::string_view text) {
@@ -41,8 +34,10 @@ bool is_subdomain(std::string_view text) {
 }
 
 bool is_name_part(std::string_view text) {
-  const auto inside = [](char c) { return letter_or_digit(c) || c == '-' || c == '_' || c == '.'; };
-  return shaped(text, inside, letter_or_digit);
+  const auto inside = [](char c) {
+    return is_letter_or_digit(c) || c == '-' || c == '_' || c == '.';
+  };
+  return shaped(text, inside, is_letter_or_digit);
 }
 
 constexpr std::string_view mapped_prefix("\0\0\0\0\0\0\0\0\0\0\xff\xff", 12);
@@ -63,8 +58,8 @@ std::string without_leading_zeros(std::string_view text) {
   if (text.find(':') != text.npos) return std::string(text);
   std::string plain;
   for (size_t i = 0; i < text.size(); ++i) {
-    const bool begins_number = plain.empty() || !digit(plain.back());
-    if (!begins_number || text[i] != '0' || i + 1 == text.size() || !digit(text[i + 1]))
+    const bool begins_number = plain.empty() || !is_digit(plain.back());
+    if (!begins_number || text[i] != '0' || i + 1 == text.size() || !is_digit(text[i + 1]))
       plain += text[i];
   }
   return plain;
@@ -166,7 +161,9 @@ FieldErrors check_label_value(std::string_view value) {
 FieldErrors check_config_key(std::string_view key) {
   FieldErrors errors;
   if (key.size() > 253) errors.push_back(longer_than(253));
-  const auto inside = [](char c) { return letter_or_digit(c) || c == '-' || c == '_' || c == '.'; };
+  const auto inside = [](char c) {
+    return is_letter_or_digit(c) || c == '-' || c == '_' || c == '.';
+  };
   if (!shaped(key, inside, inside)) errors.push_back(config_key_words);
   if (key == ".") errors.push_back("must not be '.'");
   if (key == "..")
@@ -179,7 +176,7 @@ FieldErrors check_config_key(std::string_view key) {
 FieldErrors check_port_name(std::string_view name) {
   FieldErrors errors;
   if (name.size() > 15) errors.push_back(longer_than(15));
-  const auto inside = [](char c) { return lower_or_digit(c) || c == '-'; };
+  const auto inside = [](char c) { return is_lower_or_digit(c) || c == '-'; };
   if (!std::all_of(name.begin(), name.end(), inside))
     errors.push_back("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
   if (std::none_of(name.begin(), name.end(), lower))
@@ -200,7 +197,7 @@ FieldErrors check_environment_name(std::string_view name) {
 }
 
 FieldErrors check_header_name(std::string_view name) {
-  const auto inside = [](char c) { return letter_or_digit(c) || c == '-'; };
+  const auto inside = [](char c) { return is_letter_or_digit(c) || c == '-'; };
   if (shaped(name, inside, inside)) return {};
   return {
       "a valid HTTP header must consist of alphanumeric characters or '-' (e.g. "

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/base/characters.hpp"
 #include "schema/kinds/core/core.hpp"
 
 namespace shoal::api {
@@ -11,10 +12,6 @@ namespace {
 constexpr size_t id_length = 6, secret_length = 16;
 constexpr std::string_view bootstrap_group = "system:bootstrappers";
 constexpr size_t group_suffix_max = 256;
-
-bool is_lower_or_digit(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
-}
 
 // Takes the same time regardless of where two texts of equal length differ.
 bool same_secret(std::string_view a, std::string_view b) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "schema/base/characters.hpp"
 #include "schema/base/ipv4.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -12,10 +13,6 @@
 
 namespace shoal::api {
 namespace {
-
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
 
 // A name whose last label is a number is a mistyped address.
 bool is_dns_name(std::string_view text) {
