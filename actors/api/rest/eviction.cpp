@@ -7,6 +7,7 @@
 #include "actors/api/writes/registry/write_steps.hpp"
 #include "schema/kinds/admission/policy.hpp"
 #include "schema/kinds/apps/apps.hpp"
+#include "schema/kinds/common/conditions.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/core/pod_status.hpp"
 #include "schema/kinds/policy/disruption.hpp"
@@ -30,9 +31,7 @@ bool is_free(const core::Pod& pod) {
 }
 
 bool is_ready(const core::Pod& pod) {
-  for (const auto& condition : pod.status.conditions)
-    if (condition.type == "Ready") return condition.status == "True";
-  return false;
+  return condition_status(pod.status, "Ready") == "True";
 }
 
 std::vector<objects::BoxPtr> budgets_of(const objects::View& view, const core::Pod& pod) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/kinds/common/conditions.hpp"
 #include "schema/kinds/core/affinity.hpp"
 
 namespace shoal::cluster {
@@ -54,10 +55,7 @@ bool is_declared_dead(const core::Node& node) {
 }
 
 bool is_back(const core::Node& node) {
-  if (!is_declared_dead(node)) return false;
-  for (const auto& condition : node.status.conditions)
-    if (condition.type == "Ready") return condition.status == "True";
-  return false;
+  return is_declared_dead(node) && condition_status(node.status, "Ready") == "True";
 }
 
 core::Node declare_back(core::Node node) {

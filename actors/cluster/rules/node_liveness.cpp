@@ -8,6 +8,7 @@
 #include "actors/cluster/rules/planned_restart.hpp"
 #include "schema/base/text.hpp"
 #include "schema/base/time.hpp"
+#include "schema/kinds/common/conditions.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
@@ -22,12 +23,6 @@ constexpr const char* stalled_message =
 constexpr const char* stand_in_namespace = "kube-system";
 constexpr const char* progress_message = "The node keeps up with the cluster's log.";
 
-std::string_view condition_status(const core::Node& node, std::string_view type) {
-  for (const auto& condition : node.status.conditions)
-    if (condition.type == type) return condition.status;
-  return {};
-}
-
 bool is_stalled_taint(const core::Taint& taint) {
   return taint.key == stalled_taint;
 }
@@ -37,14 +32,14 @@ bool has_stalled_taint(const core::Node& node) {
 }
 
 bool shows_stalled(const core::Node& node, bool stalled) {
-  const auto status = condition_status(node, stalled_condition);
+  const auto status = condition_status(node.status, stalled_condition);
   if (stalled) return status == "True" && has_stalled_taint(node);
   return (status.empty() || status == "False") && !has_stalled_taint(node);
 }
 
 bool agrees(const core::Node& node, HostState host) {
   if (host == HostState::lost)
-    return condition_status(node, "Ready") == "Unknown" && is_declared_dead(node);
+    return condition_status(node.status, "Ready") == "Unknown" && is_declared_dead(node);
   return !is_back(node) && shows_stalled(node, host == HostState::stalled);
 }
 
@@ -73,7 +68,7 @@ bool is_clock_taint(const core::Taint& taint) {
 }
 
 std::optional<ClockVerdict> shown_clock(const core::Node& node) {
-  const auto status = condition_status(node, clock_condition);
+  const auto status = condition_status(node.status, clock_condition);
   const bool tainted = std::ranges::any_of(node.spec.taints, is_clock_taint);
   if (status == "True") return tainted ? ClockVerdict::wrong : ClockVerdict::disputed;
   if (status.empty() && !tainted) return ClockVerdict::agrees;
@@ -321,7 +316,7 @@ log::Transaction correct_nodes(const objects::View& view, const NodeName& host,
     }
     const bool stalled = outdated.host == HostState::stalled;
     const bool was_stalled =
-        has_stalled_taint(*node) || condition_status(*node, stalled_condition) == "True";
+        has_stalled_taint(*node) || condition_status(node->status, stalled_condition) == "True";
     if (name == host && stalled != was_stalled)
       transaction.writes.push_back(write_of(stall_event(*node, stalled, now, random)));
   }

@@ -7,6 +7,7 @@
 #include "actors/api/access/auth/tokens.hpp"
 #include "actors/api/access/authorization/authorizer.hpp"
 #include "schema/codec/pkix/signing_request.hpp"
+#include "schema/kinds/common/conditions.hpp"
 #include "schema/kinds/rbac/rbac.hpp"
 #include "storage/objects/operation.hpp"
 
@@ -20,13 +21,6 @@ using certificates::CertificateSigningRequestCondition;
 // accept them. This shortens only certificates with a long validity.
 constexpr Duration issued_before = std::chrono::minutes(5);
 constexpr Duration short_life = std::chrono::hours(8);
-
-const CertificateSigningRequestCondition* find_condition(const CertificateSigningRequest& request,
-                                                         std::string_view type) {
-  const auto& conditions = request.status.conditions;
-  const auto found = std::ranges::find(conditions, type, &CertificateSigningRequestCondition::type);
-  return found == conditions.end() ? nullptr : &*found;
-}
 
 api::Caller requester(const certificates::CertificateSigningRequestSpec& spec) {
   api::Caller caller{spec.username, spec.uid, spec.groups};
@@ -154,8 +148,9 @@ objects::Plan CertificateController::reconcile(const Observed& observed, const I
   const CertificateSigningRequest& request = *observed.request;
   const std::optional<Duration> left = time_left(request, inputs);
   const bool can_sign = inputs.tokens && inputs.tokens->sign_certificate;
-  const bool approved = find_condition(request, "Approved") && !find_condition(request, "Denied");
-  const bool to_sign = approved && !find_condition(request, "Failed") &&
+  const bool approved =
+      find_condition(request.status, "Approved") && !find_condition(request.status, "Denied");
+  const bool to_sign = approved && !find_condition(request.status, "Failed") &&
                        request.status.certificate.empty() && can_sign &&
                        is_own_signer(request.spec.signerName);
   if (left && *left <= Duration(0))

@@ -5,6 +5,7 @@
 
 #include "actors/controllers/framework/ownership.hpp"
 #include "schema/kinds/apiextensions/custom_definition.hpp"
+#include "schema/kinds/common/conditions.hpp"
 #include "schema/kinds/external/reviews.hpp"
 #include "schema/kinds/storage/storage_migration.hpp"
 #include "storage/objects/codec.hpp"
@@ -17,17 +18,11 @@ namespace {
 using apiextensions::CustomResourceDefinition;
 using Condition = apiextensions::CustomResourceDefinitionCondition;
 
-const Condition* find_condition(const CustomResourceDefinition& definition, std::string_view type) {
-  for (const auto& condition : definition.status.conditions)
-    if (condition.type == type) return &condition;
-  return nullptr;
-}
-
 // A definition without conditions has not been reconciled yet. If it is older, its names take
 // precedence.
 bool takes_precedence(const objects::Typed<CustomResourceDefinition>& other,
                       const objects::Typed<CustomResourceDefinition>& self) {
-  if (find_condition(*other, "NamesAccepted")) return false;
+  if (find_condition(other->status, "NamesAccepted")) return false;
   return std::tie(other->metadata.creationTimestamp, other->metadata.uid) <
          std::tie(self->metadata.creationTimestamp, self->metadata.uid);
 }
@@ -90,7 +85,7 @@ void establish(const CustomResourceController::Observed& observed, const Inputs&
                     accepted ? condition("NamesAccepted", true, "NoConflicts", "no conflicts found")
                              : condition("NamesAccepted", false, names.reason, names.message));
   // Once established, a kind stays available even if later names are not accepted.
-  const Condition* established = find_condition(next, "Established");
+  const Condition* established = find_condition(next.status, "Established");
   if (!established || established->status != "True")
     changed |= set_condition(
         next, inputs,
@@ -190,7 +185,7 @@ void enqueue_refused(const ObjectChange& seen, const objects::View& view,
                      std::vector<ObjectName>& out) {
   const auto& changed = (seen.after ? seen.after : seen.before)->as<CustomResourceDefinition>();
   for (const auto& other : view.list<CustomResourceDefinition>("")) {
-    const Condition* accepted = find_condition(*other, "NamesAccepted");
+    const Condition* accepted = find_condition(other->status, "NamesAccepted");
     if (other->spec.group == changed.spec.group && (!accepted || accepted->status != "True"))
       out.push_back({seen.kind, "", other->metadata.name});
   }

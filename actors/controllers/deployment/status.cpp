@@ -5,6 +5,7 @@
 
 #include "actors/controllers/deployment/rollback.hpp"
 #include "actors/controllers/deployment/rollout.hpp"
+#include "schema/kinds/common/conditions.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -17,13 +18,6 @@ constexpr int32_t no_deadline = INT32_MAX;
 bool has_deadline(const apps::Deployment& deployment) {
   const auto& seconds = deployment.spec.progressDeadlineSeconds;
   return seconds && *seconds != no_deadline;
-}
-
-const DeploymentCondition* find(const DeploymentStatus& status, std::string_view type) {
-  for (const auto& condition : status.conditions) {
-    if (condition.type == type) return &condition;
-  }
-  return nullptr;
 }
 
 void drop(DeploymentStatus& status, std::string_view type) {
@@ -44,7 +38,7 @@ DeploymentCondition make(std::string type, std::string status, std::string reaso
 
 // `renew`: there was new progress with the same reason, so only lastUpdateTime changes.
 void set(DeploymentStatus& status, DeploymentCondition condition, bool renew = false) {
-  const auto* has = find(status, condition.type);
+  const auto* has = find_condition(status, condition.type);
   if (has && has->status == condition.status) {
     if (has->reason == condition.reason && !renew) return;
     condition.lastTransitionTime = has->lastTransitionTime;
@@ -100,7 +94,7 @@ WallTime deadline_of(const apps::Deployment& deployment, const DeploymentConditi
 
 bool is_timed_out(const apps::Deployment& deployment, const DeploymentStatus& status,
                   const Inputs& inputs) {
-  const auto* progressing = find(status, "Progressing");
+  const auto* progressing = find_condition(status, "Progressing");
   if (!progressing || progressing->reason == "NewReplicaSetAvailable") return false;
   if (progressing->reason == "ProgressDeadlineExceeded") return true;
   return deadline_of(deployment, *progressing, inputs) < inputs.now;
@@ -117,7 +111,7 @@ std::string says(const Rollout& rollout, const char* what) {
 void set_progressing(const Rollout& rollout, const Inputs& inputs, DeploymentStatus& status) {
   const WallTime now = inputs.now;
   const auto& deployment = *rollout.deployment;
-  const auto* before = find(deployment.status, "Progressing");
+  const auto* before = find_condition(deployment.status, "Progressing");
   const auto* current = rollout.current_set();
   if (status.replicas == status.updatedReplicas && before &&
       before->reason == "NewReplicaSetAvailable")
@@ -137,7 +131,7 @@ void set_progressing(const Rollout& rollout, const Inputs& inputs, DeploymentSta
 
 // Pausing stops the progress deadline; resuming starts it again from the beginning.
 void set_paused(const apps::Deployment& deployment, WallTime now, DeploymentStatus& status) {
-  const auto* progressing = find(status, "Progressing");
+  const auto* progressing = find_condition(status, "Progressing");
   if (progressing && progressing->reason == "ProgressDeadlineExceeded") return;
   bool was_paused = progressing && progressing->reason == "DeploymentPaused";
   if (deployment.spec.paused && !was_paused)
@@ -149,7 +143,7 @@ void set_paused(const apps::Deployment& deployment, WallTime now, DeploymentStat
 void set_failure(const Rollout& rollout, DeploymentStatus& status) {
   drop(status, "ReplicaFailure");
   auto add = [&](const RolloutSet& of) {
-    if (find(status, "ReplicaFailure")) return;
+    if (find_condition(status, "ReplicaFailure")) return;
     for (const auto& condition : of.next.status.conditions) {
       if (condition.type != "ReplicaFailure") continue;
       auto& added = status.conditions.emplace_back();
@@ -181,7 +175,7 @@ DeploymentStatus status_of(const Rollout& rollout, bool rolled, const Inputs& in
   } else {
     set_paused(deployment, now, status);
     bool created = rollout.progress_reason == "NewReplicaSetCreated";
-    if (!rollout.progress_reason.empty() && (created || !find(status, "Progressing")))
+    if (!rollout.progress_reason.empty() && (created || !find_condition(status, "Progressing")))
       set(status,
           make("Progressing", "True", rollout.progress_reason, rollout.progress_message, now));
     if (rolled && !created) set_progressing(rollout, inputs, status);
@@ -192,7 +186,7 @@ DeploymentStatus status_of(const Rollout& rollout, bool rolled, const Inputs& in
 
 std::optional<Duration> deadline_interval(const apps::Deployment& deployment,
                                           const DeploymentStatus& status, const Inputs& inputs) {
-  const auto* progressing = find(status, "Progressing");
+  const auto* progressing = find_condition(status, "Progressing");
   if (!has_deadline(deployment) || deployment.spec.paused || !progressing ||
       progressing->reason == "NewReplicaSetAvailable" ||
       progressing->reason == "ProgressDeadlineExceeded" || is_complete(deployment, status))

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/controllers/framework/pod_index.hpp"
+#include "schema/kinds/common/conditions.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "storage/objects/outline.hpp"
 #include "storage/objects/pod_move.hpp"
@@ -12,14 +13,6 @@ namespace {
 
 constexpr std::string_view zone_label = "topology.kubernetes.io/zone";
 
-template <class T>
-std::string_view condition_status(const std::vector<T>& conditions, std::string_view type) {
-  for (const auto& condition : conditions) {
-    if (condition.type == type) return condition.status;
-  }
-  return {};
-}
-
 std::string zone_of(const core::Node& node) {
   const auto* zone = node.metadata.labels.get(zone_label);
   return zone ? *zone : std::string();
@@ -27,7 +20,7 @@ std::string zone_of(const core::Node& node) {
 
 // A node without a Ready condition has not reported yet; its pods may still serve.
 bool may_serve(const core::Node& node) {
-  auto ready = condition_status(node.status.conditions, "Ready");
+  auto ready = condition_status(node.status, "Ready");
   return ready.empty() || ready == "True";
 }
 
@@ -44,8 +37,7 @@ bool same_for_services(const core::Pod& a, const core::Pod& b) {
   return a.status.podIP == b.status.podIP && a.spec.nodeName == b.spec.nodeName &&
          has_ended(a) == has_ended(b) && a.metadata.labels == b.metadata.labels &&
          is_being_deleted(a) == is_being_deleted(b) &&
-         condition_status(a.status.conditions, "Ready") ==
-             condition_status(b.status.conditions, "Ready");
+         condition_status(a.status, "Ready") == condition_status(b.status, "Ready");
 }
 
 void push_services(const objects::View& view, const core::Pod& pod, std::vector<ObjectName>& out) {
@@ -79,7 +71,7 @@ void enqueue_services_for_node(const ObjectChange& seen, const objects::View& vi
 
 ServicePod service_pod(const objects::View& view, const objects::Typed<core::Pod>& pod) {
   ServicePod found{pod};
-  found.ready = condition_status(pod->status.conditions, "Ready") == "True";
+  found.ready = condition_status(pod->status, "Ready") == "True";
   found.terminating = is_being_deleted(*pod);
   if (auto node = objects::get_node_outline(view, pod->spec.nodeName)) {
     found.ready = found.ready && may_serve(*node);

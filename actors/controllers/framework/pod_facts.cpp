@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/kinds/common/conditions.hpp"
+
 namespace shoal::controllers {
 namespace {
 
@@ -10,10 +12,7 @@ const std::string readiness_followed = "readiness is followed";
 }  // namespace
 
 const core::PodCondition* condition_of(const core::Pod& pod, std::string_view type) {
-  for (const auto& condition : pod.status.conditions) {
-    if (condition.type == type) return &condition;
-  }
-  return nullptr;
+  return find_condition(pod.status, type);
 }
 
 bool is_finished(const core::Pod& pod) {

@@ -23,8 +23,8 @@ const core::ContainerStatus* find_container(const core::PodStatus& pod, const Ex
   return nullptr;
 }
 
-const core::PodCondition* find_condition(const core::PodStatus& pod,
-                                         const ConditionPatterns& wanted) {
+const core::PodCondition* matching_condition(const core::PodStatus& pod,
+                                             const ConditionPatterns& wanted) {
   for (const auto& condition : pod.conditions)
     for (const auto& pattern : wanted)
       if (condition.type == pattern.type && condition.status == pattern.status) return &condition;
@@ -40,7 +40,7 @@ std::string match(const core::Pod& pod, const batch::PodFailurePolicyRule& rule)
     return "Container " + container->name + " for pod " + name + " failed with exit code " +
            std::to_string(container->state.terminated->exitCode);
   }
-  const auto* condition = find_condition(pod.status, rule.onPodConditions);
+  const auto* condition = matching_condition(pod.status, rule.onPodConditions);
   return condition ? "Pod " + name + " has condition " + condition->type : "";
 }
 

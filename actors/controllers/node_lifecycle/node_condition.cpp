@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/kinds/common/conditions.hpp"
+
 namespace shoal::controllers {
 namespace {
 
@@ -21,13 +23,6 @@ constexpr ConditionTaint condition_taints[] = {
     {"NetworkUnavailable", "True", "node.kubernetes.io/network-unavailable"},
 };
 constexpr std::string_view unschedulable_taint = "node.kubernetes.io/unschedulable";
-
-std::string_view node_condition_status(const core::Node& node, std::string_view type) {
-  for (const auto& condition : node.status.conditions) {
-    if (condition.type == type) return condition.status;
-  }
-  return {};
-}
 
 // Whether this controller manages the taint. Other taints were added by users or other programs.
 bool is_ours(const core::Taint& taint) {
@@ -56,7 +51,7 @@ void want(const core::Node& node, std::string_view key, std::string_view effect,
 }  // namespace
 
 Readiness readiness_of(const core::Node& node) {
-  auto status = node_condition_status(node, "Ready");
+  auto status = condition_status(node.status, "Ready");
   if (status == "True") return Readiness::ready;
   if (status == "False") return Readiness::not_ready;
   return status.empty() ? Readiness::unreported : Readiness::lost;
@@ -73,7 +68,7 @@ bool is_new(const core::Node& node) {
 std::vector<core::Taint> wanted_taints(const core::Node& node, WallTime now) {
   std::vector<core::Taint> taints, ours;
   for (const auto& row : condition_taints) {
-    if (node_condition_status(node, row.condition) != row.status) continue;
+    if (condition_status(node.status, row.condition) != row.status) continue;
     want(node, row.taint, no_schedule, now, ours);
     if (row.executes) want(node, row.taint, no_execute, now, ours);
   }

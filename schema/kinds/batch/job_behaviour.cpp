@@ -6,6 +6,7 @@
 #include "schema/kinds/batch/batch.hpp"
 #include "schema/kinds/batch/job_status.hpp"
 #include "schema/kinds/common/cells.hpp"
+#include "schema/kinds/common/conditions.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod_warnings.hpp"
@@ -59,9 +60,7 @@ void prepare_job(schema::Box& object, const Author& author) {
 }
 
 bool has_job_condition(const batch::Job& job, std::string_view type) {
-  for (const auto& condition : job.status.conditions)
-    if (condition.type == type) return condition.status == "True";
-  return false;
+  return condition_status(job.status, type) == "True";
 }
 
 void write_job_status(const schema::Box& object, const AgeFormatter& ages, json::Writer& out) {

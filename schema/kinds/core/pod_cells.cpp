@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "schema/kinds/common/conditions.hpp"
 #include "schema/kinds/core/container.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/core/pod_status.hpp"
@@ -28,15 +29,8 @@ struct Summary {
   Restarts restarts;
 };
 
-const core::PodCondition* condition(const core::Pod& pod, std::string_view type) {
-  for (const auto& candidate : pod.status.conditions) {
-    if (candidate.type == type) return &candidate;
-  }
-  return nullptr;
-}
-
 bool is_true(const core::Pod& pod, std::string_view type) {
-  const auto* found = condition(pod, type);
+  const auto* found = find_condition(pod.status, type);
   return found && found->status == "True";
 }
 
@@ -119,7 +113,7 @@ bool has_ended(const core::Pod& pod) {
 Summary summarize(const core::Pod& pod) {
   Summary summary;
   summary.word = or_else(pod.status.reason, pod.status.phase);
-  const auto* scheduled = condition(pod, "PodScheduled");
+  const auto* scheduled = find_condition(pod.status, "PodScheduled");
   if (scheduled && scheduled->reason == "SchedulingGated") summary.word = "SchedulingGated";
   summary.total = pod.spec.containers.size();
   for (const auto& init : pod.spec.initContainers)
