@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "schema/base/ipv4.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -70,11 +71,6 @@ Result<std::vector<std::string>> parse_servers(const json::Value& list) {
   return servers;
 }
 
-json::Value json_or_null(const std::string& text) {
-  auto value = json::parse(text);
-  return value.ok() ? std::move(*value) : json::Value();
-}
-
 Status read_cluster_domain(const std::string& text, Settings& settings) {
   SHOAL_ASSIGN(settings.domain, parse_domain(text));
   if (settings.domain.size() > domain_bytes_max)
@@ -86,7 +82,7 @@ Status read_cluster_domain(const std::string& text, Settings& settings) {
 }
 
 Status read_stub_domains(const std::string& text, Settings& settings) {
-  const auto object = json_or_null(text);
+  const auto object = json::parse_or_null(text);
   if (!object.is_object() || object.members().size() > stub_domains_max)
     return wrong_setting(
         R"(must be a JSON object with at most 256 domains: {"corp.example": ["192.0.2.53"]})");
@@ -104,7 +100,7 @@ Status read_setting(const std::string& key, const std::string& text, Settings& s
   if (key == "stubDomains") return read_stub_domains(text, settings);
   if (key != "upstreamNameservers")
     return wrong_setting("unknown key; use clusterDomain, stubDomains or upstreamNameservers");
-  SHOAL_ASSIGN(settings.upstreams, parse_servers(json_or_null(text)));
+  SHOAL_ASSIGN(settings.upstreams, parse_servers(json::parse_or_null(text)));
   return {};
 }
 

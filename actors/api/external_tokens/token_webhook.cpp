@@ -5,6 +5,7 @@
 #include "actors/api/writes/webhook/destination.hpp"
 #include "actors/net/http/client/client.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/sha256.hpp"
@@ -35,11 +36,6 @@ std::string print_review(const std::string& token, const std::vector<std::string
   return out.take();
 }
 
-std::string text_of(const json::Value& object, std::string_view name) {
-  const json::Value* value = object.find(name);
-  return value ? std::string(value->text_or_empty()) : std::string();
-}
-
 std::vector<std::string> list_of_texts(const json::Value* value) {
   std::vector<std::string> texts;
   if (value && value->is_array())
@@ -61,13 +57,13 @@ Result<TokenAnswer> read_token_review(const std::string& text,
   const json::Value* status = review.find("status");
   const json::Value* authenticated = status ? status->find("authenticated") : nullptr;
   TokenAnswer answer;
-  if (status) answer.error = text_of(*status, "error");
+  if (status) answer.error = json::text_at(*status, "error");
   if (!authenticated || !(*authenticated == json::Value(true))) return answer;
   const json::Value* user = status->find("user");
-  if (!user || text_of(*user, "username").empty())
+  if (!user || json::text_at(*user, "username").empty())
     return Status(Code::invalid, "the review names no user");
   if (!is_for(audiences, list_of_texts(status->find("audiences")))) return answer;
-  answer.caller = Caller{text_of(*user, "username"), text_of(*user, "uid"),
+  answer.caller = Caller{json::text_at(*user, "username"), json::text_at(*user, "uid"),
                          list_of_texts(user->find("groups"))};
   if (const json::Value* extra = user->find("extra"); extra && extra->is_object())
     for (const json::Member& member : extra->members())

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/api/openapi/schemas.hpp"
+#include "schema/base/json/lookup.hpp"
 
 namespace shoal::api {
 namespace {
@@ -15,11 +16,6 @@ constexpr std::string_view keeps_unknown = "x-kubernetes-preserve-unknown-fields
 bool is_set(const Value& schema, std::string_view key) {
   const Value* value = schema.find(key);
   return value && *value == Value(true);
-}
-
-std::string_view swagger_text(const Value& object, std::string_view key) {
-  const Value* value = object.find(key);
-  return value ? value->text_or_empty() : std::string_view();
 }
 
 // OpenAPI 3 writes a reference with a description as allOf with one element.
@@ -37,7 +33,7 @@ void take_reference(Value& schema) {
 bool is_mixed(const Value& schema) {
   const Value* one = schema.find("oneOf");
   return one && one->is_array() && std::ranges::any_of(one->elements(), [](const Value& type) {
-           return swagger_text(type, "type") == "string";
+           return json::at(type, "type").text_or_empty() == "string";
          });
 }
 
@@ -62,7 +58,7 @@ void relax_type(Value& schema) {
     schema.erase("items");
     schema.erase("properties");
   }
-  const std::string_view type = swagger_text(schema, "type");
+  const std::string_view type = json::at(schema, "type").text_or_empty();
   const bool list_of_any = type == "array" && !schema.find("items");
   if (nullable || list_of_any || (keeps && type == "object")) schema.erase("type");
 }

@@ -11,6 +11,7 @@
 #include "actors/api/writes/registry/versions.hpp"
 #include "schema/apply/last_applied.hpp"
 #include "schema/apply/tree.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/member_index.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/kinds/common/behaviour.hpp"
@@ -24,11 +25,6 @@ namespace {
 using json::Value;
 
 constexpr std::string_view before_first_apply = "before-first-apply";
-
-std::string_view member_text(const Value& object, std::string_view name) {
-  const Value* found = object.find(name);
-  return found ? found->text_or_empty() : std::string_view();
-}
 
 // For example apps/v1, Kind=Deployment.
 std::string applied_type_name(std::string_view api_version, std::string_view kind) {
@@ -174,7 +170,8 @@ Result<Value> read_configuration(const Call& call, FieldValidation validation,
   if (!tree) return tree;
   if (!tree->is_object() && !tree->is_null())
     return bad_request("error decoding patch: the configuration is not an object");
-  const auto version = member_text(*tree, "apiVersion"), kind = member_text(*tree, "kind");
+  const auto version = json::at(*tree, "apiVersion").text_or_empty(),
+             kind = json::at(*tree, "kind").text_or_empty();
   const ExpectedType expected = expected_body(call);
   if (version != expected.api_version || kind != expected.kind)
     return bad_request("invalid object type: " + applied_type_name(version, kind));
@@ -187,8 +184,9 @@ Result<Value> read_configuration(const Call& call, FieldValidation validation,
 Status explained(const Status& error, const Call& call, const Value& configuration) {
   if (error.code() != Code::internal || error.message().starts_with("failed to")) return error;
   const Value* metadata = configuration.find("metadata");
-  const auto name = metadata ? member_text(*metadata, "name") : std::string_view();
-  const auto namespace_ = metadata ? member_text(*metadata, "namespace") : std::string_view();
+  const auto name = metadata ? json::at(*metadata, "name").text_or_empty() : std::string_view();
+  const auto namespace_ =
+      metadata ? json::at(*metadata, "namespace").text_or_empty() : std::string_view();
   const ExpectedType expected = expected_body(call);
   return {Code::internal, "failed to create typed patch object (" + std::string(namespace_) + "/" +
                               std::string(name) + "; " +

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "schema/base/json/extent.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/model/patch/patch.hpp"
@@ -82,7 +83,7 @@ class Patcher {
   size_t work() const { return work_; }
 
   bool apply(const Value& operation) {
-    const std::string_view op = member_text(operation, "op");
+    const std::string_view op = json::at(operation, "op").text_or_empty();
     const Value* content = operation.find("value");
     const auto path = pointer(operation, "path");
     if (!path) return false;
@@ -100,10 +101,6 @@ class Patcher {
  private:
   using Path = std::vector<std::string>;
 
-  static std::string_view member_text(const Value& operation, std::string_view key) {
-    const Value* value = operation.find(key);
-    return value ? value->text_or_empty() : std::string_view();
-  }
   static std::optional<Path> pointer(const Value& operation, std::string_view key) {
     const Value* value = operation.find(key);
     return value && value->is_text() ? split(value->text()) : std::nullopt;

@@ -1,5 +1,6 @@
 #include "actors/api/access/auth/token_claims.hpp"
 
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 
@@ -53,11 +54,6 @@ void put_legacy_claims(json::Writer& out, const TokenClaims& claims) {
   put_text(out, legacy_account_uid, claims.account.uid);
 }
 
-std::string claim_text(const json::Value& object, std::string_view key) {
-  const json::Value* value = object.find(key);
-  return value ? std::string(value->text_or_empty()) : std::string();
-}
-
 // Other programs may write times with a fraction.
 int64_t time_at(const json::Value& object, std::string_view key) {
   const json::Value* value = object.find(key);
@@ -71,7 +67,7 @@ int64_t time_at(const json::Value& object, std::string_view key) {
 std::optional<TokenObject> object_at(const json::Value& claims, std::string_view key) {
   const json::Value* value = claims.find(key);
   if (!value || !value->is_object()) return std::nullopt;
-  return TokenObject{claim_text(*value, "name"), claim_text(*value, "uid")};
+  return TokenObject{json::text_at(*value, "name"), json::text_at(*value, "uid")};
 }
 
 // One audience may be written without a list.
@@ -115,19 +111,20 @@ Result<TokenClaims> read_claims(std::string_view json) {
   if (!read.ok() || !read->is_object())
     return Status(Code::unauthorized, "the claims of the token are not a JSON object");
   TokenClaims claims;
-  claims.issuer = claim_text(*read, "iss");
-  claims.subject = claim_text(*read, "sub");
-  claims.id = claim_text(*read, "jti");
+  claims.issuer = json::text_at(*read, "iss");
+  claims.subject = json::text_at(*read, "sub");
+  claims.id = json::text_at(*read, "jti");
   claims.audiences = audiences_of(*read);
   claims.issued = time_at(*read, "iat");
   claims.not_before = time_at(*read, "nbf");
   claims.expires = time_at(*read, "exp");
   if (claims.issuer == legacy_issuer) {
-    claims.namespace_ = claim_text(*read, legacy_namespace);
-    claims.account = {claim_text(*read, legacy_account), claim_text(*read, legacy_account_uid)};
-    claims.secret = TokenObject{claim_text(*read, legacy_secret), ""};
+    claims.namespace_ = json::text_at(*read, legacy_namespace);
+    claims.account = {json::text_at(*read, legacy_account),
+                      json::text_at(*read, legacy_account_uid)};
+    claims.secret = TokenObject{json::text_at(*read, legacy_secret), ""};
   } else if (const json::Value* own = read->find(private_claims)) {
-    claims.namespace_ = claim_text(*own, "namespace");
+    claims.namespace_ = json::text_at(*own, "namespace");
     claims.account = object_at(*own, "serviceaccount").value_or(TokenObject{});
     claims.pod = object_at(*own, "pod");
     claims.secret = object_at(*own, "secret");

@@ -5,6 +5,7 @@
 #include "actors/api/writes/admission/admission.hpp"
 #include "actors/api/writes/webhook/review.hpp"
 #include "actors/api/writes/webhook/select.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -13,17 +14,11 @@
 namespace shoal::api {
 namespace {
 
-// The text was written by this program, so it can be parsed.
-json::Value input_tree(const std::string& text) {
-  auto tree = json::parse(text);
-  return tree.ok() ? std::move(*tree) : json::Value();
-}
-
 json::Value input_tree(const schema::Kind& kind, const objects::BoxPtr& object) {
   if (!object) return {};
   json::Writer out;
   schema::encode_json_object({kind.api_version, kind.kind, {}}, object->type(), object->get(), out);
-  return input_tree(out.take());
+  return json::parse_or_null(out.take());
 }
 
 }  // namespace
@@ -34,9 +29,9 @@ PolicyInput::PolicyInput(const webhook::AdmissionAttributes& attributes,
                          const std::vector<admissionregistration::Variable>& variables)
     : expressions_(expressions),
       named_(variables),
-      object_(input_tree(webhook::object_json(attributes, version, attributes.object))),
-      old_(input_tree(webhook::object_json(attributes, version, attributes.old))),
-      request_(input_tree(webhook::request_json(attributes, version))) {
+      object_(json::parse_or_null(webhook::object_json(attributes, version, attributes.object))),
+      old_(json::parse_or_null(webhook::object_json(attributes, version, attributes.old))),
+      request_(json::parse_or_null(webhook::request_json(attributes, version))) {
   if (parameter.object) parameter_ = input_tree(*parameter.kind, parameter.object);
   const auto& namespaces = objects::View::kind_of<core::Namespace>();
   if (!attributes.namespace_.empty())

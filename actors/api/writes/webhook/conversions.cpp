@@ -40,29 +40,23 @@ std::string go_name(const schema::Kind& kind) {
   return std::string(kind.api_version) + ", Kind=" + std::string(kind.kind);
 }
 
-std::string_view member_text(const json::Value& object, std::string_view name) {
-  const auto* member = object.find(name);
-  return member ? member->text_or_empty() : std::string_view();
-}
-
 // Returns the converted objects, or an error with the message of Kubernetes.
 Result<json::Array> objects_in(const Response& response, const std::string& id, bool is_v1) {
   if (!response.ok()) return response.status();
   SHOAL_ASSIGN(json::Value review, json::parse(*response));
   const auto* answer = review.find("response");
   if (!answer || !answer->is_object()) return Status(Code::internal, "no response provided");
-  if (is_v1 && member_text(*answer, "uid") != id)
+  if (is_v1 && json::text_at(*answer, "uid") != id)
     return Status(Code::internal, "expected response.uid=\"" + id + "\", got \"" +
-                                      std::string(member_text(*answer, "uid")) + "\"");
+                                      json::text_at(*answer, "uid") + "\"");
   const auto* result = answer->find("result");
   const json::Value none;
   const json::Value& reported = result ? *result : none;
-  if (member_text(reported, "status") != "Success") {
-    if (const auto message = member_text(reported, "message"); !message.empty())
+  if (json::text_at(reported, "status") != "Success") {
+    if (const auto message = json::text_at(reported, "message"); !message.empty())
       return Status(Code::internal, std::string(message));
     return Status(Code::internal, "response.result.status was '" +
-                                      std::string(member_text(reported, "status")) +
-                                      "', not 'Success'");
+                                      json::text_at(reported, "status") + "', not 'Success'");
   }
   const auto* converted = answer->find("convertedObjects");
   return converted && converted->is_array() ? converted->elements() : json::Array();
@@ -92,11 +86,11 @@ Status check_identity(const meta::ObjectMeta& converted, const meta::ObjectMeta&
 
 Result<schema::Box> read_object(const json::Value& tree, const std::string& original,
                                 const schema::Kind& to) {
-  const auto version = member_text(tree, "apiVersion");
+  const auto version = json::text_at(tree, "apiVersion");
   if (version != to.api_version)
     return Status(Code::internal, "invalid groupVersion (expected " + std::string(to.api_version) +
                                       ", received " + std::string(version) + ")");
-  if (const auto kind = member_text(tree, "kind"); kind != to.kind)
+  if (const auto kind = json::text_at(tree, "kind"); kind != to.kind)
     return Status(Code::internal, "invalid kind (expected " + std::string(to.kind) + ", received " +
                                       std::string(kind) + ")");
   schema::Box box(*to.structure), before(*to.structure);
@@ -191,7 +185,7 @@ Status Conversions::take(const std::vector<Missing>& batch, const std::string& i
     if (box.ok() || !first.ok()) continue;
     first = {Code::internal,
              prefix + (is_converted_by_controller(from) && object.find("failure")
-                           ? failure_of(batch[i].text, member_text(object, "failure"))
+                           ? failure_of(batch[i].text, json::text_at(object, "failure"))
                            : " returned invalid converted object at index " + std::to_string(i) +
                                  ": " + box.status().message())};
   }

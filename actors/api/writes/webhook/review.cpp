@@ -1,6 +1,7 @@
 #include "actors/api/writes/webhook/review.hpp"
 
 #include "schema/base/base64.hpp"
+#include "schema/base/json/lookup.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/model/walk/json_decode.hpp"
@@ -90,11 +91,6 @@ std::string go_type(const json::Value& review) {
   return version + ", Kind=" + text("kind");
 }
 
-std::string_view review_text(const json::Value& object, std::string_view key) {
-  const auto* member = object.find(key);
-  return member ? member->text_or_empty() : std::string_view();
-}
-
 Status wrong(std::string why) {
   return {Code::unavailable, "received invalid webhook response: " + why};
 }
@@ -102,13 +98,13 @@ Status wrong(std::string why) {
 // In v1beta1, the uid and the type of the answer and of the patch were not checked.
 Status check_answer(const json::Value& review, const json::Value& response, const Hook& hook,
                     const ReviewRequest& review_request, bool may_patch) {
-  const std::string_view patch = review_text(response, "patch");
+  const std::string_view patch = json::at(response, "patch").text_or_empty();
   const auto* type = response.find("patchType");
   const bool has_type = type && !type->is_null();
   if (hook.review == "v1beta1") return {};
-  if (review_text(response, "uid") != review_request.id)
+  if (json::at(response, "uid").text_or_empty() != review_request.id)
     return wrong("expected response.uid=\"" + review_request.id + "\", got \"" +
-                 std::string(review_text(response, "uid")) + "\"");
+                 json::text_at(response, "uid") + "\"");
   const std::string expected = "admission.k8s.io/v1, Kind=AdmissionReview";
   if (go_type(review) != expected)
     return wrong("expected webhook response of " + expected + ", got " + go_type(review));
@@ -207,7 +203,7 @@ Result<AdmissionResponse> read_admission_response(std::string_view answer, const
     for (const auto& note : notes->members())
       admission.audit_annotations.emplace_back(note.key, note.value.text_or_empty());
   if (!may_patch) return admission;
-  auto patch = decode_base64(review_text(*response, "patch"));
+  auto patch = decode_base64(json::at(*response, "patch").text_or_empty());
   if (!patch.ok())
     return Status(Code::unavailable, "failed to call webhook: " + patch.status().message());
   admission.patch = std::move(*patch);
@@ -237,9 +233,9 @@ Status refuse(WebhookCalls& webhook_calls, const std::string& refuser,
   const auto* code = reported.find("code");
   int http = code && code->is_integer() ? static_cast<int>(code->integer()) : 0;
   if (http < http_error_min) http = http_error_min;
-  const std::string_view reason = review_text(reported, "reason");
+  const std::string_view reason = json::at(reported, "reason").text_or_empty();
   std::string why = refuser + " denied the request";
-  if (const auto message = review_text(reported, "message"); !message.empty())
+  if (const auto message = json::at(reported, "message").text_or_empty(); !message.empty())
     why.append(": ").append(message);
   else if (!reason.empty())
     why.append(": ").append(reason);
