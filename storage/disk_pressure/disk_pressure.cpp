@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "schema/base/text.hpp"
+
 namespace shoal::disk_pressure {
 namespace {
 
@@ -26,20 +28,12 @@ Status not_a_limit(std::string_view text) {
                              "50% (2.5%)"};
 }
 
-std::optional<uint64_t> whole_number(std::string_view digits) {
-  uint64_t value = 0;
-  const auto* end = digits.data() + digits.size();
-  const auto [at, error] = std::from_chars(digits.data(), end, value);
-  if (error != std::errc() || at != end || digits.empty()) return std::nullopt;
-  return value;
-}
-
 // Accepts at most one digit after the decimal point.
 std::optional<uint32_t> permille_of(std::string_view text) {
   const auto point = text.find('.');
-  const auto whole = whole_number(text.substr(0, point));
+  const auto whole = parse_integer<uint64_t>(text.substr(0, point));
   std::optional<uint64_t> tenths = 0;
-  if (point != std::string_view::npos) tenths = whole_number(text.substr(point + 1));
+  if (point != std::string_view::npos) tenths = parse_integer<uint64_t>(text.substr(point + 1));
   if (!whole || !tenths || *whole > 100 || *tenths > 9) return std::nullopt;
   const auto permille = static_cast<uint32_t>(*whole * 10 + *tenths);
   return permille <= limit_permille_max ? std::optional(permille) : std::nullopt;
@@ -60,7 +54,7 @@ Result<DiskLimit> parse_limit(std::string_view text) {
   }
   for (const auto& [suffix, bytes] : units) {
     if (!text.ends_with(suffix)) continue;
-    const auto count = whole_number(text.substr(0, text.size() - suffix.size()));
+    const auto count = parse_integer<uint64_t>(text.substr(0, text.size() - suffix.size()));
     if (!count || *count > mark_bytes_max / bytes) return not_a_limit(text);
     limit.bytes = *count * bytes;
     return limit;

@@ -6,6 +6,7 @@
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/rest/connect.hpp"
 #include "schema/base/ipv4.hpp"
+#include "schema/base/text.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/core/service.hpp"
@@ -110,9 +111,7 @@ Result<ProxyTarget> service_target(const Target& target, ProxiedName wanted,
 }  // namespace
 
 uint16_t port_number(std::string_view text) {
-  uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  return error == std::errc() && end == text.data() + text.size() ? port : 0;
+  return parse_integer<uint16_t>(text).value_or(0);
 }
 
 Result<ProxyTarget> find_proxy_target(const Call& call, const objects::View& view,

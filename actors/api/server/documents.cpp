@@ -6,6 +6,7 @@
 #include "actors/api/server/responder.hpp"
 #include "actors/api/server/unstored.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "schema/base/text.hpp"
 #include "schema/kinds/apiextensions/apiextensions.hpp"
 #include "schema/kinds/apiextensions/custom_definition.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
@@ -32,12 +33,8 @@ Answer page_not_found() {
 }
 
 std::vector<std::string_view> parts_of(std::string_view path) {
-  std::vector<std::string_view> parts;
-  while (!path.empty()) {
-    auto slash = path.find('/');
-    if (slash != 0) parts.push_back(path.substr(0, slash));
-    path = slash == std::string_view::npos ? std::string_view() : path.substr(slash + 1);
-  }
+  auto parts = split_at(path, '/');
+  std::erase(parts, std::string_view());
   return parts;
 }
 

@@ -6,16 +6,14 @@
 #include <optional>
 
 #include "schema/base/invariant.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::controllers {
 namespace {
 
 std::optional<int32_t> parse_number(std::string_view text) {
-  int32_t value = 0;
-  const char* end = text.data() + text.size();
-  const auto result = std::from_chars(text.data(), end, value);
-  if (result.ec != std::errc() || result.ptr != end || value < 0) return std::nullopt;
-  return value;
+  const auto number = parse_integer<int32_t>(text);
+  return number && *number >= 0 ? number : std::nullopt;
 }
 
 }  // namespace

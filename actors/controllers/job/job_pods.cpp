@@ -5,6 +5,7 @@
 
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
+#include "schema/base/text.hpp"
 #include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
@@ -15,11 +16,8 @@ constexpr std::string_view built_in_manager = "kubernetes.io/job-controller";
 std::optional<int32_t> number_of(const core::Pod& pod, std::string_view annotation) {
   const std::string* text = pod.metadata.annotations.get(annotation);
   if (!text) return std::nullopt;
-  int32_t number = 0;
-  const char* end = text->data() + text->size();
-  const auto parsed = std::from_chars(text->data(), end, number);
-  if (parsed.ec != std::errc() || parsed.ptr != end || number < 0) return std::nullopt;
-  return number;
+  const auto number = parse_integer<int32_t>(*text);
+  return number && *number >= 0 ? number : std::nullopt;
 }
 
 // Nothing unless all containers have ended. Sidecars end after the other containers.

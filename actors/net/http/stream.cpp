@@ -6,6 +6,7 @@
 
 #include "actors/net/http/cork.hpp"
 #include "actors/net/http/refusal.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::http {
 namespace {
@@ -15,10 +16,7 @@ constexpr size_t small_response_bytes_max = 16 * 1024;  // is sent even if the b
 thread_local Cork* cork_of_thread = nullptr;
 
 std::optional<size_t> announced_size(const Headers& headers) {
-  const auto text = headers.find("content-length");
-  size_t size = 0;
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), size);
-  return error == std::errc() && end == text.end() ? std::optional(size) : std::nullopt;
+  return parse_integer<size_t>(headers.find("content-length"));
 }
 
 }  // namespace

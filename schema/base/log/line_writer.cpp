@@ -5,20 +5,9 @@
 #include <cerrno>
 #include <utility>
 
+#include "schema/base/files.hpp"
+
 namespace shoal {
-namespace {
-
-// After an error, such as a full disk, the rest is lost.
-void write_lines(int fd, std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t count = ::write(fd, text.data(), text.size());
-    if (count < 0 && errno == EINTR) continue;
-    if (count <= 0) return;
-    text.remove_prefix(static_cast<size_t>(count));
-  }
-}
-
-}  // namespace
 
 LineWriter::~LineWriter() {
   Lock lock(mutex_);
@@ -64,7 +53,7 @@ void LineWriter::write_all() {
     writing_ = true;
     writing_since_ = std::chrono::steady_clock::now();
     lock.unlock();
-    write_lines(fd_, text);
+    write_all(fd_, text);
     lock.lock();
     writing_ = false;
     lines_done_ = reached;

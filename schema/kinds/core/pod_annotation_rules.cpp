@@ -17,10 +17,7 @@ constexpr const char* seccomp_prefix = "container.seccomp.security.alpha.kuberne
 constexpr std::string_view localhost = "localhost/";
 
 bool is_int32(const std::string& text) {
-  int32_t number = 0;
-  const char* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, number);
-  return error == std::errc() && stop == end && (text == "0" || text.front() != '0');
+  return parse_integer<int32_t>(text) && (text == "0" || text.front() != '0');
 }
 
 // Both sorts of profiles use the same words. Returns an empty text for an unknown value.

@@ -3,18 +3,15 @@
 #include <algorithm>
 #include <charconv>
 
+#include "schema/base/text.hpp"
+
 namespace shoal::schema {
 namespace {
 
 using Operator = LabelRequirement::Operator;
 
 std::optional<int64_t> to_integer(const std::string& text) {
-  int64_t value = 0;
-  const char* begin = text.data() + (text.starts_with('+') ? 1 : 0);
-  const char* end = text.data() + text.size();
-  const auto parsed = std::from_chars(begin, end, value);
-  if (parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
-  return value;
+  return parse_integer<int64_t>(std::string_view(text).substr(text.starts_with('+') ? 1 : 0));
 }
 
 std::string joined(const std::vector<std::string>& values) {

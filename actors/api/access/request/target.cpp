@@ -1,19 +1,14 @@
 #include "actors/api/access/request/target.hpp"
 
 #include "actors/api/access/request/query.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::api {
 namespace {
 
 std::vector<std::string_view> split_path(std::string_view path) {
-  std::vector<std::string_view> parts;
-  size_t from = 0;
-  while (from < path.size()) {
-    size_t to = path.find('/', from);
-    if (to == std::string_view::npos) to = path.size();
-    if (to > from) parts.push_back(path.substr(from, to - from));
-    from = to + 1;
-  }
+  auto parts = split_at(path, '/');
+  std::erase(parts, std::string_view());
   return parts;
 }
 
