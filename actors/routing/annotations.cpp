@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "schema/base/contains.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/common/addresses.hpp"
 
@@ -78,10 +79,6 @@ const Names harmless_families{"canary-", "cors-", "mirror-", "session-cookie-", 
 const Names switches{"enable-global-auth", "enable-modsecurity", "enable-owasp-core-rules",
                      "ssl-passthrough"};
 const Names families_for_hosts{"auth-tls-", "server-snippet", "ssl-ciphers", "ssl-passthrough"};
-
-bool is_among(std::string_view name, Names names) {
-  return std::ranges::count(names, name) > 0;
-}
 
 bool begins_with_any(std::string_view name, Names starts) {
   return std::ranges::any_of(starts, [&](auto start) { return name.starts_with(start); });

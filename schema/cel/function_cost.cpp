@@ -2,12 +2,10 @@
 
 #include <algorithm>
 
+#include "schema/base/contains.hpp"
+
 namespace shoal::cel {
 namespace {
-
-bool is_named(std::string_view name, std::initializer_list<std::string_view> names) {
-  return std::ranges::find(names, name) != names.end();
-}
 
 bool may_be(const StaticType& type, char kind) {
   return type.is_any() || type.kind == kind;
@@ -99,9 +97,9 @@ std::optional<FunctionCost> list_cost(std::string_view name,
 FunctionCost member_cost(std::string_view name, const std::vector<CostArgument>& args) {
   const CostArgument& target = args[0];
   if (const auto cost = list_cost(name, args)) return *cost;
-  if (is_named(name, {"isSorted", "sum", "max", "min", "indexOf", "lastIndexOf", "includes"}))
+  if (is_among(name, {"isSorted", "sum", "max", "min", "indexOf", "lastIndexOf", "includes"}))
     return search_cost(target);
-  if (is_named(name, {"lowerAscii", "upperAscii", "substring", "trim"}))
+  if (is_among(name, {"lowerAscii", "upperAscii", "substring", "trim"}))
     return {target.size * text_cost, target.size};
   if (name == "replace" && args.size() >= 3) return replace_cost(args);
   if (name == "split") return split_cost(args);
@@ -149,7 +147,7 @@ FunctionCost function_cost(std::string_view name, bool member,
     return {size * args[1].size * (name == "sets.equivalent" ? 2.0 : 1.0) + CostRange::fixed(1),
             std::nullopt};
   if (name == "url") return {size * text_cost, size};
-  if (is_named(name,
+  if (is_among(name,
                {"ip", "cidr", "isIP", "isCIDR", "quantity", "isQuantity", "semver", "isSemver"}))
     return reads(size);
   if (name == "ip.isCanonical") return reads(size, 2);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "schema/base/contains.hpp"
 #include "schema/base/json/member_index.hpp"
 #include "schema/cel/evaluate.hpp"
 #include "schema/custom/checks.hpp"
@@ -175,9 +176,7 @@ void check_rules(const json::Value& object, const json::Value* old, const Node& 
   constexpr std::string_view blocking[] = {"FieldValueNotSupported", "FieldValueRequired",
                                            "FieldValueTooLong", "FieldValueTooMany",
                                            "FieldValueTypeInvalid"};
-  const auto blocks = [&](const Cause& cause) {
-    return std::ranges::find(blocking, cause.reason) != std::end(blocking);
-  };
+  const auto blocks = [&](const Cause& cause) { return contains(blocking, cause.reason); };
   int64_t budget = cel::object_cost_max;
   if (std::ranges::none_of(earlier, blocks) && std::ranges::none_of(outcome.causes, blocks))
     return RuleCheck(Reported::of_changes, budget, outcome).check({object, old}, root, Path());

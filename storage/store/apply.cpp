@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "schema/base/check.hpp"
+#include "schema/base/contains.hpp"
 #include "storage/planted/marks.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/store/binary.hpp"
@@ -28,8 +29,7 @@ bool opens_itself(const log::Transaction& transaction, uint64_t have) {
   if (transaction.origin.instance <= have) return false;
   const log::Record opening =
       log::record::OriginOpen{transaction.origin.name, transaction.origin.instance};
-  return std::find(transaction.records.begin(), transaction.records.end(), opening) !=
-         transaction.records.end();
+  return contains(transaction.records, opening);
 }
 
 ObjectPtr make_object(const log::Write& write, Revision revision, const Object* before,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "schema/base/contains.hpp"
 #include "schema/codec/settings/settings.hpp"
 #include "schema/model/walk/names.hpp"
 
@@ -16,13 +17,9 @@ constexpr std::array<std::string_view, 4> level_names = {"None", "Metadata", "Re
 constexpr std::array<std::string_view, 4> stage_names = {"RequestReceived", "ResponseStarted",
                                                          "ResponseComplete", "Panic"};
 
-bool has(const Words& words, std::string_view word) {
-  return std::ranges::find(words, word) != words.end();
-}
-
 // An empty list matches everything.
 bool fits(const Words& words, std::string_view word) {
-  return words.empty() || has(words, word);
+  return words.empty() || contains(words, word);
 }
 
 std::vector<AuditStage> read_stages(settings::Settings& from) {
@@ -91,9 +88,10 @@ bool matches_resource(const AuditRule::Resources& pattern, const Attributes& wan
   if (pattern.resources.empty()) return true;
   if (!fits(pattern.names, wanted.name)) return false;
   const std::string& part = wanted.subresource;
-  return has(pattern.resources, "*") || has(pattern.resources, wanted.resource + "/*") ||
-         has(pattern.resources, part.empty() ? wanted.resource : wanted.resource + "/" + part) ||
-         (!part.empty() && has(pattern.resources, "*/" + part));
+  return contains(pattern.resources, "*") || contains(pattern.resources, wanted.resource + "/*") ||
+         contains(pattern.resources,
+                  part.empty() ? wanted.resource : wanted.resource + "/" + part) ||
+         (!part.empty() && contains(pattern.resources, "*/" + part));
 }
 
 bool matches_path(const Words& patterns, const std::string& path) {
@@ -106,7 +104,7 @@ bool matches_path(const Words& patterns, const std::string& path) {
 bool matches(const AuditRule& rule, const Caller& caller, const Attributes& wanted) {
   if (!fits(rule.users, caller.user) || !fits(rule.verbs, wanted.verb)) return false;
   const bool in_group = std::ranges::any_of(
-      caller.groups, [&](const std::string& group) { return has(rule.groups, group); });
+      caller.groups, [&](const std::string& group) { return contains(rule.groups, group); });
   if (!rule.groups.empty() && !in_group) return false;
   if (!rule.paths.empty()) return !wanted.is_resource() && matches_path(rule.paths, wanted.path);
   if (rule.namespaces.empty() && rule.resources.empty()) return true;
@@ -128,7 +126,7 @@ std::string_view name_of(AuditStage stage) {
 }
 
 bool AuditConfig::wants(AuditStage stage) const {
-  return level != AuditLevel::none && std::ranges::find(omitted, stage) == omitted.end();
+  return level != AuditLevel::none && !contains(omitted, stage);
 }
 
 Result<AuditPolicy> AuditPolicy::read(std::string_view text) {

@@ -4,6 +4,7 @@
 #include <span>
 #include <vector>
 
+#include "schema/base/contains.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/sha256.hpp"
 
@@ -54,8 +55,7 @@ std::vector<std::string_view> groups_of(Kinds kinds) {
   std::vector<std::string_view> groups;
   for (const Kind& kind : kinds) {
     if (kind.group.empty()) continue;
-    if (std::find(groups.begin(), groups.end(), kind.group) == groups.end())
-      groups.push_back(kind.group);
+    if (!contains(groups, kind.group)) groups.push_back(kind.group);
   }
   return groups;
 }
@@ -64,8 +64,7 @@ std::vector<std::string_view> versions_of_group(Kinds kinds, std::string_view gr
   std::vector<std::string_view> versions;
   for (const Kind& kind : kinds) {
     if (kind.group != group) continue;
-    if (std::find(versions.begin(), versions.end(), kind.version) == versions.end())
-      versions.push_back(kind.version);
+    if (!contains(versions, kind.version)) versions.push_back(kind.version);
   }
   return versions;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/base/contains.hpp"
 #include "schema/kinds/flowcontrol/flowcontrol.hpp"
 
 namespace shoal::fairness {
@@ -149,8 +150,7 @@ Flow FlowRules::classify(const api::Caller& caller, std::string_view method,
 
 bool is_stream(const api::Target& target) {
   constexpr std::string_view streams[] = {"attach", "exec", "log", "portforward", "proxy"};
-  return std::ranges::find(streams, target.subresource) != std::end(streams) ||
-         api::is_controller_session(target);
+  return contains(streams, target.subresource) || api::is_controller_session(target);
 }
 
 }  // namespace shoal::fairness

@@ -2,6 +2,7 @@
 #include <set>
 
 #include "actors/api/oidc/jwt_authenticator.hpp"
+#include "schema/base/contains.hpp"
 #include "schema/cel/check.hpp"
 #include "schema/codec/settings/settings.hpp"
 
@@ -38,8 +39,7 @@ void read_audiences(settings::Settings& from, JwtAuthenticator& to) {
   to.audiences = from.texts("audiences");
   const std::string policy = from.text("audienceMatchPolicy");
   if (to.audiences.empty()) from.refuse("audiences", "at least one audience is required");
-  if (std::ranges::find(to.audiences, "") != to.audiences.end())
-    from.refuse("audiences", "an audience must not be empty");
+  if (contains(to.audiences, "")) from.refuse("audiences", "an audience must not be empty");
   if (std::set(to.audiences.begin(), to.audiences.end()).size() != to.audiences.size())
     from.refuse("audiences", "an audience occurs twice");
   if (to.audiences.size() > 1 && policy != "MatchAny")

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "actors/api/oidc/jwt_authenticator.hpp"
+#include "schema/base/contains.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/time.hpp"
 #include "schema/cel/evaluate.hpp"
@@ -105,9 +106,8 @@ Status check_issued_token(const JwtAuthenticator& from, const Claims& claims, Wa
     return refused("the token has another issuer");
   const json::Value* audience = claims.find("aud");
   const Texts audiences = audience ? texts_of(*audience).value_or(Texts()) : Texts();
-  const bool for_us = std::ranges::any_of(audiences, [&](const std::string& one) {
-    return std::ranges::find(from.audiences, one) != from.audiences.end();
-  });
+  const bool for_us = std::ranges::any_of(
+      audiences, [&](const std::string& one) { return contains(from.audiences, one); });
   if (!for_us) return refused("the token is not meant for this cluster");
   const int64_t now_s = unix_seconds(now);
   if (seconds_of(claims.find("exp")) <= now_s) return refused("token is expired");

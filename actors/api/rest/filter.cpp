@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/api/access/request/errors.hpp"
+#include "schema/base/contains.hpp"
 #include "schema/kinds/common/meta.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod.hpp"
@@ -61,8 +62,7 @@ Result<Filter> Filter::make(const schema::Kind& kind, const ListOptions& options
   if (!kind.namespaced && !has_own) known.emplace_back("metadata.namespace");
   // Like Kubernetes, kinds with fields of their own have a shorter message.
   for (const auto& one : filter.fields_.requirements())
-    if (has_own && std::ranges::find(known, one.path) == known.end())
-      return unsupported_field(kind, one.path);
+    if (has_own && !contains(known, one.path)) return unsupported_field(kind, one.path);
   SHOAL_TRY(filter.fields_.check(known));
   return filter;
 }

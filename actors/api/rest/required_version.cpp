@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/api/access/request/errors.hpp"
+#include "schema/base/contains.hpp"
 #include "schema/kinds/common/meta.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "storage/objects/codec.hpp"
@@ -36,8 +37,7 @@ Status check_version_given(const objects::View& view, const schema::Kind& kind,
                            const std::string& namespace_, const std::string& name,
                            const schema::Box& next) {
   const auto& asked = objects::metadata_of(kind, next);
-  const bool strict = custom::as_custom(kind) ||
-                      std::ranges::find(strict_kinds, kind.kind) != std::end(strict_kinds);
+  const bool strict = custom::as_custom(kind) || contains(strict_kinds, kind.kind);
   if (!strict || (!asked.resourceVersion.empty() && asked.resourceVersion != "0")) return {};
   const auto existing = view.get(kind, namespace_, name);
   // Errors about the object itself come first.

@@ -2,12 +2,10 @@
 
 #include <algorithm>
 
+#include "schema/base/contains.hpp"
+
 namespace shoal::controllers {
 namespace {
-
-bool contains(const std::vector<std::string>& all, const std::string& name) {
-  return std::find(all.begin(), all.end(), name) != all.end();
-}
 
 std::string conflict_of(const std::string& name, const std::vector<std::string>& in_use) {
   return !name.empty() && contains(in_use, name) ? "\"" + name + "\" is already in use" : "";

@@ -7,6 +7,7 @@
 #include "actors/api/access/auth/token_claims.hpp"
 #include "actors/api/access/authorization/authorizer.hpp"
 #include "actors/api/access/authorization/grants.hpp"
+#include "schema/base/contains.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -43,8 +44,7 @@ uint64_t hash_of_rule(const rbac::PolicyRule& rule, uint64_t hash) {
 }  // namespace
 
 bool Scope::covers(std::string_view namespace_) const {
-  return namespace_.empty() || spec.namespaces.empty() ||
-         std::ranges::find(spec.namespaces, namespace_) != spec.namespaces.end();
+  return namespace_.empty() || spec.namespaces.empty() || contains(spec.namespaces, namespace_);
 }
 
 bool Scope::selects(const meta::ObjectMeta& primary) const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/controllers/framework/slow_start.hpp"
+#include "schema/base/contains.hpp"
 #include "schema/kinds/common/meta.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "storage/objects/codec.hpp"
@@ -78,8 +79,7 @@ bool ControllerRow::watches_every_kind() const {
 std::vector<ObjectName> keys_to_enqueue(const ControllerRow& row, const ObjectChange& seen,
                                         const objects::View& view) {
   std::vector<ObjectName> out;
-  if (std::find(row.primaries.begin(), row.primaries.end(), seen.kind.get()) !=
-      row.primaries.end()) {
+  if (contains(row.primaries, seen.kind.get())) {
     const auto& metadata = seen.metadata();
     out.push_back({seen.kind, metadata.namespace_, metadata.name});
   }

@@ -5,6 +5,7 @@
 
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
+#include "schema/base/contains.hpp"
 #include "schema/base/text.hpp"
 #include "storage/objects/operation.hpp"
 
@@ -67,8 +68,7 @@ bool is_managed_elsewhere(const batch::Job& job) {
 }
 
 bool is_tracked(const core::Pod& pod) {
-  return std::ranges::find(pod.metadata.finalizers, tracking_finalizer) !=
-         pod.metadata.finalizers.end();
+  return contains(pod.metadata.finalizers, tracking_finalizer);
 }
 
 objects::Operation without_tracking(const core::Pod& pod) {

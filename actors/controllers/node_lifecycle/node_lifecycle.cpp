@@ -11,6 +11,7 @@
 #include "actors/controllers/node_lifecycle/eviction_timers.hpp"
 #include "actors/controllers/node_lifecycle/node_condition.hpp"
 #include "actors/controllers/replicated/writer.hpp"
+#include "schema/base/contains.hpp"
 #include "storage/objects/operation.hpp"
 #include "storage/objects/outline.hpp"
 #include "storage/objects/pod_move.hpp"
@@ -328,8 +329,7 @@ struct Reconciliation {
     if (readiness != Readiness::not_ready && readiness != Readiness::lost) return false;
     return std::any_of(taints.begin(), taints.end(), [&](const core::Taint& taint) {
       const auto& before = node.spec.taints;
-      return taint.effect == "NoExecute" &&
-             std::find(before.begin(), before.end(), taint) == before.end();
+      return taint.effect == "NoExecute" && !contains(before, taint);
     });
   }
 

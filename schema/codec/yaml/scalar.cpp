@@ -4,14 +4,11 @@
 #include <limits>
 #include <optional>
 
+#include "schema/base/contains.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 
 namespace shoal::yaml {
 namespace {
-
-bool any_of(std::string_view text, std::initializer_list<std::string_view> words) {
-  return std::find(words.begin(), words.end(), text) != words.end();
-}
 
 // Parses digits, which may contain underscores. Numbers with more than 64 bits become a double.
 std::optional<json::Value> whole_number(std::string_view text) {
@@ -66,10 +63,10 @@ std::optional<json::Value> real_number(std::string_view text) {
 }  // namespace
 
 json::Value plain_scalar(std::string_view text) {
-  if (any_of(text, {"", "~", "null", "Null", "NULL"})) return {};
-  if (any_of(text, {"y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"}))
+  if (is_among(text, {"", "~", "null", "Null", "NULL"})) return {};
+  if (is_among(text, {"y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"}))
     return json::Value(true);
-  if (any_of(text, {"n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"}))
+  if (is_among(text, {"n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"}))
     return json::Value(false);
   const char first = text[0];
   if (!(first >= '0' && first <= '9') && first != '-' && first != '+' && first != '.')

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <set>
 
+#include "schema/base/contains.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/admission/admission.hpp"
 #include "schema/kinds/admission/expressions.hpp"
@@ -31,7 +32,7 @@ void validate_webhook_name(const std::string& name, const std::string& path, Fie
 void validate_choice(const std::vector<std::string>& list, const std::string& path,
                      const char* others, FieldErrors& errors) {
   if (list.empty()) errors.push_back(schema::required(path));
-  if (list.size() > 1 && std::ranges::find(list, "*") != list.end())
+  if (list.size() > 1 && contains(list, "*"))
     errors.push_back(schema::invalid(
         path, as_json(list), std::string("if '*' is present, must not specify other ") + others));
 }
@@ -60,9 +61,7 @@ void validate_webhook_rule(const Rule& rule, const std::string& path, FieldError
                     {"if '" + wider + "' is present, must not specify " + name});
     if (name != "*/*" && name.find('*') != name.npos) wildcards.insert(name);
   }
-  const auto has = [&](const char* name) {
-    return std::ranges::find(rule.resources, name) != rule.resources.end();
-  };
+  const auto has = [&](const char* name) { return contains(rule.resources, name); };
   const auto whole = [](const std::string& name) {
     return name != "*" && name.find('/') == std::string::npos;
   };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/base/contains.hpp"
 #include "schema/kinds/common/paths.hpp"
 
 namespace shoal {
@@ -9,14 +10,9 @@ namespace {
 
 constexpr std::string_view huge_pages = "hugepages-";
 
-template <size_t N>
-bool one_of(std::string_view name, const std::string_view (&names)[N]) {
-  return std::ranges::find(names, name) != std::end(names);
-}
-
 bool is_container_resource(std::string_view name) {
   static constexpr std::string_view names[] = {"cpu", "memory", "ephemeral-storage"};
-  return one_of(name, names) || name.starts_with(huge_pages);
+  return contains(names, name) || name.starts_with(huge_pages);
 }
 
 bool is_standard(std::string_view name) {
@@ -37,7 +33,7 @@ bool is_standard(std::string_view name) {
                                                "requests.storage",
                                                "limits.ephemeral-storage",
                                                "services.loadbalancers"};
-  return one_of(name, names) || is_container_resource(name) ||
+  return contains(names, name) || is_container_resource(name) ||
          name.starts_with("requests.hugepages-");
 }
 
@@ -51,7 +47,7 @@ bool counted_whole(std::string_view name) {
                                                "persistentvolumeclaims",
                                                "services.nodeports",
                                                "services.loadbalancers"};
-  return one_of(name, names) || is_extended_resource(name);
+  return contains(names, name) || is_extended_resource(name);
 }
 
 }  // namespace

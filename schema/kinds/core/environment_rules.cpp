@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "schema/base/contains.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/validation.hpp"
@@ -24,14 +25,10 @@ const Names& fields_for(FieldsFor use) {
   return use == FieldsFor::environment ? environment : files;
 }
 
-bool lists(const Names& names, std::string_view name) {
-  return std::ranges::find(names, name) != names.end();
-}
-
 bool is_field(std::string_view name) {
   static const Names elsewhere = {"metadata.annotations", "metadata.labels", "spec.restartPolicy",
                                   "spec.schedulerName", "status.phase"};
-  return lists(fields_for(FieldsFor::environment), name) || lists(elsewhere, name);
+  return contains(fields_for(FieldsFor::environment), name) || contains(elsewhere, name);
 }
 
 // Returns "a" for metadata.labels['a'], or nothing if the path contains no such key.
@@ -101,7 +98,7 @@ void validate_field_path(const core::ObjectFieldSelector& selector, FieldsFor us
     errors.push_back(
         schema::invalid(place, schema::quoted(wanted),
                         "error converting fieldPath: field label not supported: " + wanted));
-  else if (!lists(fields_for(use), wanted))
+  else if (!contains(fields_for(use), wanted))
     errors.push_back(schema::not_supported(place, schema::quoted(wanted), fields_for(use)));
 }
 
@@ -118,13 +115,13 @@ void validate_resource_selector(const core::ResourceFieldSelector& selector, Fie
     errors.push_back(schema::required(path + ".resource"));
   else if (!huge)
     add_unless_one_of(errors, path + ".resource", name, known);
-  if (!huge && !lists(known, name)) return;
+  if (!huge && !contains(known, name)) return;
   static const Names cpu = {"1m", "1"};
   static const Names bytes = {"1",   "1k",  "1M",  "1G",  "1T",  "1P", "1E",
                               "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"};
   const std::string divisor = selector.divisor.is_zero() ? "1" : selector.divisor.to_string();
   const std::string what = name.substr(name.find('.') + 1);
-  if (lists(what == "cpu" ? cpu : bytes, divisor)) return;
+  if (contains(what == "cpu" ? cpu : bytes, divisor)) return;
   const std::string words =
       what == "cpu" ? "1m and 1" : "1, 1k, 1M, 1G, 1T, 1P, 1E, 1Ki, 1Mi, 1Gi, 1Ti, 1Pi, 1Ei";
   const std::string subject = what == "ephemeral-storage" ? "local ephemeral storage"

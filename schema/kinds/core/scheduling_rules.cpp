@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "schema/base/contains.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/validation.hpp"
 
@@ -159,8 +160,7 @@ void validate_pod_affinity_term(const core::PodAffinityTerm& term, const std::st
                       errors);
   refuse_selected_keys(term.matchLabelKeys, term.labelSelector, path, errors);
   for (size_t i = 0; i < term.matchLabelKeys.size(); ++i)
-    if (std::ranges::find(term.mismatchLabelKeys, term.matchLabelKeys[i]) !=
-        term.mismatchLabelKeys.end())
+    if (contains(term.mismatchLabelKeys, term.matchLabelKeys[i]))
       errors.push_back(schema::invalid(item_path(path, "matchLabelKeys", i),
                                        schema::quoted(term.matchLabelKeys[i]),
                                        "exists in both matchLabelKeys and mismatchLabelKeys"));

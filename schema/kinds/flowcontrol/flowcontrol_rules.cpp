@@ -4,6 +4,7 @@
 #include <cmath>
 #include <set>
 
+#include "schema/base/contains.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/flowcontrol/flowcontrol.hpp"
@@ -15,7 +16,7 @@ constexpr int32_t precedence_max = 10'000;
 constexpr int32_t queues_max = 10'000'000;
 
 bool all_of_them(const std::vector<std::string>& list) {
-  return std::ranges::find(list, "*") != list.end();
+  return contains(list, "*");
 }
 
 // `missing` is reported for an empty list. If "*" is in the list, it must be alone.
@@ -33,9 +34,7 @@ void validate_verbs(const std::vector<std::string>& verbs, const std::string& pa
   const std::vector<std::string> known = {"create", "delete", "deletecollection", "get",  "list",
                                           "patch",  "proxy",  "update",           "watch"};
   validate_targets(verbs, path, "verbs must contain at least one value", "verbs", errors);
-  const auto unknown = [&](const std::string& verb) {
-    return std::ranges::find(known, verb) == known.end();
-  };
+  const auto unknown = [&](const std::string& verb) { return !contains(known, verb); };
   if (!all_of_them(verbs) && std::ranges::any_of(verbs, unknown))
     errors.push_back(schema::not_supported(path, as_json(verbs), known));
 }

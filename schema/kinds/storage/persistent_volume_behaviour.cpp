@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "schema/base/contains.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/common/resource_names.hpp"
@@ -19,8 +20,7 @@ namespace {
 constexpr std::string_view class_annotation = "volume.beta.kubernetes.io/storage-class";
 
 void protect(meta::ObjectMeta& metadata, const char* finalizer) {
-  if (std::ranges::find(metadata.finalizers, finalizer) == metadata.finalizers.end())
-    metadata.finalizers.emplace_back(finalizer);
+  if (!contains(metadata.finalizers, finalizer)) metadata.finalizers.emplace_back(finalizer);
 }
 
 void prepare_volume(schema::Box& object, const Author& author) {
@@ -223,7 +223,7 @@ std::string access_modes_text(const std::vector<std::string>& modes) {
       {"ReadWriteOncePod", "RWOP"}};
   std::vector<std::string> words;
   for (const auto& [mode, abbreviation] : abbreviations)
-    if (std::ranges::find(modes, mode) != modes.end()) words.emplace_back(abbreviation);
+    if (contains(modes, mode)) words.emplace_back(abbreviation);
   return joined(words);
 }
 

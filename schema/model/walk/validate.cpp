@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/base/contains.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/model/api/int_or_string.hpp"
 #include "schema/model/descriptor/each_type.hpp"
@@ -198,9 +199,8 @@ class Validator {
     // An empty single text is unset. If the field is required, another check reports that.
     if (value.empty() && field.shape == Shape::single) return;
     const auto& accepted = field.enumeration;
-    if (!accepted.empty() && field.format != "open" &&
-        std::ranges::find(accepted, value) == accepted.end() && !is_reported(place) &&
-        !is_reported(path))
+    if (!accepted.empty() && field.format != "open" && !contains(accepted, value) &&
+        !is_reported(place) && !is_reported(path))
       add(not_supported(place, schema::quoted(value), {accepted.begin(), accepted.end()}));
     // Like Kubernetes, this reports errors in a map's values with the path of the map.
     for (const std::string& error : check_format(field.format, value))

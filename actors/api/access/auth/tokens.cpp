@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/api/access/request/errors.hpp"
+#include "schema/base/contains.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/time.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -18,10 +19,6 @@ using Audiences = std::vector<std::string>;
 // their tokens are valid for longer than clients are told.
 constexpr int64_t extended_seconds = 3607;
 constexpr int64_t extended_life_seconds = 365 * 24 * 3600;
-
-bool contains(const Audiences& all, const std::string& one) {
-  return std::find(all.begin(), all.end(), one) != all.end();
-}
 
 Audiences common(const Audiences& wanted, const Audiences& offered) {
   Audiences both;

@@ -6,6 +6,7 @@
 #include <set>
 #include <tuple>
 
+#include "schema/base/contains.hpp"
 #include "schema/model/walk/validate.hpp"
 
 namespace shoal::api {
@@ -15,11 +16,8 @@ using Texts = std::vector<std::string>;
 
 constexpr std::string_view everything = "*";
 
-bool has(const Texts& texts, std::string_view text) {
-  return std::find(texts.begin(), texts.end(), text) != texts.end();
-}
 bool has_or_star(const Texts& texts, std::string_view text) {
-  return has(texts, everything) || has(texts, text);
+  return contains(texts, everything) || contains(texts, text);
 }
 
 // pods/log matches pods/log and */log.
@@ -48,7 +46,7 @@ bool urls_cover(const Texts& urls, std::string_view path) {
 bool resource_covers(const Texts& resources, const std::string& wanted) {
   if (has_or_star(resources, wanted)) return true;
   const auto slash = wanted.find('/');
-  return slash != wanted.npos && has(resources, "*" + wanted.substr(slash));
+  return slash != wanted.npos && contains(resources, "*" + wanted.substr(slash));
 }
 
 // `part` has at most one value of each kind.
@@ -59,7 +57,7 @@ bool rule_covers(const rbac::PolicyRule& rule, const rbac::PolicyRule& part) {
   if (!has_or_star(rule.apiGroups, part.apiGroups.front())) return false;
   if (!resource_covers(rule.resources, part.resources.front())) return false;
   if (rule.resourceNames.empty()) return true;
-  return !part.resourceNames.empty() && has(rule.resourceNames, part.resourceNames.front());
+  return !part.resourceNames.empty() && contains(rule.resourceNames, part.resourceNames.front());
 }
 
 void split_resources(const rbac::PolicyRule& rule, PolicyRules& out) {
@@ -114,7 +112,7 @@ PolicyRules combine_verbs(const PolicyRules& rules) {
     }
     auto& verbs = out[place.first->second].verbs;
     for (const auto& verb : rule.verbs)
-      if (!has(verbs, verb)) verbs.push_back(verb);
+      if (!contains(verbs, verb)) verbs.push_back(verb);
   }
   return out;
 }
@@ -142,7 +140,7 @@ bool allows(const rbac::PolicyRule& rule, const Attributes& wanted) {
   if (!wanted.is_resource()) return urls_cover(rule.nonResourceURLs, wanted.path);
   return has_or_star(rule.apiGroups, wanted.group) &&
          names_resource(rule.resources, wanted.resource, wanted.subresource) &&
-         (rule.resourceNames.empty() || has(rule.resourceNames, wanted.name));
+         (rule.resourceNames.empty() || contains(rule.resourceNames, wanted.name));
 }
 
 bool can_compare(const PolicyRules& held, const PolicyRules& wanted) {

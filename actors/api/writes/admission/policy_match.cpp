@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/api/writes/webhook/select.hpp"
+#include "schema/base/contains.hpp"
 #include "schema/kinds/common/meta.hpp"
 #include "schema/model/walk/select.hpp"
 #include "storage/objects/codec.hpp"
@@ -19,9 +20,7 @@ std::vector<RuleWithOperations> rules_for(std::string_view name,
                                           const std::vector<NamedRuleWithOperations>& rules) {
   std::vector<RuleWithOperations> found;
   for (const auto& rule : rules) {
-    if (!rule.resourceNames.empty() &&
-        std::ranges::find(rule.resourceNames, name) == rule.resourceNames.end())
-      continue;
+    if (!rule.resourceNames.empty() && !contains(rule.resourceNames, name)) continue;
     auto& made = found.emplace_back();
     made.operations = rule.operations;
     made.apiGroups = rule.apiGroups;

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "actors/api/writes/admission/pod_resources.hpp"
+#include "schema/base/contains.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/core/quota.hpp"
@@ -29,10 +30,6 @@ constexpr std::string_view counted_by_plural[] = {"configmaps", "replicationcont
 constexpr std::string_view of_storage_class = ".storageclass.storage.k8s.io/";
 constexpr std::string_view requests = "requests.", huge_pages = "hugepages-";
 
-bool is_one_of(std::string_view name, std::span<const std::string_view> names) {
-  return std::ranges::find(names, name) != names.end();
-}
-
 std::string count_name(const schema::Kind& kind) {
   std::string name = "count/" + std::string(kind.plural);
   if (!kind.group.empty()) name.append(".").append(kind.group);
@@ -46,16 +43,16 @@ bool is_extended_resource(std::string_view name) {
 }
 
 bool is_pod_resource(std::string_view name) {
-  if (is_one_of(name, pod_resources) || name.starts_with(huge_pages)) return true;
+  if (contains(pod_resources, name) || name.starts_with(huge_pages)) return true;
   return name.starts_with(requests) &&
          (name.substr(requests.size()).starts_with(huge_pages) || is_extended_resource(name));
 }
 
 bool is_claim_resource(std::string_view name) {
   const size_t at = name.find(of_storage_class);
-  return is_one_of(name, claim_resources) ||
+  return contains(claim_resources, name) ||
          (at != std::string_view::npos &&
-          is_one_of(name.substr(at + of_storage_class.size()), claim_resources));
+          contains(claim_resources, name.substr(at + of_storage_class.size())));
 }
 
 void raise_amounts(Usage& amounts, const Usage& others) {
@@ -215,9 +212,9 @@ bool is_limited_by(const schema::Kind& kind, std::string_view resource) {
     return resource.ends_with(devices_suffix);
   if (!kind.group.empty()) return false;
   if (kind.plural == "pods") return is_pod_resource(resource);
-  if (kind.plural == "services") return is_one_of(resource, service_resources);
+  if (kind.plural == "services") return contains(service_resources, resource);
   if (kind.plural == "persistentvolumeclaims") return is_claim_resource(resource);
-  return resource == kind.plural && is_one_of(resource, counted_by_plural);
+  return resource == kind.plural && contains(counted_by_plural, resource);
 }
 
 Usage quota_usage(const schema::Kind& kind, const schema::Box& object) {
@@ -231,7 +228,7 @@ Usage quota_usage(const schema::Kind& kind, const schema::Box& object) {
     add_claim_usage(object.as<core::PersistentVolumeClaim>(), usage);
   else if (object.is<resource::ResourceClaim>())
     add_device_usage(object.as<resource::ResourceClaim>(), usage);
-  else if (kind.group.empty() && is_one_of(kind.plural, counted_by_plural))
+  else if (kind.group.empty() && contains(counted_by_plural, kind.plural))
     usage[kind.plural] = Quantity::of(1);
   return usage;
 }

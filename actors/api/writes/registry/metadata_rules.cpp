@@ -5,6 +5,7 @@
 #include <set>
 
 #include "actors/api/access/request/errors.hpp"
+#include "schema/base/contains.hpp"
 #include "schema/kinds/common/declared_formats.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
@@ -185,8 +186,7 @@ bool status_keeps_metadata(const schema::Kind& kind) {
       "flowcontrol.apiserver.k8s.io", "resource.k8s.io",      "storage.k8s.io",
       "storagemigration.k8s.io"};
   return custom::as_custom(kind) || kind.kind == "ServiceCIDR" ||
-         kind.kind == "PodCertificateRequest" ||
-         std::ranges::find(groups, kind.group) != std::end(groups);
+         kind.kind == "PodCertificateRequest" || contains(groups, kind.group);
 }
 
 apply::FieldSet unownable_fields(const schema::Kind& kind, std::string_view subresource) {

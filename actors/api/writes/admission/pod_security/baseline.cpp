@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/api/writes/admission/pod_security/checks.hpp"
+#include "schema/base/contains.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/model/walk/validate.hpp"
 
@@ -29,17 +30,13 @@ namespace {
 using Found = std::optional<Violation>;
 using Values = std::set<std::string>;
 
-bool is_one_of(std::string_view value, std::initializer_list<std::string_view> values) {
-  return std::ranges::find(values, value) != values.end();
-}
-
 Found check_app_armor(const Pod& pod) {
   constexpr std::string_view prefix = "container.apparmor.security.beta.kubernetes.io/";
   Values values;
   const auto is_bad = [&](const auto* context) {
     if (!context || !context->appArmorProfile) return false;
     const auto& type = context->appArmorProfile->type;
-    if (is_one_of(type, {"RuntimeDefault", "Localhost"})) return false;
+    if (is_among(type, {"RuntimeDefault", "Localhost"})) return false;
     values.insert(type);
     return true;
   };
@@ -71,9 +68,9 @@ Found check_capabilities(const Pod& pod) {
     if (!context || !context->capabilities) return;
     bool is_bad = false;
     for (const auto& name : context->capabilities->add) {
-      if (is_one_of(name,
-                    {"AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD",
-                     "NET_BIND_SERVICE", "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT"}))
+      if (is_among(name,
+                   {"AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD",
+                    "NET_BIND_SERVICE", "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT"}))
         continue;
       added.insert(name);
       is_bad = true;
@@ -172,7 +169,7 @@ Found check_selinux(const Pod& pod) {
     if (!context || !context->seLinuxOptions) return false;
     const auto& [user, role, type, level] = *context->seLinuxOptions;
     const bool is_allowed =
-        is_one_of(type, {"", "container_t", "container_init_t", "container_kvm_t"}) ||
+        is_among(type, {"", "container_t", "container_init_t", "container_kvm_t"}) ||
         (type == "container_engine_t" && pod.minor >= engine_since);
     if (!is_allowed) types.insert(type);
     sets_user |= !user.empty();
@@ -200,7 +197,7 @@ Found check_seccomp_annotations(const Pod& pod) {
   Values found;
   const auto check = [&](const std::string& key) {
     const auto* value = pod.metadata.annotations.get(key);
-    if (value && !is_one_of(*value, {"runtime/default", "docker/default"}) &&
+    if (value && !is_among(*value, {"runtime/default", "docker/default"}) &&
         !value->starts_with("localhost/"))
       found.insert(key + "=" + schema::quoted(*value));
   };

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/api/writes/admission/pod_security/checks.hpp"
+#include "schema/base/contains.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/model/descriptor/equal.hpp"
 
@@ -40,7 +41,7 @@ std::optional<Violation> check_all_dropped(const Pod& pod) {
   each_container(pod.spec, [&](const auto& container, const auto* context) {
     if (!context || !context->capabilities) return keeping.push_back(container.name);
     const auto& [add, drop] = *context->capabilities;
-    if (std::ranges::find(drop, "ALL") == drop.end()) keeping.push_back(container.name);
+    if (!contains(drop, "ALL")) keeping.push_back(container.name);
     bool is_bad = false;
     for (const auto& name : add) {
       if (name == "NET_BIND_SERVICE") continue;
@@ -68,8 +69,7 @@ std::string_view restricted_type(const core::Volume& volume) {
       "secret"};
   for (const schema::Field& field : core::Volume::descriptor().fields) {
     if (field.type != schema::Type::structure || schema::is_zero_field(field, &volume)) continue;
-    return std::ranges::find(allowed, field.name) == std::end(allowed) ? field.name
-                                                                       : std::string_view();
+    return !contains(allowed, field.name) ? field.name : std::string_view();
   }
   return "unknown";
 }
