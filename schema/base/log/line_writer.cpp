@@ -53,7 +53,7 @@ void LineWriter::write_all() {
     writing_ = true;
     writing_since_ = std::chrono::steady_clock::now();
     lock.unlock();
-    write_all(fd_, text);
+    shoal::write_all(fd_, text);  // after an error, such as a full disk, the rest is lost
     lock.lock();
     writing_ = false;
     lines_done_ = reached;
