@@ -1,4 +1,5 @@
 #include "actors/feed/rules/test_replica.hpp"
+#include "actors/feed/rules/testing/visible_set.hpp"
 #include "schema/codec/mail/mail.hpp"
 #include "storage/objects/quarantine_records.hpp"
 

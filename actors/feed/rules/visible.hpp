@@ -1,6 +1,6 @@
 #pragma once
-// Decides which objects a worker sees (docs/internals/workers.md). visible_set() is the definition.
-// Router keeps the same result current for many workers, with the other functions here. Pure.
+// Decides which objects a worker sees (docs/internals/workers.md). With these functions, Router
+// keeps the result current for many workers, and testing/visible_set.hpp defines it. Pure.
 
 #include <map>
 #include <span>
@@ -22,10 +22,6 @@ inline constexpr std::string_view policies_prefix = "networking.k8s.io/networkpo
 
 // The resources of which a worker can get objects, sorted. It cannot read any other.
 std::span<const std::string_view> fed_resources();
-
-// By key. Whole objects are those of the store, so Secrets are still encrypted.
-std::map<std::string, store::ObjectPtr> visible_set(const objects::View& view,
-                                                    const cluster::Member& worker);
 
 // Whether all workers may get objects of the resource of this key.
 bool may_be_shared(std::string_view key);

@@ -1,4 +1,5 @@
 #include "actors/feed/rules/test_replica.hpp"
+#include "actors/feed/rules/testing/visible_set.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/networking/networking.hpp"

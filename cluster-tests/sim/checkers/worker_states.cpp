@@ -4,7 +4,7 @@
 #include <set>
 
 #include "actors/cluster/feed/receiver.hpp"
-#include "actors/feed/rules/visible.hpp"
+#include "actors/feed/rules/testing/visible_set.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "storage/store/object_body.hpp"
 
