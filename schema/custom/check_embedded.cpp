@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/base/text.hpp"
 #include "schema/custom/checks.hpp"
 #include "schema/custom/json_schema.hpp"
 #include "schema/model/walk/names.hpp"
@@ -26,16 +27,8 @@ const std::string* required_text(const json::Value& object, const Path& path,
   return nullptr;
 }
 
-std::string in_lower_case(std::string_view text) {
-  std::string lower(text);
-  std::ranges::transform(lower, lower.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  });
-  return lower;
-}
-
 void check_kind(const std::string& kind, const Path& path, CheckResult& outcome) {
-  for (const std::string& words : schema::check_dns1035_label(in_lower_case(kind)))
+  for (const std::string& words : schema::check_dns1035_label(to_lower(kind)))
     outcome.add(schema::invalid(path.in_brackets(), schema::quoted(kind),
                                 "may have mixed case, but should otherwise match: " + words));
 }
@@ -88,7 +81,7 @@ void check_metadata(const json::Value& metadata, const Path& path, CheckResult& 
   for (const json::Member& annotation : members_of(metadata, "annotations"))
     if (!outcome.is_full())
       check("annotations", annotation.key,
-            [](std::string_view key) { return schema::check_qualified_name(in_lower_case(key)); });
+            [](std::string_view key) { return schema::check_qualified_name(to_lower(key)); });
   const json::Array& owners = list_of(metadata, "ownerReferences");
   for (size_t i = 0; i < owners.size() && !outcome.is_full(); ++i)
     for (const char* field : {"apiVersion", "kind", "name", "uid"})

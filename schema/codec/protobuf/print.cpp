@@ -26,7 +26,7 @@ void print_instant(int64_t units, int64_t per_second, Printer& out) {
 
 class MessagePrinter {
  public:
-  explicit MessagePrinter(std::string& out) : out_(out), printer_(out) {}
+  explicit MessagePrinter(std::string& out) : printer_(out) {}
 
   // The fields that belong to the message `embed`; 0: the struct's own message.
   void message(const Struct& type, const void* value, uint16_t embed = 0) {
@@ -138,7 +138,6 @@ class MessagePrinter {
     });
   }
 
-  std::string& out_;
   Printer printer_;
 };
 
