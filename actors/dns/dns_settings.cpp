@@ -7,7 +7,6 @@
 
 #include "schema/base/ipv4.hpp"
 #include "schema/base/json/lookup.hpp"
-#include "schema/base/json/parse.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/model/walk/names.hpp"

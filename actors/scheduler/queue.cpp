@@ -1,7 +1,5 @@
 #include "actors/scheduler/queue.hpp"
 
-#include <algorithm>
-
 #include "schema/base/backoff.hpp"
 #include "schema/base/invariant.hpp"
 

@@ -1,11 +1,9 @@
 // Conversions between types: int(), string(), timestamp() and others.
 
 #include <charconv>
-#include <cmath>
 
 #include "schema/base/json/parse.hpp"
 #include "schema/cel/functions.hpp"
-#include "schema/cel/opaque.hpp"
 #include "schema/cel/time_text.hpp"
 
 namespace shoal::cel {

@@ -1,4 +1,3 @@
-#include <cmath>
 
 #include "schema/cel/functions.hpp"
 #include "schema/cel/opaque.hpp"

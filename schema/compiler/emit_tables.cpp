@@ -1,4 +1,3 @@
-#include <algorithm>
 
 #include "schema/compiler/emit.hpp"
 #include "schema/compiler/names.hpp"

@@ -1,7 +1,6 @@
 #include "schema/compiler/read.hpp"
 
 #include <algorithm>
-#include <map>
 
 #include "schema/compiler/names.hpp"
 

@@ -1,7 +1,6 @@
 #include "schema/cel/evaluate.hpp"
 #include "schema/custom/checks.hpp"
 #include "schema/custom/json_schema.hpp"
-#include "schema/custom/rules.hpp"
 #include "schema/custom/schema_checks.hpp"
 #include "schema/model/walk/validate.hpp"
 

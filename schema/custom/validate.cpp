@@ -1,8 +1,7 @@
-#include <algorithm>
 
+#include "schema/model/walk/validate.hpp"
 #include "schema/custom/checks.hpp"
 #include "schema/custom/scale.hpp"
-#include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -1,7 +1,6 @@
 #include "storage/disk_pressure/disk_pressure.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "schema/base/text.hpp"
 

@@ -2,7 +2,6 @@
 #include <capnp/serialize.h>
 
 #include <algorithm>
-#include <cstring>
 
 #include "schema/messages/log.capnp.h"
 #include "storage/log/transaction.hpp"

@@ -1,7 +1,5 @@
 #include "storage/objects/defined_kinds.hpp"
 
-#include <algorithm>
-
 #include "schema/kinds/apiextensions/apiextensions.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "schema/kinds/kinds.hpp"

@@ -1,7 +1,6 @@
 #include "storage/raft/config_change.hpp"
 
 #include <algorithm>
-#include <cstring>
 #include <iterator>
 
 namespace shoal::raft {

@@ -1,5 +1,4 @@
 // Keeping and giving up leadership: checks for an active majority and for progress, and transfers.
-#include <algorithm>
 #include <utility>
 
 #include "storage/planted/marks.hpp"

@@ -1,7 +1,5 @@
 #include "storage/store/outcome.hpp"
 
-#include <fmt/format.h>
-
 namespace shoal::store {
 namespace {
 

@@ -4,7 +4,6 @@
 
 #include "actors/api/writes/webhook/destination.hpp"
 #include "actors/net/http/client/client.hpp"
-#include "actors/net/tls/token.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"

@@ -1,7 +1,5 @@
 #include "actors/api/openapi/swagger_document.hpp"
 
-#include <algorithm>
-
 #include "actors/api/openapi/document_form.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"

@@ -14,7 +14,6 @@
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/member_index.hpp"
 #include "schema/codec/yaml/yaml.hpp"
-#include "schema/kinds/common/behaviour.hpp"
 #include "schema/kinds/custom/custom_behaviour.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "storage/objects/codec.hpp"

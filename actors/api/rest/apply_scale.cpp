@@ -1,7 +1,5 @@
 // Server-side apply to the subresource scale.
 
-#include <algorithm>
-
 #include "actors/api/rest/apply_call.hpp"
 #include "actors/api/rest/body.hpp"
 #include "actors/api/rest/warnings.hpp"

@@ -4,7 +4,6 @@
 
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/writes/admission/admission.hpp"
-#include "actors/api/writes/registry/write.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/core/container.hpp"
 #include "schema/kinds/core/node.hpp"

@@ -1,7 +1,6 @@
 // Finds the pod or the page of a node that a request for the proxy subresource leads to.
 
 #include <algorithm>
-#include <charconv>
 
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/rest/connect.hpp"

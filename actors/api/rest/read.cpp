@@ -4,7 +4,6 @@
 #include "actors/api/rest/continue_token.hpp"
 #include "actors/api/rest/print.hpp"
 #include "actors/api/rest/write_step.hpp"
-#include "actors/api/writes/registry/write.hpp"
 #include "storage/objects/read_check.hpp"
 
 namespace shoal::api {

@@ -1,7 +1,5 @@
 #include "actors/api/rest/write_step_parts.hpp"
 
-#include <algorithm>
-
 #include "actors/api/access/request/errors.hpp"
 #include "schema/base/contains.hpp"
 #include "schema/kinds/common/meta.hpp"

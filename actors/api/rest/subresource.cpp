@@ -8,17 +8,14 @@
 #include "actors/api/writes/registry/write_steps.hpp"
 #include "actors/cluster/backup/rules/volume_names.hpp"
 #include "schema/kinds/autoscaling/autoscaling.hpp"
-#include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/lease_bound.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/model/walk/access_path.hpp"
 #include "schema/model/walk/names.hpp"
 #include "schema/model/walk/validate.hpp"
 #include "storage/objects/codec.hpp"
-#include "storage/objects/key.hpp"
 
 namespace shoal::api {
 namespace {

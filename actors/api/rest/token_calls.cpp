@@ -12,7 +12,6 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
-#include "schema/kinds/kinds.hpp"
 #include "schema/model/walk/defaults.hpp"
 
 namespace shoal::api {

@@ -3,7 +3,6 @@
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/discovery/discovery.hpp"
 #include "actors/api/openapi/openapi.hpp"
-#include "actors/api/server/responder.hpp"
 #include "actors/api/server/unstored.hpp"
 #include "schema/base/metrics/metrics.hpp"
 #include "schema/base/text.hpp"

@@ -1,6 +1,5 @@
 #include "actors/api/server/request_metrics.hpp"
 
-#include <array>
 #include <atomic>
 
 #include "actors/net/http/forwarding_exchange.hpp"

@@ -15,7 +15,6 @@
 #include "schema/model/api/time.hpp"
 #include "schema/model/walk/names.hpp"
 #include "schema/model/walk/validate.hpp"
-#include "storage/objects/codec.hpp"
 #include "storage/objects/read_check.hpp"
 
 namespace shoal::api {

@@ -1,7 +1,6 @@
 #include "actors/api/server/watch_actor.hpp"
 
 #include "actors/api/access/auth/token_claims.hpp"
-#include "actors/api/access/request/errors.hpp"
 #include "actors/api/rest/warnings.hpp"
 #include "actors/api/server/answer.hpp"
 #include "actors/api/server/request_metrics.hpp"

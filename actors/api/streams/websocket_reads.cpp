@@ -1,7 +1,6 @@
 #include "actors/api/streams/websocket_reads.hpp"
 
 #include "actors/net/http/websocket.hpp"
-#include "actors/net/tls/token.hpp"
 #include "schema/base/base64.hpp"
 
 namespace shoal::streams {

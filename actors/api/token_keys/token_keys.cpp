@@ -1,10 +1,8 @@
 #include "actors/api/token_keys/token_keys.hpp"
 
-#include <algorithm>
 #include <set>
 
 #include "actors/api/token_keys/verified_tokens.hpp"
-#include "actors/net/tls/token.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/sha256.hpp"
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/net/tls/token.hpp"
 #include "schema/base/sha256.hpp"
 
 namespace shoal::api {

@@ -4,7 +4,6 @@
 #include <thread>
 
 #include "actors/cluster/identity/join_key.hpp"
-#include "actors/cluster/rules/worker_roles.hpp"
 #include "schema/base/backoff.hpp"
 #include "schema/base/log/logging.hpp"
 

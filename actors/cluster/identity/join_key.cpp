@@ -1,6 +1,5 @@
 #include "actors/cluster/identity/join_key.hpp"
 
-#include "actors/net/tls/token.hpp"
 #include "schema/base/sha256.hpp"
 
 namespace shoal::cluster {

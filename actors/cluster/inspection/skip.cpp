@@ -1,7 +1,6 @@
 #include "actors/cluster/inspection/held_actor.hpp"
 
 #include "actors/cluster/inspection/gather.hpp"
-#include "actors/cluster/inspection/views.hpp"
 #include "storage/replica/skip.hpp"
 
 namespace shoal::cluster {

@@ -9,7 +9,6 @@
 #include "actors/cluster/rules/member.hpp"
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/token.hpp"
-#include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/read_check.hpp"
 #include "storage/objects/sealing/sealing.hpp"

@@ -2,7 +2,6 @@
 
 #include "actors/cluster/membership/tokens.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
-#include "actors/net/tls/token.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/sha256.hpp"
 #include "storage/store/object_body.hpp"

@@ -6,7 +6,6 @@
 #include "actors/cluster/keys/node_keys.hpp"
 #include "actors/cluster/keys/rotation.hpp"
 #include "actors/net/tls/pem_file.hpp"
-#include "actors/net/tls/token.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/sha256.hpp"
 #include "storage/store/object_body.hpp"

@@ -4,13 +4,11 @@
 
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/writes/registry/scale.hpp"
-#include "actors/api/writes/registry/write_steps.hpp"
 #include "actors/controllers/autoscaler/adapter_metrics.hpp"
 #include "actors/controllers/autoscaler/behavior.hpp"
 #include "actors/controllers/autoscaler/recommendation.hpp"
 #include "actors/controllers/framework/pod_index.hpp"
 #include "schema/kinds/autoscaling/autoscaling.hpp"
-#include "schema/model/walk/access_path.hpp"
 #include "storage/objects/versions.hpp"
 
 namespace shoal::controllers {

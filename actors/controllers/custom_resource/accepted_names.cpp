@@ -1,7 +1,5 @@
 #include "actors/controllers/custom_resource/accepted_names.hpp"
 
-#include <algorithm>
-
 #include "schema/base/contains.hpp"
 
 namespace shoal::controllers {

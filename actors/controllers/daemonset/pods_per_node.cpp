@@ -1,7 +1,5 @@
 // Decides for each node whether it needs a pod, and which of its pods must go.
 
-#include <algorithm>
-
 #include "actors/controllers/daemonset/daemon_round.hpp"
 #include "actors/controllers/framework/churn_backoff.hpp"
 #include "actors/controllers/framework/ownership.hpp"

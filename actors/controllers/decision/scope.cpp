@@ -2,8 +2,6 @@
 
 #include <xxhash.h>
 
-#include <algorithm>
-
 #include "actors/api/access/auth/token_claims.hpp"
 #include "actors/api/access/authorization/authorizer.hpp"
 #include "actors/api/access/authorization/grants.hpp"

@@ -1,7 +1,6 @@
 // Computes the status of a Deployment, with the conditions and messages of Kubernetes.
 
 #include <algorithm>
-#include <numeric>
 
 #include "actors/controllers/deployment/rollback.hpp"
 #include "actors/controllers/deployment/rollout.hpp"

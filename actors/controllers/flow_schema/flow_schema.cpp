@@ -1,7 +1,6 @@
 #include "actors/controllers/flow_schema/flow_schema.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace shoal::controllers {
 

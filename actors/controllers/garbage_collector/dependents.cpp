@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "actors/api/writes/registry/write.hpp"
-#include "schema/kinds/kinds.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 

@@ -3,7 +3,6 @@
 #include "actors/controllers/garbage_collector/garbage_item.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "storage/objects/codec.hpp"
-#include "storage/objects/key.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -1,7 +1,6 @@
 #include "actors/controllers/job/index_set.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
 #include <optional>
 

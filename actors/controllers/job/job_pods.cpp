@@ -1,7 +1,6 @@
 #include "actors/controllers/job/job_pods.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"

@@ -1,7 +1,6 @@
 #include "actors/controllers/namespace/api_only_namespace.hpp"
 
 #include "schema/kinds/core/pod.hpp"
-#include "storage/objects/codec.hpp"
 #include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {

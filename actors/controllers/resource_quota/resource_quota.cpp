@@ -4,7 +4,6 @@
 
 #include "actors/api/writes/admission/quota_usage.hpp"
 #include "schema/kinds/core/pod.hpp"
-#include "storage/objects/key.hpp"
 #include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {

@@ -5,7 +5,6 @@
 #include "schema/base/invariant.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
-#include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/outline.hpp"
 #include "storage/objects/quarantine_records.hpp"

@@ -1,6 +1,5 @@
 #include "actors/controllers/runner/external_reconcile.hpp"
 
-#include <fmt/format.h>
 #include <xxhash.h>
 
 #include <algorithm>

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "schema/base/random.hpp"
-#include "schema/kinds/kinds.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/operation.hpp"
 #include "storage/objects/versions.hpp"

@@ -3,7 +3,6 @@
 #include <zlib.h>
 
 #include <algorithm>
-#include <string>
 
 #include "schema/base/text.hpp"
 

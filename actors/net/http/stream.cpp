@@ -1,7 +1,6 @@
 #include "actors/net/http/stream.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 
 #include "actors/net/http/cork.hpp"

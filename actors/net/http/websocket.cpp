@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "actors/net/http/forwarding_exchange.hpp"
-#include "actors/net/tls/token.hpp"
 #include "schema/base/base64.hpp"
 #include "schema/base/mutex.hpp"
 

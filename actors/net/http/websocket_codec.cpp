@@ -1,6 +1,5 @@
 #include "actors/net/http/websocket_codec.hpp"
 
-#include <array>
 #include <utility>
 
 namespace shoal::http {

@@ -7,7 +7,6 @@
 #include <boost/asio/post.hpp>
 
 #include "actors/net/link/node_key.hpp"
-#include "actors/net/tls/certificate.hpp"
 #include "actors/runtime/services/thread.hpp"
 #include "schema/actor/caller_runs.hpp"
 

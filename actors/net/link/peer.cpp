@@ -1,6 +1,5 @@
 #include "actors/net/link/peer.hpp"
 
-#include <algorithm>
 #include <boost/asio/post.hpp>
 
 #include "actors/net/link/frame_codec.hpp"

@@ -1,7 +1,5 @@
 #include "actors/net/link/peer_discovery.hpp"
 
-#include <algorithm>
-
 #include "schema/base/backoff.hpp"
 
 namespace shoal::link {

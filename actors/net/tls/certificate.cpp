@@ -8,7 +8,6 @@
 #include <ctime>
 
 #include "actors/net/tls/openssl_types.hpp"
-#include "actors/net/tls/token.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/base/text.hpp"
 #include "schema/base/time.hpp"

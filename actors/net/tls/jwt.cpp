@@ -9,7 +9,6 @@
 #include <array>
 
 #include "actors/net/tls/openssl_types.hpp"
-#include "actors/net/tls/token.hpp"
 #include "schema/base/base64.hpp"
 
 namespace shoal::tls {

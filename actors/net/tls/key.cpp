@@ -10,7 +10,6 @@
 #include <array>
 
 #include "actors/net/tls/openssl_types.hpp"
-#include "actors/net/tls/token.hpp"
 #include "schema/base/sha256.hpp"
 #include "schema/codec/pkix/costly_curve.hpp"
 

@@ -8,7 +8,6 @@
 
 #include "actors/net/tls/jwt.hpp"
 #include "actors/net/tls/openssl_types.hpp"
-#include "actors/net/tls/token.hpp"
 #include "schema/base/base64.hpp"
 
 namespace shoal::tls {

@@ -3,8 +3,6 @@
 #include <openssl/crypto.h>
 #include <openssl/rand.h>
 
-#include <array>
-
 #include "schema/base/check.hpp"
 
 namespace shoal::tls {

@@ -1,6 +1,5 @@
 #include "actors/runtime/supervision/supervisor_actor.hpp"
 
-#include <algorithm>
 #include <optional>
 
 #include "schema/base/log/logging.hpp"

@@ -2,7 +2,6 @@
 
 #include "schema/codec/protobuf/protobuf.hpp"
 #include "schema/codec/protobuf/wire.hpp"
-#include "schema/model/walk/element_access.hpp"
 
 namespace shoal::protobuf {
 namespace {

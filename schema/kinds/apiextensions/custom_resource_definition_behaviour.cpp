@@ -1,7 +1,6 @@
 // Custom resource definitions, and API groups that another server provides.
 
 #include <algorithm>
-#include <cctype>
 
 #include "schema/base/text.hpp"
 #include "schema/custom/definition.hpp"

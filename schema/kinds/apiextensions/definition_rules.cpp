@@ -11,7 +11,6 @@
 #include "schema/kinds/apiextensions/custom_definition.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/common/webhook_rules.hpp"
-#include "schema/model/walk/json_encode.hpp"
 
 namespace shoal {
 namespace {

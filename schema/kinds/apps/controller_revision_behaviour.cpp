@@ -1,5 +1,3 @@
-#include <algorithm>
-#include <cctype>
 
 #include "schema/base/text.hpp"
 #include "schema/kinds/apps/apps.hpp"

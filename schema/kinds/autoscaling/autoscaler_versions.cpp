@@ -1,14 +1,11 @@
 #include "schema/kinds/autoscaling/autoscaler_versions.hpp"
 
-#include <algorithm>
-
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/kinds/autoscaling/autoscaling_v1.hpp"
 #include "schema/kinds/autoscaling/autoscaling_v2.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/model/walk/json_decode.hpp"
-#include "schema/model/walk/json_encode.hpp"
 
 namespace shoal {
 namespace {

@@ -1,7 +1,5 @@
 #include "schema/kinds/common/resource_names.hpp"
 
-#include <algorithm>
-
 #include "schema/base/contains.hpp"
 #include "schema/kinds/common/paths.hpp"
 

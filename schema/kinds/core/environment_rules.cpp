@@ -1,4 +1,3 @@
-#include <algorithm>
 
 #include "schema/base/contains.hpp"
 #include "schema/base/text.hpp"

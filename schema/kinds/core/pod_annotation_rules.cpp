@@ -1,6 +1,5 @@
 // Annotations of pods that have a meaning for Kubernetes.
 
-#include <charconv>
 #include <set>
 
 #include "schema/base/text.hpp"

@@ -1,7 +1,6 @@
 #include <algorithm>
 
 #include "schema/model/descriptor/equal.hpp"
-#include "schema/model/descriptor/rules.hpp"
 
 #include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"

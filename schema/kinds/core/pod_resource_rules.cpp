@@ -1,4 +1,3 @@
-#include <algorithm>
 #include <set>
 
 #include "schema/kinds/common/paths.hpp"

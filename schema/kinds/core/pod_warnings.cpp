@@ -1,6 +1,5 @@
 #include "schema/kinds/core/pod_warnings.hpp"
 
-#include <algorithm>
 #include <map>
 #include <set>
 

@@ -8,7 +8,6 @@
 #include "schema/kinds/apiextensions/apiextensions.hpp"
 #include "schema/kinds/apiextensions/custom.hpp"
 #include "schema/kinds/apiextensions/custom_definition.hpp"
-#include "schema/kinds/common/behaviour.hpp"
 #include "schema/kinds/custom/custom_behaviour.hpp"
 #include "schema/kinds/custom/version_order.hpp"
 

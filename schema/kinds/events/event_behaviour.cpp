@@ -1,8 +1,5 @@
 // Events are served in two API groups. Both show the same cells.
 
-#include <algorithm>
-#include <cctype>
-
 #include "schema/base/text.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/paths.hpp"

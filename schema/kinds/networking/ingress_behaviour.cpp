@@ -1,6 +1,5 @@
 // Ingresses, network policies and the addresses of services.
 
-#include <algorithm>
 #include <set>
 
 #include "schema/base/text.hpp"

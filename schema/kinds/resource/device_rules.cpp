@@ -2,7 +2,6 @@
 
 #include "schema/base/text.hpp"
 #include "schema/kinds/common/declared_formats.hpp"
-#include "schema/kinds/common/resource_names.hpp"
 #include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/core/validation.hpp"
 #include "schema/kinds/resource/device_checks.hpp"

@@ -1,8 +1,6 @@
 // Persistent volumes, the claims that ask for them, and classes of volume attributes. A finalizer
 // protects each of them while it is in use.
 
-#include <algorithm>
-
 #include "schema/base/contains.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/paths.hpp"

@@ -1,4 +1,3 @@
-#include <algorithm>
 #include <set>
 
 #include "schema/base/json/extent.hpp"

@@ -1,7 +1,6 @@
 #include "schema/model/walk/select.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "schema/base/text.hpp"
 

@@ -1,7 +1,6 @@
 #include "actors/api/access/auth/client_trust.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "schema/base/escaping.hpp"
 

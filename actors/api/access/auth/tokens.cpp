@@ -1,7 +1,5 @@
 #include "actors/api/access/auth/tokens.hpp"
 
-#include <algorithm>
-
 #include "actors/api/access/request/errors.hpp"
 #include "schema/base/contains.hpp"
 #include "schema/base/random.hpp"

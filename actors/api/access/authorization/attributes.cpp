@@ -1,8 +1,5 @@
 #include "actors/api/access/authorization/attributes.hpp"
 
-#include <algorithm>
-#include <cctype>
-
 #include "actors/api/access/request/errors.hpp"
 #include "schema/base/text.hpp"
 #include "schema/model/walk/names.hpp"

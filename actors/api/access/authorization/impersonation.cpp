@@ -1,8 +1,5 @@
 #include "actors/api/access/authorization/impersonation.hpp"
 
-#include <algorithm>
-
-#include "actors/api/access/auth/client_trust.hpp"
 #include "actors/api/access/auth/token_claims.hpp"
 #include "schema/base/escaping.hpp"
 

@@ -5,7 +5,6 @@
 
 #include "actors/api/writes/admission/plugins.hpp"
 #include "schema/kinds/core/core.hpp"
-#include "schema/kinds/kinds.hpp"
 #include "storage/store/key.hpp"
 
 namespace shoal::api {

@@ -1,8 +1,6 @@
 // The plugin NodeRestriction. A node may write only its own objects, so that a stolen key of a node
 // does not give access to the others.
 
-#include <algorithm>
-
 #include "actors/api/access/authorization/node_authorizer.hpp"
 #include "actors/api/access/authorization/node_references.hpp"
 #include "actors/api/writes/admission/plugins.hpp"

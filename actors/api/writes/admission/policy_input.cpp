@@ -6,7 +6,6 @@
 #include "actors/api/writes/webhook/review.hpp"
 #include "actors/api/writes/webhook/select.hpp"
 #include "schema/base/json/lookup.hpp"
-#include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/model/walk/json_encode.hpp"

@@ -1,7 +1,5 @@
 #include "actors/api/writes/admission/policy_match.hpp"
 
-#include <algorithm>
-
 #include "actors/api/writes/webhook/select.hpp"
 #include "schema/base/contains.hpp"
 #include "schema/kinds/common/meta.hpp"

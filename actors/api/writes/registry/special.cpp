@@ -4,7 +4,6 @@
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/store/object_body.hpp"
 

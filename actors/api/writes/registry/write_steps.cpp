@@ -20,7 +20,6 @@
 #include "schema/model/descriptor/equal.hpp"
 #include "schema/model/walk/defaults.hpp"
 #include "schema/model/walk/element_access.hpp"
-#include "schema/model/walk/names.hpp"
 #include "schema/model/walk/newer_fields.hpp"
 #include "schema/model/walk/validate.hpp"
 #include "storage/log/level/feature_level.hpp"

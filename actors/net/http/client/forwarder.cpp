@@ -9,7 +9,6 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 #include <map>
-#include <set>
 
 namespace shoal::http {
 namespace asio = boost::asio;

@@ -1,6 +1,5 @@
 #include "actors/net/http/client/proxy.hpp"
 
-#include <algorithm>
 #include <atomic>
 #include <map>
 #include <optional>

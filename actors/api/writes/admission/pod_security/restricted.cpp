@@ -1,7 +1,5 @@
 // The checks that the level restricted adds to those of baseline.
 
-#include <algorithm>
-
 #include "actors/api/writes/admission/pod_security/checks.hpp"
 #include "schema/base/contains.hpp"
 #include "schema/kinds/common/cells.hpp"

@@ -1,7 +1,5 @@
 #include "actors/api/writes/webhook/client/response_text.hpp"
 
-#include <algorithm>
-
 #include "actors/net/http/failure_texts.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
