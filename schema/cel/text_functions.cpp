@@ -53,7 +53,7 @@ Value size(Args args) {
   }
 }
 
-Value contains(Args args) {
+Value contains_text(Args args) {
   return args[0].text().find(args[1].text()) != std::string_view::npos;
 }
 Value starts_with(Args args) {
@@ -251,7 +251,7 @@ constexpr Function text_table[] = {{"size", false, "s", size, "i"},
                                    {"size", true, "y", size, "i"},
                                    {"size", true, "l", size, "i"},
                                    {"size", true, "m", size, "i"},
-                                   {"contains", true, "ss", contains, "b"},
+                                   {"contains", true, "ss", contains_text, "b"},
                                    {"startsWith", true, "ss", starts_with, "b"},
                                    {"endsWith", true, "ss", ends_with, "b"},
                                    {"matches", true, "ss", nullptr, "b", matches},
