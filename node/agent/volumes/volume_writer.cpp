@@ -15,6 +15,7 @@
 
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
+#include "node/base/folder_entries.hpp"
 #include "node/runtime/logs/pod_logs.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/random.hpp"
@@ -205,14 +206,6 @@ Status check_host_path(const VolumePlan& plan) {
   return {};
 }
 
-std::vector<fs::path> entries_of(const std::string& folder) {
-  std::vector<fs::path> all;
-  std::error_code error;
-  for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
-    all.push_back(at->path());
-  return all;
-}
-
 void remove_unless_mounted(const std::string& path) {
   std::error_code ignored;
   if (!fs::is_directory(fs::symlink_status(path, ignored)) || unmount_below(path))
@@ -222,7 +215,7 @@ void remove_unless_mounted(const std::string& path) {
 // Removes only empty folders, so that no mistake can delete the files of a persistent volume.
 void remove_aliases(const std::string& folder) {
   if (!unmount_below(folder)) return;
-  for (const fs::path& alias : entries_of(folder)) {
+  for (const fs::path& alias : node::entries_of(folder)) {
     rmdir((alias / "mount").c_str());
     rmdir(alias.c_str());
   }
@@ -273,7 +266,7 @@ void release_storage(const std::string& pod_dir, bool logs) {
 std::vector<Uid> pods_with_files(const std::string& pods_dir) {
   std::vector<Uid> uids;
   std::error_code ignored;
-  for (const fs::path& entry : entries_of(pods_dir))
+  for (const fs::path& entry : node::entries_of(pods_dir))
     if (fs::is_directory(entry, ignored) && entry.filename() != "lost+found")
       uids.push_back(entry.filename());
   return uids;
@@ -287,7 +280,7 @@ void remove_pod_folder(const std::string& pod_dir) {
   const std::string only_if_empty[] = {pod_dir + "/" + csi_volumes, pod_dir + "/" + nfs_volumes,
                                        pod_dir + "/" + local_volumes, volumes, pod_dir};
   for (const std::string& folder : {pod_dir, volumes})
-    for (const fs::path& entry : entries_of(folder))
+    for (const fs::path& entry : node::entries_of(folder))
       if (!std::ranges::count(only_if_empty, entry.string())) remove_unless_mounted(entry);
   for (const std::string& folder : only_if_empty) rmdir(folder.c_str());
 }

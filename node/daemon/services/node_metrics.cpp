@@ -9,6 +9,7 @@
 #include <ctime>
 
 #include "node/agent/resources/node_object.hpp"
+#include "node/base/folder_entries.hpp"
 #include "node/options/options.hpp"
 
 // Statistics of the heap, if it is jemalloc.
@@ -67,12 +68,7 @@ void read_heap(const metrics::Registry::Emit& emit) {
 }
 
 double threads() {
-  DIR* folder = opendir("/proc/self/task");
-  if (!folder) return 0;
-  double count = -2;  // without "." and ".."
-  while (readdir(folder)) ++count;
-  closedir(folder);
-  return count;
+  return static_cast<double>(node::entries_of("/proc/self/task").size());
 }
 
 }  // namespace

@@ -8,9 +8,9 @@
 #include <unistd.h>
 
 #include <cstring>
-#include <filesystem>
 #include <sstream>
 
+#include "node/base/folder_entries.hpp"
 #include "node/base/spawn/spawn.hpp"
 
 namespace shoal::network {
@@ -61,12 +61,7 @@ void ChildProcess::kill() const {
 }
 
 size_t ChildProcess::open_files() const {
-  std::error_code error;
-  size_t count = 0;
-  for (std::filesystem::directory_iterator at("/proc/" + std::to_string(id.pid) + "/fd", error);
-       !error && at != std::filesystem::directory_iterator(); at.increment(error))
-    ++count;
-  return count;
+  return node::entries_of("/proc/" + std::to_string(id.pid) + "/fd").size();
 }
 
 Result<ChildAccount> account_of(const ChildUser& user) {

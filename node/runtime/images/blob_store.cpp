@@ -9,6 +9,7 @@
 
 #include <charconv>
 
+#include "node/base/folder_entries.hpp"
 #include "node/runtime/shim/host/files.hpp"
 #include "schema/base/files.hpp"
 #include "schema/codec/oci/digest.hpp"
@@ -25,14 +26,6 @@ constexpr uint64_t charge_bytes_min = 256 << 10;
 Status file_error(const std::string& path) {
   const bool full = errno == ENOSPC || errno == EDQUOT;
   return {full ? Code::forbidden : Code::internal, shim::with_errno("cannot write " + path)};
-}
-
-std::vector<fs::path> entries_of(const fs::path& folder) {
-  std::vector<fs::path> entries;
-  std::error_code error;
-  for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
-    entries.push_back(at->path());
-  return entries;
 }
 
 // A part counts with the size that it will have.
@@ -95,7 +88,7 @@ Status BlobStore::create_part(const StoredBlob& stored, uint64_t owner_bytes_max
   const Lock lock(mutex_);
   if (access(part.c_str(), F_OK) == 0 || has(stored)) return {};
   uint64_t charged = std::max(stored.blob.size, charge_bytes_min);
-  for (const fs::path& file : entries_of(owner)) charged += charge_of(file);
+  for (const fs::path& file : node::entries_of(owner)) charged += charge_of(file);
   if (charged > owner_bytes_max)
     return {Code::forbidden,
             fmt::format("the images of the namespace would exceed their limit of {}. Delete unused "
@@ -176,8 +169,8 @@ void BlobStore::collect(const std::set<StoredBlob>& needed, const std::set<Store
   for (const StoredBlob& each : needed) kept.insert(path(each));
   const Lock lock(mutex_);
   for (const StoredBlob& each : known) listed_.insert(path(each));
-  for (const fs::path& owner : entries_of(folder_)) {
-    for (const fs::path& file : entries_of(owner)) {
+  for (const fs::path& owner : node::entries_of(folder_)) {
+    for (const fs::path& file : node::entries_of(owner)) {
       const std::string blob = owner / file.stem().stem();
       std::error_code error;
       const auto idle = fs::file_time_type::clock::now() - fs::last_write_time(file, error);

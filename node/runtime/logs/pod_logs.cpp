@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <filesystem>
 
+#include "node/base/folder_entries.hpp"
 #include "node/runtime/shim/host/files.hpp"
 #include "node/runtime/shim/host/log_files.hpp"
 #include "schema/base/result.hpp"
@@ -23,11 +24,9 @@ fs::path links_folder(const fs::path& log_folder) {
 }
 
 void remove_links(const fs::path& log_folder, const std::string& target_prefix) {
-  std::error_code error, no_link;
-  for (fs::directory_iterator at(links_folder(log_folder), error), end; !error && at != end;
-       at.increment(error))
-    if (fs::read_symlink(at->path(), no_link).string().starts_with(target_prefix))
-      unlink(at->path().c_str());
+  std::error_code no_link;
+  for (const auto& link : node::entries_of(links_folder(log_folder)))
+    if (fs::read_symlink(link, no_link).string().starts_with(target_prefix)) unlink(link.c_str());
 }
 
 Status ensure_link(const std::string& link, const std::string& target) {

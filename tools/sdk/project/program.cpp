@@ -9,16 +9,17 @@
 #include <filesystem>
 #include <optional>
 
+#include "node/base/folder_entries.hpp"
+
 namespace shoal::project {
 namespace fs = std::filesystem;
 namespace {
 
 // Sorted. An unreadable folder has no entries.
-std::vector<fs::path> entries_of(const fs::path& folder) {
-  std::vector<fs::path> entries;
-  std::error_code error;
-  for (fs::directory_iterator it(folder, error), end; !error && it != end; it.increment(error))
-    if (!it->path().filename().string().starts_with('.')) entries.push_back(it->path());
+std::vector<fs::path> visible_entries(const fs::path& folder) {
+  auto entries = node::entries_of(folder);
+  std::erase_if(entries,
+                [](const auto& path) { return path.filename().string().starts_with('.'); });
   std::ranges::sort(entries);
   return entries;
 }
@@ -31,7 +32,7 @@ bool is_file(const fs::path& path) {
 // Returns the source file that is named like the folder, or else like a schema in it.
 std::optional<fs::path> source_in(const fs::path& folder) {
   std::vector<std::string> names = {folder.filename()};
-  for (const auto& entry : entries_of(folder))
+  for (const auto& entry : visible_entries(folder))
     if (entry.extension() == ".capnp") names.push_back(entry.stem());
   for (const auto& name : names)
     for (const char* extension : {".py", ".cpp"})
@@ -80,7 +81,7 @@ Result<Program> program_in_folder(const fs::path& folder) {
   if (const auto built = folder / "build" / folder.filename(); is_file(built))
     return program_in_file(built, folder);
   std::vector<std::string> projects;
-  for (const auto& entry : entries_of(folder))
+  for (const auto& entry : visible_entries(folder))
     if (source_in(entry)) projects.push_back(entry.filename());
   if (projects.size() == 1) return program_in_folder(folder / projects.front());
   if (projects.empty())
@@ -123,7 +124,7 @@ std::string fingerprint(const Program& program) {
   // A linker makes its output executable last.
   if (!program.file.ends_with(".py")) return access(program.file.c_str(), X_OK) == 0 ? text : "";
   if (text.empty()) return text;
-  for (const auto& entry : entries_of(fs::path(program.file).parent_path()))
+  for (const auto& entry : visible_entries(fs::path(program.file).parent_path()))
     if (entry.extension() == ".py" || entry.extension() == ".capnp") text += stamp_of(entry);
   return text;
 }

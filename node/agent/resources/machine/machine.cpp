@@ -14,6 +14,7 @@
 #include "node/agent/resources/machine/disk_usage.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 #include "node/base/disk_reserve/disk_reserve.hpp"
+#include "node/base/folder_entries.hpp"
 #include "node/runtime/cgroups/pod_cgroups.hpp"
 #include "node/runtime/shim/host/files.hpp"
 #include "node/runtime/shim/host/subfolders.hpp"
@@ -139,10 +140,9 @@ void kill_and_delete_files(const Machine& machine, const Uid& pod) {
   const std::string folder = pod_folder(machine.pods_dir, pod);
   release_storage(folder, true);
   // Containers can write to these files. The runtime still needs them to remove the pod.
-  for (std::filesystem::directory_iterator at(folder + "/cri", error), end; !error && at != end;
-       at.increment(error))
-    if (std::error_code ignored; at->path().filename() != "config")
-      std::filesystem::resize_file(at->path(), 0, ignored);
+  for (const auto& file : node::entries_of(folder + "/cri"))
+    if (std::error_code ignored; file.filename() != "config")
+      std::filesystem::resize_file(file, 0, ignored);
 }
 
 // Returns the number of starts that have followed each other closely, including this one.

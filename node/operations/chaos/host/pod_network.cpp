@@ -7,6 +7,7 @@
 
 #include <filesystem>
 
+#include "node/base/folder_entries.hpp"
 #include "node/network/kernel/scripts.hpp"
 #include "node/operations/chaos/host/cgroup_members.hpp"
 #include "node/operations/chaos/host/packet_filter.hpp"
@@ -46,10 +47,8 @@ Fd open_through_members(const ActiveFault& fault) {
 Fd open_through_shims(const ActiveFault& fault) {
   for (const auto& pid : shim::subfolders("/proc")) {
     if (shim::read_file("/proc/" + pid + "/comm") != "shoal-shim\n") continue;
-    std::error_code error;
-    for (std::filesystem::directory_iterator at("/proc/" + pid + "/fd", error), end;
-         !error && at != end; at.increment(error))
-      if (auto fd = open_if_named(at->path(), memo_line(fault, 1))) return fd;
+    for (const auto& link : node::entries_of("/proc/" + pid + "/fd"))
+      if (auto fd = open_if_named(link, memo_line(fault, 1))) return fd;
   }
   return {};
 }

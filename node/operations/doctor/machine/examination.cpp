@@ -5,6 +5,7 @@
 
 #include <filesystem>
 
+#include "node/base/folder_entries.hpp"
 #include "node/network/firewall/firewall.hpp"
 #include "node/network/kernel/machine.hpp"
 #include "node/network/kernel/scripts.hpp"
@@ -26,24 +27,14 @@ using std::filesystem::path;
 
 constexpr const char* containerd_config = "/etc/containerd/config.toml";
 
-// Is empty if the folder does not exist, and ends early if its process does.
-std::vector<path> entries_of(const path& folder) {
-  std::vector<path> entries;
-  std::error_code error;
-  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end;
-       at.increment(error))
-    entries.push_back(at->path());
-  return entries;
-}
-
 std::string target_of(const path& link) {
   std::error_code ignored;
   return std::filesystem::read_symlink(link, ignored);
 }
 
 std::string program_with_socket(uint64_t inode) {
-  for (const auto& process : entries_of("/proc"))
-    for (const auto& file : entries_of(process / "fd"))
+  for (const auto& process : node::entries_of("/proc"))
+    for (const auto& file : node::entries_of(process / "fd"))
       if (target_of(file) == fmt::format("socket:[{}]", inode))
         return std::string(trim(read_file(process / "comm")));
   return "another program";
@@ -243,7 +234,7 @@ Findings read_firewalls(const options::Options& options, const std::string& card
 
 std::optional<options::Options> running_node_options() {
   const std::string own_network = target_of("/proc/self/ns/net");
-  for (const auto& process : entries_of("/proc")) {
+  for (const auto& process : node::entries_of("/proc")) {
     if (read_file(process / "comm") != "shoald\n" || target_of(process / "ns/net") != own_network)
       continue;
     const std::string line = read_file(process / "cmdline");

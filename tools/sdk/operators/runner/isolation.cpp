@@ -11,6 +11,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "node/base/folder_entries.hpp"
 #include "schema/base/fd.hpp"
 #include "schema/base/files.hpp"
 #include "tools/machines/local/processes.hpp"
@@ -72,12 +73,10 @@ bool any_is_busy(const std::vector<pid_t>& processes) {
   };
   const fs::path own_network = network_of("/proc/thread-self");
   for (const pid_t pid : processes) {
-    std::error_code error;
-    for (fs::directory_iterator thread(fmt::format("/proc/{}/task", pid), error), end;
-         !error && thread != end; thread.increment(error)) {
-      if (thread->path().filename() == std::to_string(gettid())) continue;
-      if (pid == getpid() && network_of(thread->path()) != own_network) continue;
-      const std::string stat = read_file(thread->path().string() + "/stat");
+    for (const auto& thread : node::entries_of(fmt::format("/proc/{}/task", pid))) {
+      if (thread.filename() == std::to_string(gettid())) continue;
+      if (pid == getpid() && network_of(thread) != own_network) continue;
+      const std::string stat = read_file(thread.string() + "/stat");
       const size_t state = stat.rfind(") ") + 2;
       if (state < stat.size() && (stat[state] == 'R' || stat[state] == 'D')) return true;
     }
