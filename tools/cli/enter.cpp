@@ -7,6 +7,7 @@
 #include <cstring>
 #include <thread>
 
+#include "node/base/c_strings.hpp"
 #include "schema/base/files.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/machines/local/cluster.hpp"
@@ -29,9 +30,7 @@ Status run_enter(const Arguments& arguments) {
     network = node->plan.network_namespace;
   }
   if (!network.empty()) SHOAL_TRY(local::enter_network(network));
-  std::vector<char*> argv;
-  for (const auto& word : arguments.rest()) argv.push_back(const_cast<char*>(word.c_str()));
-  argv.push_back(nullptr);
+  const auto argv = node::c_strings(arguments.rest());
   execvp(argv[0], argv.data());
   return Status(Code::not_found, fmt::format("{}: {}", argv[0], std::strerror(errno)));
 }

@@ -5,6 +5,7 @@
 
 #include <cstring>
 
+#include "node/base/c_strings.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/machines/local/network.hpp"
 #include "tools/machines/local/processes.hpp"
@@ -27,9 +28,7 @@ Status run_witness(const Arguments& arguments) {
     words.push_back(arguments.get(option));
   }
   words.insert(words.end(), arguments.rest().begin(), arguments.rest().end());
-  std::vector<char*> argv;
-  for (auto& word : words) argv.push_back(word.data());
-  argv.push_back(nullptr);
+  const auto argv = node::c_strings(words);
   execv(argv[0], argv.data());
   return {Code::not_found, fmt::format("{}: {}", argv[0], std::strerror(errno))};
 }

@@ -8,15 +8,10 @@
 #include <cerrno>
 #include <cstring>
 
+#include "node/base/c_strings.hpp"
+
 namespace shoal::node {
 namespace {
-
-std::vector<char*> pointers_to(const std::vector<std::string>& words) {
-  std::vector<char*> pointers;
-  for (const auto& word : words) pointers.push_back(const_cast<char*>(word.c_str()));
-  pointers.push_back(nullptr);
-  return pointers;
-}
 
 class SpawnSettings {
  public:
@@ -40,8 +35,8 @@ class SpawnSettings {
     set_attributes(spawn.leads);
     const std::string& path = spawn.path.empty() ? spawn.command.at(0) : spawn.path;
     return posix_spawnp(&pid, path.c_str(), &actions_, &attributes_,
-                        pointers_to(spawn.command).data(),
-                        spawn.environment ? pointers_to(*spawn.environment).data() : environ);
+                        c_strings(spawn.command).data(),
+                        spawn.environment ? c_strings(*spawn.environment).data() : environ);
   }
 
  private:

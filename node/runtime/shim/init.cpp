@@ -14,6 +14,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "node/base/c_strings.hpp"
 #include "node/runtime/shim/host/files.hpp"
 
 namespace shoal::shim {
@@ -158,11 +159,8 @@ void exec_program(const runtime::ContainerSpec& spec, const std::vector<std::str
   }
   if (!has_path)
     variables.push_back("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
-  std::vector<char*> argv, envp;
-  for (const std::string& word : words) argv.push_back(const_cast<char*>(word.c_str()));
-  for (const std::string& variable : variables) envp.push_back(const_cast<char*>(variable.c_str()));
-  argv.push_back(nullptr);
-  envp.push_back(nullptr);
+  auto argv = node::c_strings(words);
+  auto envp = node::c_strings(variables);
 
   if (!spec.working_dir.empty() && chdir(spec.working_dir.c_str()) != 0)
     give_up(error, with_errno("cannot enter workingDir " + spec.working_dir));

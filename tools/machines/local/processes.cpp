@@ -15,6 +15,7 @@
 #include <sstream>
 #include <thread>
 
+#include "node/base/c_strings.hpp"
 #include "schema/base/files.hpp"
 #include "tools/machines/remote/subprocess.hpp"
 
@@ -46,13 +47,6 @@ std::vector<pid_t> all_processes() {
   return pids;
 }
 
-std::vector<char*> pointers(const std::vector<std::string>& words) {
-  std::vector<char*> result;
-  for (const auto& word : words) result.push_back(const_cast<char*>(word.c_str()));
-  result.push_back(nullptr);
-  return result;
-}
-
 // Runs in the child until exec. Errors are written to `report`.
 [[noreturn]] void become(const Launch& launch, int report) {
   auto fail = [&](const std::string& why) {
@@ -73,7 +67,7 @@ std::vector<char*> pointers(const std::vector<std::string>& words) {
   }
   close_range(3, static_cast<unsigned>(report) - 1, 0);
   close_range(static_cast<unsigned>(report) + 1, ~0U, 0);
-  auto argv = pointers(launch.command);
+  auto argv = node::c_strings(launch.command);
   execvp(argv[0], argv.data());
   fail(fmt::format("{}: {}", launch.command[0], std::strerror(errno)));
   _exit(126);

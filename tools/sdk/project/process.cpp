@@ -13,6 +13,8 @@
 #include <cstring>
 #include <thread>
 
+#include "node/base/c_strings.hpp"
+
 namespace shoal::project {
 namespace {
 
@@ -36,13 +38,6 @@ std::vector<std::string> environment_of(const ProcessOptions& options) {
       all.emplace_back(variable);
   }
   return all;
-}
-
-std::vector<char*> c_strings(const std::vector<std::string>& words) {
-  std::vector<char*> result;
-  for (const auto& word : words) result.push_back(const_cast<char*>(word.c_str()));
-  result.push_back(nullptr);
-  return result;
 }
 
 // Runs between fork and exec, so it must not allocate. Returns only if the program cannot start.
@@ -85,8 +80,8 @@ bool wait_for(int fd, short events, MonoTime deadline) {
 Result<std::unique_ptr<Process>> Process::start(const Program& program,
                                                 const ProcessOptions& options) {
   const auto variables = environment_of(options);
-  auto command = c_strings(program.command);
-  auto environment = c_strings(variables);
+  auto command = node::c_strings(program.command);
+  auto environment = node::c_strings(variables);
   std::unique_ptr<Process> process(new Process);
   int session[2] = {-1, -1};
   if (options.session && socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, session) != 0)
