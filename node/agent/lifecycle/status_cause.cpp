@@ -1,6 +1,6 @@
 #include "node/agent/lifecycle/status_cause.hpp"
 
-#include <algorithm>
+#include "node/base/conditions.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -11,12 +11,6 @@ struct Changes {
   bool failure = false;
   void add(const std::string& words) { text.append(text.empty() ? "" : ", ").append(words); }
 };
-
-bool status_is_ready(const core::PodStatus& status) {
-  return std::ranges::any_of(status.conditions, [](const auto& condition) {
-    return condition.type == "Ready" && condition.status == "True";
-  });
-}
 
 // The end of the newest attempt that has ended; null if there is none.
 const core::ContainerStateTerminated* last_end(const core::ContainerStatus& status) {
@@ -56,7 +50,8 @@ journal::Cause status_cause(const core::Pod& pod, const core::PodStatus& next,
   Changes changes{find_fault};
   compare(before.initContainerStatuses, next.initContainerStatuses, changes);
   compare(before.containerStatuses, next.containerStatuses, changes);
-  if (const bool ready = status_is_ready(next); ready != status_is_ready(before)) {
+  if (const bool ready = node::has_true_condition(next, "Ready");
+      ready != node::has_true_condition(before, "Ready")) {
     changes.add(ready ? "ready" : "not ready");
     changes.failure |= !ready;
   }

@@ -6,6 +6,7 @@
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/status.hpp"
 #include "node/agent/parts/agent_metrics.hpp"
+#include "node/base/conditions.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "storage/objects/pod_move.hpp"
@@ -23,12 +24,6 @@ bool has_trouble(const core::PodStatus& status) {
   return false;
 }
 
-bool says_ready(const core::PodStatus& status) {
-  return std::ranges::any_of(status.conditions, [](const auto& condition) {
-    return condition.type == "Ready" && condition.status == "True";
-  });
-}
-
 // Whether the stored status already says that the attempt has ended.
 bool says_ended(const core::PodStatus& status, const runtime::ContainerStatus& run) {
   for (const auto* list : {&status.initContainerStatuses, &status.containerStatuses,
@@ -43,7 +38,7 @@ bool says_ended(const core::PodStatus& status, const runtime::ContainerStatus& r
 }  // namespace
 
 void PodReporter::begin(const core::Pod& pod) {
-  logged_ready_ = says_ready(pod.status);
+  logged_ready_ = node::has_true_condition(pod.status, "Ready");
   logged_end_ = is_terminal(pod.status.phase);
   if (!pod.status.startTime.is_zero()) return;
   starting_since_ = pod_.context.now();
@@ -82,7 +77,7 @@ void PodReporter::log_exits(const core::Pod* pod) {
 }
 
 void PodReporter::log_status(const core::PodStatus& status) {
-  if (const bool ready = says_ready(status); logged_ready_ != ready) {
+  if (const bool ready = node::has_true_condition(status, "Ready"); logged_ready_ != ready) {
     logged_ready_ = ready;
     if (ready)
       log_info("pod_ready", {{"pod", pod_.name.text()}});

@@ -5,6 +5,7 @@
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/routing/node_label.hpp"
 #include "node/agent/plugins/pod_requests.hpp"
+#include "node/base/conditions.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -23,12 +24,6 @@ constexpr PressureCondition pressure_conditions[] = {
     {"PIDPressure",
      {"InsufficientPID", "insufficient PID available"},
      {"SufficientPID", "sufficient PID available"}}};
-
-bool has_condition(const core::NodeStatus& status, std::string_view type) {
-  return std::ranges::any_of(status.conditions, [&](const auto& each) {
-    return each.type == type && each.status == "True";
-  });
-}
 
 api::Time condition_time(WallTime t) {
   return api::Time::from_unix_ns(to_unix_ns(t));
@@ -175,13 +170,13 @@ core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilitie
 }
 
 bool is_ready(const core::Node& node) {
-  return has_condition(node.status, "Ready");
+  return node::has_true_condition(node.status, "Ready");
 }
 
 NodeReport report_in(const core::NodeStatus& status) {
   NodeReport report{.images = status.images};
   for (const auto& each : pressure_conditions)
-    if (has_condition(status, each.type)) report.pressures.insert(each.type);
+    if (node::has_true_condition(status, each.type)) report.pressures.insert(each.type);
   return report;
 }
 
@@ -204,9 +199,10 @@ std::vector<std::string> node_events(const core::NodeStatus& before,
                                      const core::NodeStatus& after) {
   std::vector<std::string> reasons;
   for (const auto& [type, yes, no] : pressure_conditions)
-    if (const bool holds = has_condition(after, type); holds != has_condition(before, type))
+    if (const bool holds = node::has_true_condition(after, type);
+        holds != node::has_true_condition(before, type))
       reasons.push_back("NodeHas"s + (holds ? yes : no).first);
-  if (has_condition(after, "Ready") && !has_condition(before, "Ready"))
+  if (node::has_true_condition(after, "Ready") && !node::has_true_condition(before, "Ready"))
     reasons.push_back("NodeReady");
   return reasons;
 }

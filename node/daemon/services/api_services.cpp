@@ -17,6 +17,7 @@
 #include "node/api/inspection/timeline_actor.hpp"
 #include "node/api/live_resources.hpp"
 #include "node/api/sessions/endpoint.hpp"
+#include "node/base/conditions.hpp"
 #include "node/daemon/services/services.hpp"
 #include "node/network/api_address/api_address.hpp"
 #include "schema/base/log/logging.hpp"
@@ -55,19 +56,14 @@ void set_admission(const Parts& node, api::ApiSetup& setup) {
   };
 }
 
-bool is_available(const auto& api_service) {
-  return std::ranges::any_of(api_service.status.conditions, [](const auto& condition) {
-    return condition.type == "Available" && condition.status == "True";
-  });
-}
-
 void measure_api_services(Parts& node) {
   node.metrics.gauges_read("aggregator_unavailable_apiservice",
                            "Whether the server of an APIService is unavailable", {"name"},
                            [&node](const metrics::Registry::Emit& emit) {
                              const auto all = node.state->view().derived<aggregator::ApiServices>();
                              for (const auto& [key, service] : all->remote)
-                               emit({service->metadata.name}, is_available(*service) ? 0 : 1);
+                               emit({service->metadata.name},
+                                    node::has_true_condition(service->status, "Available") ? 0 : 1);
                            });
 }
 

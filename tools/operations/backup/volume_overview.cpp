@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "node/base/conditions.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/core/node.hpp"
@@ -195,9 +196,7 @@ VolumeSummary list_snapshots(const objects::View& view, const std::string& claim
 
 bool is_node_ready(const objects::View& view, const std::string& name) {
   const auto node = view.get<core::Node>("", name);
-  return node && std::ranges::any_of(node->status.conditions, [](const auto& each) {
-           return each.type == "Ready" && each.status == "True";
-         });
+  return node && node::has_true_condition(node->status, "Ready");
 }
 
 VolumeProgress volume_progress(const objects::View& view, const std::string& claim,
