@@ -10,14 +10,6 @@ namespace {
 
 using runtime::ContainerState;
 
-const core::ContainerStatus* stored_status(const core::PodStatus& pod, const std::string& name) {
-  for (const auto* list :
-       {&pod.containerStatuses, &pod.initContainerStatuses, &pod.ephemeralContainerStatuses})
-    for (const auto& each : *list)
-      if (each.name == name) return &each;
-  return nullptr;
-}
-
 void show_attempts(ContainerFacts& facts, const runtime::SandboxStatus& runtime_status) {
   for (const auto& each : runtime_status.containers)
     if (each.name == facts.spec->name && (!facts.current || each.attempt > facts.current->attempt))
@@ -62,6 +54,14 @@ void wait_after(RestartPlan& restart_plan, Duration delay, Duration passed,
 }
 
 }  // namespace
+
+const core::ContainerStatus* stored_status(const core::PodStatus& pod, const std::string& name) {
+  for (const auto* list :
+       {&pod.containerStatuses, &pod.initContainerStatuses, &pod.ephemeralContainerStatuses})
+    for (const auto& each : *list)
+      if (each.name == name) return &each;
+  return nullptr;
+}
 
 Duration back_off(uint32_t crashes) {
   if (crashes == 0) return Duration::zero();

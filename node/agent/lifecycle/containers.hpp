@@ -21,6 +21,9 @@ Duration back_off(uint32_t crashes);  // 0 without crashes
 // The reason for stopping a container whose image or resources have changed.
 inline constexpr std::string_view definition_changed = "definition changed, will be restarted";
 
+// Returns the status of a container of any type, or null.
+const core::ContainerStatus* stored_status(const core::PodStatus& pod, const std::string& name);
+
 enum class ContainerPhase : uint8_t {
   fresh,        // has never run; start it
   running,      // running or starting

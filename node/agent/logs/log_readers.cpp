@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "node/agent/lifecycle/containers.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/logs/log_query.hpp"
 #include "node/agent/parts/static_pods.hpp"
@@ -10,14 +11,6 @@ namespace shoal::agent {
 namespace {
 
 constexpr Duration read_timeout = 10s;
-
-const core::ContainerStatus* find_status(const core::Pod& pod, const std::string& name) {
-  for (const auto* list : {&pod.status.containerStatuses, &pod.status.initContainerStatuses,
-                           &pod.status.ephemeralContainerStatuses})
-    for (const auto& each : *list)
-      if (each.name == name) return &each;
-  return nullptr;
-}
 
 // The requested container and attempt, and the path of the log.
 struct LogPlace {
@@ -33,7 +26,7 @@ Result<LogPlace> find_log(const AgentSetup& setup, const objects::View& view, co
   if (!has_container(*pod, name))
     return Status(Code::bad_request,
                   fmt::format("container {} is not valid for pod {}", name, ask.pod));
-  const auto* status = find_status(*pod, name);
+  const auto* status = stored_status(pod->status, name);
   if (!status || status->containerID.empty())
     return Status(
         Code::bad_request,
@@ -62,7 +55,7 @@ Result<LogPlace> find_log(const AgentSetup& setup, const objects::View& view, co
 bool may_grow(const objects::View& view, const ReadLog& ask, const LogPlace& place) {
   auto pod = view.get<core::Pod>(ask.namespace_, ask.pod);
   if (!pod || pod->metadata.uid != place.pod || ask.options.previous) return false;
-  const auto* status = find_status(*pod, place.key.name);
+  const auto* status = stored_status(pod->status, place.key.name);
   return status && status->state.running &&
          status->restartCount == static_cast<int32_t>(place.key.attempt);
 }

@@ -6,6 +6,7 @@
 
 #include "actors/scheduler/model/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
+#include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/resize.hpp"
 #include "schema/base/invariant.hpp"
 
@@ -81,10 +82,6 @@ Rejected check_sysctls(const core::PodSpec& spec) {
   return {};
 }
 
-bool is_over(const core::Pod& pod) {
-  return pod.status.phase == "Succeeded" || pod.status.phase == "Failed";
-}
-
 }  // namespace
 
 void Admission::reserve_ports(const std::vector<uint16_t>& ports) {
@@ -105,10 +102,10 @@ void Admission::see_report(const NodeReport& report) {
 std::optional<Rejection> Admission::see(const core::Pod& pod, bool runs) {
   const std::string id = scheduler::pod_key(pod.metadata.namespace_, pod.metadata.name);
   auto reservation = reservations_.find(id);
-  if (is_over(pod) ||
+  if (is_terminal(pod.status.phase) ||
       (reservation != reservations_.end() && reservation->second.uid != pod.metadata.uid))
     forget(id);
-  if (is_over(pod) || reservations_.contains(id)) return {};
+  if (is_terminal(pod.status.phase) || reservations_.contains(id)) return {};
   const auto before = before_resize(pod);
   auto cls = scheduler::class_of(before ? *before : pod);
   if (!runs && pod.status.startTime.is_zero())

@@ -5,6 +5,7 @@
 #include "actors/api/server/answer.hpp"
 #include "actors/api/server/resolve.hpp"
 #include "actors/api/server/responder.hpp"
+#include "schema/base/actor_path.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -12,12 +13,8 @@ namespace {
 // After this time, a stream begins with the state that the worker has: logs need no leader.
 constexpr Duration stream_catch_up_max = 2s;
 
-bool is_below(std::string_view path, std::string_view top) {
-  return path.starts_with(top) && (path.size() == top.size() || path[top.size()] == '/');
-}
-
 bool is_health_path(std::string_view path) {
-  return is_below(path, "/readyz") || is_below(path, "/livez");
+  return is_at_or_below(path, "/readyz") || is_at_or_below(path, "/livez");
 }
 
 void respond_with_error(http::Exchange& exchange, const Status& status) {
@@ -47,14 +44,15 @@ void WorkerResponder::handle(http::Request&& request, std::shared_ptr<http::Exch
     return api::answer_health(
         setup_.health, request.path, request.query.parameters(),
         [exchange](api::Answer answer) { api::respond(*exchange, std::move(answer)); });
-  if (is_below(request.path, "/api")) return serve_replica(std::move(request), std::move(exchange));
+  if (is_at_or_below(request.path, "/api"))
+    return serve_replica(std::move(request), std::move(exchange));
   serve_kubelet_api(request, std::move(exchange));
 }
 
 // A replica says only whether a caller may use the kubelet API, so all of these count as one user.
 void WorkerResponder::identify(const http::Request& head, Identified done) {
   if (const auto replica = replica_of(head); replica.ok()) return done(replica->user);
-  if (is_health_path(head.path) || is_below(head.path, "/api")) return done("");
+  if (is_health_path(head.path) || is_at_or_below(head.path, "/api")) return done("");
   const Reply<Done> checked([done = std::move(done)](const Result<Done>& allowed) {
     done(allowed.ok() ? "clients of the kubelet API" : "");
   });
