@@ -1,9 +1,9 @@
 // The flags of the Ingress.
 
 #include <algorithm>
-#include <charconv>
 
 #include "node/options/flags.hpp"
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/addresses.hpp"
 
 namespace shoal::options {
@@ -48,11 +48,8 @@ bool is_address_or_range(const std::string& text) {
   const size_t slash = text.find('/');
   if (!address_bytes(text.substr(0, slash))) return false;
   if (slash == text.npos) return true;
-  unsigned bits = 0;
-  const char* end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data() + slash + 1, end, bits);
-  return parsed.ec == std::errc() && parsed.ptr == end &&
-         bits <= (text.find(':') == text.npos ? 32u : 128u);
+  const auto bits = parse_integer<unsigned>(text.substr(slash + 1));
+  return bits && *bits <= (text.find(':') == text.npos ? 32u : 128u);
 }
 
 Status set_ingress_proxies(const po::variables_map& given, Options& o) {

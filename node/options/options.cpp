@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <fstream>
 #include <sstream>
 
@@ -532,10 +531,9 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
   in_addr address{};
   if (inet_pton(AF_INET, endpoint.host.c_str(), &address) != 1)
     return bad("does not start with an IPv4 address");
-  auto digits = text.substr(colon + 1);
-  auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), endpoint.port);
-  if (error != std::errc() || end != digits.data() + digits.size() || digits.empty())
-    return bad("does not end with a port between 0 and 65535");
+  const auto port = parse_integer<uint16_t>(text.substr(colon + 1));
+  if (!port) return bad("does not end with a port between 0 and 65535");
+  endpoint.port = *port;
   return endpoint;
 }
 

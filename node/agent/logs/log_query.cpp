@@ -1,10 +1,10 @@
 #include "node/agent/logs/log_query.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/rest/connect.hpp"
+#include "schema/base/text.hpp"
 #include "schema/model/api/time.hpp"
 #include "schema/model/walk/validate.hpp"
 
@@ -12,11 +12,7 @@ namespace shoal::agent {
 namespace {
 
 std::optional<int64_t> number(const api::Query& query, std::string_view name) {
-  auto text = api::query_value(query, name);
-  int64_t value = 0;
-  auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (text.empty() || error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
+  return parse_integer<int64_t>(api::query_value(query, name));
 }
 
 }  // namespace

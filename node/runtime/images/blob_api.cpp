@@ -1,11 +1,10 @@
 #include "node/runtime/images/blob_api.hpp"
 
-#include <charconv>
-
 #include "actors/api/access/request/errors.hpp"
 #include "actors/api/server/answer.hpp"
 #include "actors/net/http/exchange.hpp"
 #include "node/runtime/images/rules/registries.hpp"
+#include "schema/base/text.hpp"
 #include "schema/codec/oci/digest.hpp"
 #include "schema/kinds/core/core.hpp"
 
@@ -13,12 +12,10 @@ namespace shoal::images {
 namespace {
 
 Result<uint64_t> byte_count(const api::Call& call, const std::string& name) {
-  const std::string_view text = api::query_value(call.query, name);
-  uint64_t count = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
-  if (error != std::errc() || end != text.data() + text.size() || count > blob_bytes_max)
+  const auto count = parse_integer<uint64_t>(api::query_value(call.query, name));
+  if (!count || *count > blob_bytes_max)
     return api::bad_request("the parameter " + name + " must be a number of at most 64 GiB");
-  return count;
+  return *count;
 }
 
 // Blocks.

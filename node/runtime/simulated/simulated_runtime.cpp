@@ -1,8 +1,9 @@
 #include "node/runtime/simulated/simulated_runtime.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <string_view>
+
+#include "schema/base/text.hpp"
 
 namespace shoal::runtime {
 namespace {
@@ -11,9 +12,7 @@ namespace {
 int32_t number_after(std::string_view text, std::string_view word) {
   if (!text.starts_with(word) || text.substr(word.size(), 1) != " ") return -1;
   text.remove_prefix(word.size() + 1);
-  int32_t number = -1;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-  return parsed.ptr == text.data() + text.size() ? number : -1;
+  return parse_integer<int32_t>(text).value_or(-1);
 }
 
 constexpr std::string_view prefix = "shoal.dev/simulated-";
@@ -33,11 +32,10 @@ const std::string* scripted(const Pairs& script, std::string_view key, const std
 }
 
 std::optional<int64_t> number(const std::string* text) {
-  int64_t value = 0;
   if (text == nullptr) return std::nullopt;
-  auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), value);
-  if (error != std::errc() || end != text->data() + text->size() || value < 0) return std::nullopt;
-  return std::min<int64_t>(value, 1'000'000'000);
+  const auto value = parse_integer<int64_t>(*text);
+  if (!value || *value < 0) return std::nullopt;
+  return std::min<int64_t>(*value, 1'000'000'000);
 }
 
 std::optional<Duration> milliseconds(const std::string* text) {

@@ -6,11 +6,11 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <thread>
 
 #include "schema/base/fd.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::envtest {
 namespace {
@@ -83,10 +83,9 @@ Result<HttpAddress> parse_http_address(std::string_view url) {
   if (colon == std::string_view::npos || colon == 0) return wrong;
   HttpAddress address{std::string(rest.substr(0, colon)), 0};
   if (address.ip == "localhost") address.ip = "127.0.0.1";
-  const auto digits = rest.substr(colon + 1);
-  const auto [end, error] =
-      std::from_chars(digits.data(), digits.data() + digits.size(), address.port);
-  if (error != std::errc() || end != digits.data() + digits.size()) return wrong;
+  const auto port = parse_integer<uint16_t>(rest.substr(colon + 1));
+  if (!port) return wrong;
+  address.port = *port;
   return address;
 }
 
