@@ -192,8 +192,6 @@ void Probes::note_result(Target& target, ProbeResult result, int status) {
   }
 
   if (result.ok) target.last_success = std::max<Moment>(target.last_success, result.asked);
-  ++calls_;
-  if (!result.ok) ++failures_;
   recorder_.with([&](Run& run) {
     auto& results = run.probes[target.record].results;
     if (results.size() < probe_results_max) insert_by_asked(results, std::move(result));
@@ -433,11 +431,6 @@ void Probes::require_service_answers(Duration since, Conditions& conditions) con
 bool Probes::singleton_ran_since(Duration since) const {
   const Lock lock(mutex_);
   return singleton_ran_ >= since;
-}
-
-Probes::Totals Probes::totals() const {
-  const Lock lock(mutex_);
-  return {calls_, failures_};
 }
 
 void Probes::stop() {

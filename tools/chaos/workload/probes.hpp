@@ -22,7 +22,7 @@ enum class BaselineErrors : uint8_t { refuse, tolerate };
 
 class Probes {
  public:
-  // The attempts of all probes, including those of the Service web, since record().
+  // The attempts of one probe.
   struct Totals {
     uint64_t all = 0;
     uint64_t failed = 0;
@@ -64,7 +64,6 @@ class Probes {
   // Each caller must have reached the Service web since `since`.
   void require_service_answers(Duration since, Conditions& conditions) const;
   bool singleton_ran_since(Duration since) const;
-  Totals totals() const;
   void stop();
 
  private:
@@ -137,9 +136,7 @@ class Probes {
   // By node. Empty before follow_callers() and after give_up_callers().
   std::map<std::string, Caller> callers_ GUARDED_BY(mutex_);
   Lifetimes lifetimes_ GUARDED_BY(mutex_);
-  Moment singleton_ran_ GUARDED_BY(mutex_);   // the time of its newest report
-  uint64_t calls_ GUARDED_BY(mutex_) = 0;     // Totals::all
-  uint64_t failures_ GUARDED_BY(mutex_) = 0;  // Totals::failed
+  Moment singleton_ran_ GUARDED_BY(mutex_);  // the time of its newest report
 
   // The threads come last, so that they end before the state that they use.
   std::vector<std::jthread> followers_;  // one for the log of each caller

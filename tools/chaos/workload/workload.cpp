@@ -145,17 +145,9 @@ void RunningWorkload::await_ticks(const std::stop_token& interrupt) {
 }
 
 WorkloadProgress RunningWorkload::cluster() const {
-  const Sample sample = observer_.latest();
-  const Probes::Totals attempts = probes_.totals();
-  WorkloadProgress progress{.leader = sample.leader,
-                            .requests = clients_.requests(),
-                            .failed_requests = clients_.failed_requests(),
-                            .service_calls = attempts.all,
-                            .failed_service_calls = attempts.failed};
-  for (const auto& node : sample.nodes)
-    if (!node.responds || (sample.current && node.health != "Healthy"))
-      progress.unhealthy.push_back(node.name);
-  return progress;
+  return {.leader = observer_.latest().leader,
+          .requests = clients_.requests(),
+          .failed_requests = clients_.failed_requests()};
 }
 
 void RunningWorkload::check_node(const std::string& route, Conditions& conditions,

@@ -33,14 +33,11 @@ struct WorkloadOptions {
   std::function<std::vector<FaultRecord>()> faults;  // those that were injected so far
 };
 
-// The newest observations, for the progress line and for choosing targets.
+// The newest observations, for the progress line.
 struct WorkloadProgress {
-  std::string leader;                  // empty if none is known
-  std::vector<std::string> unhealthy;  // members that are not connected, stalled or dead
-  uint64_t requests = 0;               // of the API clients, so far
-  uint64_t failed_requests = 0;        // without an answer, or with 5xx
-  uint64_t service_calls = 0;          // including the user's probes
-  uint64_t failed_service_calls = 0;   // of these
+  std::string leader;            // empty if none is known
+  uint64_t requests = 0;         // of the API clients, so far
+  uint64_t failed_requests = 0;  // without an answer, or with 5xx
 };
 
 class Workload {
