@@ -2,7 +2,6 @@
 
 #include <set>
 
-#include "actors/api/access/request/errors.hpp"
 #include "actors/cluster/rules/no_leader.hpp"
 #include "schema/base/actor_path.hpp"
 

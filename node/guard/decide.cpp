@@ -1,7 +1,6 @@
 #include "node/guard/decide.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "schema/base/backoff.hpp"
 

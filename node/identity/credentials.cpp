@@ -5,11 +5,9 @@
 
 #include <algorithm>
 #include <map>
-#include <sstream>
 
 #include "actors/api/writes/registry/service_ranges.hpp"
 #include "actors/net/tls/pem_file.hpp"
-#include "actors/net/tls/token.hpp"
 #include "schema/base/base64.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/sha256.hpp"

@@ -1,7 +1,6 @@
 #include "node/network/network.hpp"
 
 #include <algorithm>
-#include <sstream>
 
 #include "actors/api/writes/api_settings/api_settings.hpp"
 #include "actors/cluster/rules/member.hpp"

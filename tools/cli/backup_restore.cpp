@@ -1,7 +1,5 @@
 // `shoal backup list` and `restore`. They also work on a folder or a bucket, without a cluster.
 
-#include <fmt/format.h>
-
 #include <filesystem>
 
 #include "actors/cluster/backup/s3/s3.hpp"

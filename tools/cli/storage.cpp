@@ -12,7 +12,6 @@
 #include "schema/model/walk/json_encode.hpp"
 #include "tools/cli/cluster_control.hpp"
 #include "tools/cli/command.hpp"
-#include "tools/client/members.hpp"
 #include "tools/client/replicated/pool_setup.hpp"
 
 namespace shoal::cli {

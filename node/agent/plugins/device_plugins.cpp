@@ -1,6 +1,5 @@
 #include "node/agent/plugins/device_plugins.hpp"
 
-#include <algorithm>
 #include <filesystem>
 
 #include "actors/net/http/grpc/grpc_server.hpp"

@@ -8,7 +8,6 @@
 #include "node/agent/plugins/pod_requests.hpp"
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
-#include "node/agent/volumes/volume_writer.hpp"
 #include "schema/base/invariant.hpp"
 #include "schema/base/log/logging.hpp"
 

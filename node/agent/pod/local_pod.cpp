@@ -1,7 +1,6 @@
 #include "node/agent/pod/local_pod.hpp"
 
 #include "actors/dns/dns_settings.hpp"
-#include "node/agent/volumes/volume_writer.hpp"
 #include "schema/kinds/core/core.hpp"
 
 namespace shoal::agent {

@@ -5,7 +5,6 @@
 #include "node/agent/lifecycle/removed_pod.hpp"
 #include "node/agent/parts/agent_metrics.hpp"
 #include "node/agent/parts/static_pods.hpp"
-#include "node/agent/volumes/claims/claimed_volume.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 #include "schema/kinds/core/lease_bound.hpp"
 #include "storage/objects/codec.hpp"

@@ -8,7 +8,6 @@
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/codec/yaml/yaml.hpp"
-#include "schema/kinds/common/rules_of.hpp"
 #include "schema/kinds/core/lease_bound.hpp"
 #include "schema/kinds/core/pod_checks.hpp"
 #include "schema/kinds/core/pod_qos.hpp"

@@ -11,7 +11,6 @@
 #include <cstring>
 #include <filesystem>
 #include <set>
-#include <utility>
 
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"

@@ -1,7 +1,5 @@
 #include "node/identity/kubelet_port/issuer_actor.hpp"
 
-#include <algorithm>
-
 #include "actors/api/access/auth/caller.hpp"
 #include "actors/api/server/kubelet_responder.hpp"
 #include "actors/api/writes/registry/service_ranges.hpp"

@@ -1,7 +1,5 @@
 #include "node/identity/kubelet_port/renewal_actor.hpp"
 
-#include <algorithm>
-
 #include "schema/base/backoff.hpp"
 #include "schema/base/log/logging.hpp"
 

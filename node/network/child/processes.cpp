@@ -1,13 +1,11 @@
 #include "node/network/child/processes.hpp"
 
-#include <fcntl.h>
 #include <poll.h>
 #include <pwd.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <cstring>
 #include <sstream>
 
 #include "node/base/folder_entries.hpp"

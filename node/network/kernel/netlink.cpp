@@ -8,7 +8,6 @@
 #include <net/if.h>
 
 #include <algorithm>
-#include <cstring>
 #include <fstream>
 
 #include "node/network/kernel/netlink.hpp"

@@ -1,7 +1,6 @@
 #include "node/runtime/cri/pods.hpp"
 
 #include <algorithm>
-#include <cstring>
 
 namespace shoal::runtime::cri {
 namespace {

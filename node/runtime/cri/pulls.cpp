@@ -13,7 +13,6 @@
 #include "node/runtime/cri/images.hpp"
 #include "node/runtime/cri/messages/image_names.hpp"
 #include "node/runtime/cri/pod_files.hpp"
-#include "schema/base/text.hpp"
 
 namespace shoal::runtime::cri {
 namespace {

@@ -1,7 +1,6 @@
 // Handles the shim's clients. There are at most clients_max connections, normally one from shoald.
 
 #include <errno.h>
-#include <fcntl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 

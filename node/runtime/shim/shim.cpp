@@ -1,7 +1,6 @@
 #include "node/runtime/shim/shim.hpp"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <signal.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>

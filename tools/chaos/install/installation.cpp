@@ -2,8 +2,6 @@
 
 #include "tools/chaos/install/installation.hpp"
 
-#include <fmt/format.h>
-
 #include <filesystem>
 
 #include "schema/base/files.hpp"

@@ -1,7 +1,5 @@
 #include "tools/chaos/workload/connections.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <charconv>
 #include <future>

@@ -8,7 +8,6 @@
 
 #include "schema/base/escaping.hpp"
 #include "schema/base/json/lookup.hpp"
-#include "schema/base/text.hpp"
 #include "tools/machines/install/creation_steps.hpp"
 #include "tools/machines/install/doctor_report.hpp"
 #include "tools/machines/install/rules/machine_checks.hpp"

@@ -5,7 +5,6 @@
 #include "node/operations/doctor/rules/ranges.hpp"
 #include "schema/base/escaping.hpp"
 #include "schema/base/json/lookup.hpp"
-#include "tools/machines/remote/ssh.hpp"
 
 namespace shoal::install {
 namespace {

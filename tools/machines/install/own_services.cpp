@@ -13,7 +13,6 @@
 #include "schema/base/text.hpp"
 #include "tools/machines/install/own_machine.hpp"
 #include "tools/machines/install/rules/containerd_config.hpp"
-#include "tools/machines/local/record.hpp"
 #include "tools/machines/remote/subprocess.hpp"
 
 namespace shoal::install {

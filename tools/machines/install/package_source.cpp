@@ -1,6 +1,5 @@
 #include "tools/machines/install/creation_steps.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/mman.h>
 #include <sys/stat.h>

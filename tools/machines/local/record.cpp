@@ -11,9 +11,7 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <cstring>
 #include <filesystem>
-#include <sstream>
 
 #include "schema/base/files.hpp"
 #include "schema/base/json/lookup.hpp"

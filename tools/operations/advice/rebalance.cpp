@@ -1,7 +1,5 @@
 #include "tools/operations/advice/rebalance.hpp"
 
-#include <fmt/format.h>
-
 #include <deque>
 
 #include "actors/controllers/framework/ownership.hpp"

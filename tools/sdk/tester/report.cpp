@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "tools/sdk/tester/tester.hpp"

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "actors/controllers/testing/properties.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "tools/sdk/tester/checks.hpp"

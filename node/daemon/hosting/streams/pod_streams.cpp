@@ -14,7 +14,6 @@
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
-#include "schema/kinds/kinds.hpp"
 
 namespace shoal::daemon {
 namespace {

@@ -5,7 +5,6 @@
 
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/jwt.hpp"
-#include "actors/net/tls/token.hpp"
 #include "schema/base/base64.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"

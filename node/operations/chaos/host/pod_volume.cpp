@@ -1,7 +1,6 @@
 // SlowVolume, FillVolume and FailVolume, which shoal-volume-fault injects. The first line of the
 // memo identifies its process, and the others are its last arguments.
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
 #include <sys/stat.h>

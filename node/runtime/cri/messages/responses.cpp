@@ -5,7 +5,6 @@
 #include "node/runtime/cri/messages/image_names.hpp"
 #include "node/runtime/cri/messages/requests.hpp"
 #include "schema/base/json/lookup.hpp"
-#include "schema/base/text.hpp"
 #include "schema/codec/oci/digest.hpp"
 #include "schema/codec/oci/manifest.hpp"
 

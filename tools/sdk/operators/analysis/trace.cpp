@@ -1,6 +1,5 @@
 #include "tools/sdk/operators/analysis/trace.hpp"
 
-#include <algorithm>
 #include <cctype>
 #include <cstdlib>
 
