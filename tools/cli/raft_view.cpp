@@ -22,7 +22,7 @@ struct Peer {
 struct NodeReport {
   std::string node, role, vote, leader;
   uint64_t term = 0, first = 0, last = 0, committed = 0, applied = 0, configuration = 0, held = 0;
-  bool answered = false, joint = false;
+  bool joint = false;
   std::vector<std::string> voters, outgoing, learners, witnesses;
   std::map<std::string, std::string> zones;  // of members that have a zone
   uint64_t level = 0;                        // 0: not reported
@@ -42,7 +42,6 @@ std::optional<NodeReport> read(const std::string& item) {
   report.role = json::text_at(status, "role");
   report.vote = json::text_at(status, "vote");
   report.leader = json::text_at(status, "leader");
-  report.answered = json::is_true_at(status, {"answered"});
   report.term = number(status, {"term"});
   report.first = number(status, {"log", "first"});
   report.last = number(status, {"log", "last"});
