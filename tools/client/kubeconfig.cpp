@@ -8,6 +8,7 @@
 
 #include "schema/base/base64.hpp"
 #include "schema/base/json/lookup.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 
 namespace shoal::client {

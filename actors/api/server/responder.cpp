@@ -20,6 +20,7 @@
 #include "schema/actor/trace.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/kinds/custom/custom_kind.hpp"
+#include "schema/model/api/time.hpp"
 
 namespace shoal::api {
 namespace {

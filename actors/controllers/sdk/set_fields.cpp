@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "schema/base/json/lookup.hpp"
+#include "schema/model/api/json.hpp"
 #include "schema/model/descriptor/box.hpp"
 #include "schema/model/walk/element_access.hpp"
 #include "schema/model/walk/json_decode.hpp"

@@ -5,6 +5,7 @@
 
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/foreign_certificates.hpp"
+#include "actors/net/tls/jwt.hpp"
 #include "actors/net/tls/openssl_types.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"

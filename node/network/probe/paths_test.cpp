@@ -5,6 +5,8 @@
 
 #include <thread>
 
+#include "schema/base/fd.hpp"
+
 namespace shoal::network {
 namespace {
 
