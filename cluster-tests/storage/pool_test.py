@@ -296,7 +296,9 @@ class Images(unittest.TestCase):
 
         await_actors()
         before = {kind: pid_of(f"ceph-{kind}") for kind in ("mon", "osd")}
-        self.cluster.shoal("kill", "n2/machine/ceph-osd")
+        for actor in ("machine/ceph-osd", "machine/ceph-daemons/osd", "machine"):
+            self.cluster.shoal("kill", f"n2/{actor}")
+            await_actors()
         for number in (signal.SIGTERM, signal.SIGKILL):
             shoald = pid_of("shoald")
             self.cluster.signal("n2", number, "shoald")
@@ -308,7 +310,7 @@ class Images(unittest.TestCase):
         self.assertEqual({kind: pid_of(f"ceph-{kind}") for kind in before}, before)
 
         for kind, pid in before.items():
-            self.cluster.shoal("kill", f"n2/machine/ceph-daemons/{kind}")
+            os.kill(pid, signal.SIGKILL)
             until(f"a new {kind} runs", lambda: pid_of(f"ceph-{kind}") not in (None, pid))
         self.cluster.await_health()
 

@@ -1,14 +1,9 @@
 #include "node/replicated/daemon_process.hpp"
 
-#include <signal.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
-#include <filesystem>
-
 #include "actors/runtime/services/service.hpp"
-#include "node/guard/process_id.hpp"
-#include "schema/actor/blocking.hpp"
 
 namespace shoal::replicated {
 namespace {
@@ -21,26 +16,10 @@ void bound_log(const std::string& path) {
     std::ignore = truncate(path.c_str(), 0);
 }
 
-// A node runs the daemon of at most one pool, but keeps the folders of earlier pools.
-void kill_daemon(const std::string& volumes_dir, const std::string& kind) {
-  std::error_code missing;
-  for (const auto& pool : std::filesystem::directory_iterator(volumes_dir + "/.ceph", missing)) {
-    const std::string path = pool.path() / kind / ("ceph-" + kind);
-    const guard::ProcessId process = guard::identify(lock_holder(path).value_or(0));
-    // The second look makes sure that the PID was not reused before it was identified.
-    if (lock_holder(path) == process.pid) guard::send_signal(process, SIGKILL);
-  }
-}
-
-// The actor has no code that could fail, so a restart means that somebody has killed it. The new
-// incarnation then kills the process. A destructor could not tell a kill from a shutdown of shoald
-// that has run out of time.
-ActorSpec daemon_actor(const std::string& volumes_dir, const std::string& kind) {
-  return service(kind, "CephDaemon", [=](Context& context) -> Result<std::unique_ptr<Service>> {
-    const bool was_killed = context.generation() > 1;
-    if (was_killed)
-      SHOAL_TRY(
-          context.blocking_pool().post({"kill-ceph"}, [=] { kill_daemon(volumes_dir, kind); }));
+// Killing this actor must not kill the daemon. Otherwise a kill of `machine` on several nodes would
+// stop all volumes, and the damage limits of chaos runs do not count kills of actors.
+ActorSpec daemon_actor(const std::string& kind) {
+  return service(kind, "CephDaemon", [](Context&) -> Result<std::unique_ptr<Service>> {
     return std::make_unique<Service>();
   });
 }
@@ -83,7 +62,7 @@ void CephDaemon::show_in_tree(const SyncRun& run, bool exists) {
   const bool has_changed = is_shown_ != exists;
   is_shown_ = exists;
   if (exists && (has_changed || run.verify))
-    run.setup.daemons.start_child_unbounded(daemon_actor(run.setup.volumes_dir, kind_));
+    run.setup.daemons.start_child_unbounded(daemon_actor(kind_));
   else if (has_changed)
     run.setup.daemons.send_unbounded(StopChild{.id = kind_});
 }

@@ -22,7 +22,7 @@ class ProcessWatch {
 };
 
 // The monitor, the disk or the manager of this node. An actor below StorageSetup::daemons stands
-// for its process. Killing that actor kills the process; stopping it, or shoald, does not.
+// for its process. The process outlives that actor, and shoald.
 class CephDaemon {
  public:
   explicit CephDaemon(std::string kind) : kind_(std::move(kind)) {}
