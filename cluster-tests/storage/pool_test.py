@@ -279,7 +279,7 @@ class Images(unittest.TestCase):
             self.ceph(user, "rbd", "info", f"shoal/{own}/image", check=False).returncode, 0
         )
 
-    def test_the_daemons_end_with_their_actors_but_not_with_shoald(self):
+    def test_the_daemons_are_in_the_tree_and_outlive_their_actors_and_shoald(self):
         def pid_of(program):
             return {name: pid for pid, name in self.cluster.programs("n2").items()}.get(program)
 
@@ -310,7 +310,7 @@ class Images(unittest.TestCase):
         self.assertEqual({kind: pid_of(f"ceph-{kind}") for kind in before}, before)
 
         for kind, pid in before.items():
-            os.kill(pid, signal.SIGKILL)
+            self.cluster.signal("n2", signal.SIGKILL, f"ceph-{kind}")
             until(f"a new {kind} runs", lambda: pid_of(f"ceph-{kind}") not in (None, pid))
         self.cluster.await_health()
 

@@ -190,7 +190,9 @@ struct CheckPool {
   weights @1 :List(Mail.Entry(Text, Mail.BoxedInt64));  # In bytes, by UUID. 0 empties the disk.
   keepDown @2 :List(Text);  # The UUIDs of the disks that must not run. All others may.
   purgeDisk @3 :Text;  # A UUID, or empty. The disk stays unless all its data has moved.
-  stuckPeerings @4 :List(Peering);  # Each of these is restarted if it is still under way.
+  stuckPeerings @4 :List(Peering);
+  # Each of these is restarted if it is still under way. Do not make this field optional: shoald
+  # 0.1.0 does not send it, and would misread the report while an upgrade waits for its restart.
   volumes @5 :List(Mail.Entry(Text, Text)) $Mail.optional;
   # All ReplicatedVolumes by name: the uid of each that must have an image, and otherwise "". It is
   # not set while a volume is unreadable.

@@ -305,6 +305,21 @@ int64_t expected_capacity(std::vector<int64_t> disk_bytes) {
   return std::max(disk_bytes.back(), int64_t(double(balanced) / imbalance));
 }
 
+bool removals_are_safe(const PoolInput& input, const Observation& seen,
+                       const PoolDecision& decision) {
+  const PoolChanges& changes = decision.changes;
+  if (!changes.purge_disk.empty()) {
+    const auto disk = std::ranges::find(seen.disks, changes.purge_disk, &PoolDisk::uuid);
+    if (disk == seen.disks.end() || !may_purge(input, *disk, seen.health)) return false;
+  }
+  if (changes.remove_monitor.empty()) return true;
+
+  const auto monitor = std::ranges::find(seen.monitors, changes.remove_monitor, &PoolMonitor::name);
+  if (monitor == seen.monitors.end()) return false;
+  const auto in_quorum = std::ranges::count_if(seen.monitors, &PoolMonitor::inQuorum);
+  return !monitor->inQuorum || in_quorum > wanted_copies;
+}
+
 PoolDecision decide_pool(const PoolInput& input, const Observation& seen) {
   PoolDecision decision{input.pool.status};
   StoragePoolStatus& status = decision.status;

@@ -48,6 +48,11 @@ struct PoolDecision {
 // Before the pool has monitors, pass an empty observation.
 PoolDecision decide_pool(const PoolInput& input, const Observation& seen);
 
+// Whether a decision removes only what the pool can spare: a monitor that the quorum does not need,
+// and a disk that its node has given up and that holds no data.
+bool removals_are_safe(const PoolInput& input, const Observation& seen,
+                       const PoolDecision& decision);
+
 // Returns the total size of the volumes that disks of these sizes can be expected to hold.
 int64_t expected_capacity(std::vector<int64_t> disk_bytes);
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/base/invariant.hpp"
+
 namespace shoal::replicated {
 namespace {
 
@@ -134,6 +136,8 @@ void decide_status(const CheckInput& input, CheckDecision& decision) {
     decision.status = std::move(result.status);
     return;
   }
+  SHOAL_INVARIANT(removals_are_safe(pool, *memory.pending, result),
+                  "the pool removes only what it can spare");
   memory.pending.reset();
   memory.next_check = input.now + pause_after(result);
   memory.changes = std::move(result.changes);

@@ -251,6 +251,31 @@ TEST_F(SickDisks, FewReadErrorsAreTolerated) {
   EXPECT_EQ(status.disks[2].fault, "Damaged");
 }
 
+TEST(PoolRemovals, AreSafeOnlyForWhatThePoolCanSpare) {
+  Observation seen;
+  for (const char* name : {"a.1", "b.2", "c.3"}) {
+    PoolMonitor& monitor = seen.monitors.emplace_back();
+    monitor.name = name;
+    monitor.inQuorum = true;
+  }
+  seen.disks.emplace_back().uuid = "gone";
+  seen.health.settled = true;
+  const auto are_safe = [&](PoolChanges changes) {
+    return removals_are_safe(PoolInput(), seen, {.changes = std::move(changes)});
+  };
+
+  EXPECT_TRUE(are_safe({}));
+  EXPECT_FALSE(are_safe({.remove_monitor = "a.1"}));
+  seen.monitors[0].inQuorum = false;
+  EXPECT_TRUE(are_safe({.remove_monitor = "a.1"}));
+
+  EXPECT_FALSE(are_safe({.purge_disk = "gone"}));
+  seen.disks[0].draining = true;
+  EXPECT_TRUE(are_safe({.purge_disk = "gone"}));
+  seen.health.settled = false;
+  EXPECT_FALSE(are_safe({.purge_disk = "gone"}));
+}
+
 TEST(PoolCapacity, ALargeDiskHoldsOnlyOneCopy) {
   EXPECT_EQ(expected_capacity({10 * gib, 10 * gib}), 0);
   EXPECT_EQ(expected_capacity({10 * gib, 900 * gib, 900 * gib}), 8 * gib - gib / 4);
