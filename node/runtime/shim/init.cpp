@@ -89,7 +89,10 @@ void enter_pod(const InitSpec& spec, int error) {
   if (spec.sandbox.network && setns(spec.sandbox.network.get(), CLONE_NEWNET) != 0)
     give_up(error, with_errno("cannot enter the pod's network"));
   if (!make_mount_namespace())
-    give_up(error, with_errno("pods need root or unprivileged user namespaces on the node"));
+    give_up(
+        error,
+        with_errno(
+            "pods need root with CAP_SYS_ADMIN, or another user and unprivileged user namespaces"));
   std::string why;
   if (!enter_root_fs(spec.root_fs, why)) give_up(error, why);
 }
