@@ -59,7 +59,8 @@ jobs:
       - name: Test
         env:
           IS_LONG: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
-          SHOAL_CMAKE_ARGS: -DCMAKE_COMPILE_WARNING_AS_ERROR=ON
+          # For the compiler of the packages. Other versions have other warnings.
+          SHOAL_CMAKE_ARGS: -DCMAKE_COMPILE_WARNING_AS_ERROR=${{ matrix.debian == '12' && 'ON' || 'OFF' }}
         run: |
           git config --global --add safe.directory "$PWD"
           if [ "$IS_LONG" = true ]; then tools/test --long; else tools/test; fi

@@ -38,7 +38,9 @@ foreach(module IN LISTS parsers)
 endforeach()
 separate_arguments(sanitizers UNIX_COMMAND "${CMAKE_CXX_FLAGS_ASAN}")
 add_library(sanitized_parsers OBJECT EXCLUDE_FROM_ALL ${sources})
-set_target_properties(sanitized_parsers PROPERTIES EXPORT_COMPILE_COMMANDS OFF)  # these sources have a command already
+# Editors use the ordinary commands of these sources. The canary needs a target for that.
+set_target_properties(sanitized_parsers PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
+add_library(canary_for_editors OBJECT EXCLUDE_FROM_ALL canary_fuzz.cpp)
 target_precompile_headers(sanitized_parsers PRIVATE ${SHOAL_STANDARD_HEADERS})
 target_compile_options(sanitized_parsers PRIVATE ${sanitizers} -O1 -U_FORTIFY_SOURCE -fno-sanitize-recover=all
                                                  -fsanitize-coverage=trace-pc,trace-cmp)

@@ -99,11 +99,16 @@ def git(root, *arguments):
 
 
 def default_base(root):
-    """Returns the commit before the current branch, or else before the last commit."""
-    for arguments in (["merge-base", "origin/main", "HEAD~"], ["rev-parse", "HEAD~"]):
+    """Returns the commit before the current branch, or else before the last commit. Returns HEAD
+    in a clone without earlier commits, and None outside of a repository."""
+    for arguments in (
+        ["merge-base", "origin/main", "HEAD~"],
+        ["rev-parse", "HEAD~"],
+        ["rev-parse", "HEAD"],
+    ):
         if lines := git(root, *arguments):
             return lines[0]
-    return "HEAD"
+    return None
 
 
 def changed_paths(root, base):
@@ -159,9 +164,9 @@ def groups_of(root, sources):
 def clang_tidy(root, tree, paths):
     """Checks the C++ files among `paths`, also with clang's -Wthread-safety."""
     sources = sources_for(tree, paths)
+    print(f"tidy: clang-tidy reads {len(sources)} sources", file=sys.stderr)
     if not sources:
         return []
-    print(f"tidy: clang-tidy reads {len(sources)} sources", file=sys.stderr)
     failure = run(root, "cmake", "--preset", "editor")
     failure = failure or run(root, "cmake", "--build", "--preset", "editor")
     if failure:
@@ -171,8 +176,11 @@ def clang_tidy(root, tree, paths):
         includes = [f"--extra-arg=-include{root / path}" for path in group[:-1]]
         return run(root, CLANG_TIDY, "-p", "build-editor", "--quiet", *includes, group[-1])
 
-    complaints = []
     groups = groups_of(root, sources)
+    complaints = [
+        f"{path}:1: no target compiles this source. Add it to a module or a program"
+        for path in sources.difference(*groups)
+    ]
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         for number, outputs in enumerate(pool.map(check, groups), 1):
             if number % 10 == 0:

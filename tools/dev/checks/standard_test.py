@@ -82,6 +82,7 @@ class Checkers(unittest.TestCase):
             paths = standard.changed_paths(self.root, standard.default_base(self.root))
             return self.complaints(standard.clang_tidy, paths)
 
+        self.assertIsNone(standard.default_base(self.root))
         self.write("CMakeLists.txt", PROJECT)
         self.write(".gitignore", "/build*/")
         self.write("node/a.hpp", COUNTER.replace("ANNOTATION", ""))
@@ -100,6 +101,9 @@ class Checkers(unittest.TestCase):
 
         both = self.complaints(standard.clang_tidy, {"node/a.cpp", "node/b.cpp"})
         self.assertRegex(both, r"(?s)node/a.cpp:2:.*node/b.cpp:1:.*integer-division")
+
+        self.write("node/c.cpp", "int c;\n")
+        self.assertIn("node/c.cpp:1: no target compiles", check())
 
 
 if __name__ == "__main__":

@@ -29,6 +29,15 @@ target_link_libraries(sdk INTERFACE sdk_runtime)
 add_library(shoal::sdk ALIAS sdk)
 add_executable(shoal::generator ALIAS capnpc-shoal-sdk)
 
+# The template is a project of its own. This target gives editors a command for its source.
+add_library(template_for_editors OBJECT EXCLUDE_FROM_ALL template/website.cpp)
+target_link_libraries(template_for_editors PRIVATE sdk)
+shoal_add_schema(template_for_editors template/website.capnp)
+get_target_property(headers template_for_editors SOURCES)
+list(FILTER headers INCLUDE REGEX "\\.hpp$")
+add_custom_target(template_schema DEPENDS ${headers})
+add_dependencies(sdk_test_schemas template_schema)
+
 string(TOUPPER ${CMAKE_BUILD_TYPE} build_type)
 string(REGEX MATCH "-fsanitize=[a-z,]+" sanitizers "${CMAKE_CXX_FLAGS_${build_type}}")
 configure_file(shoal-config.cmake.in shoal-config.cmake @ONLY)
