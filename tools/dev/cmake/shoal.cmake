@@ -23,7 +23,8 @@ set(CMAKE_CXX_FLAGS_ASAN "-Og -g1 -D_GLIBCXX_ASSERTIONS -fno-omit-frame-pointer 
 -fno-sanitize=null,nonnull-attribute,returns-nonnull-attribute,object-size,pointer-overflow,vptr")
 set(CMAKE_CXX_FLAGS_TSAN "-Og -g1 -fsanitize=thread")
 # For tools/dev/coverage, with clang. Unlike g++, it can keep the counters in a mapped file, where they survive SIGKILL.
-set(CMAKE_CXX_FLAGS_COVERAGE "-O1 -DNDEBUG -fprofile-instr-generate=/dev/null -fcoverage-mapping \
+# All processes of a program (%m) map one file (%c). Its path is compiled in, because some start with an empty environment.
+set(CMAKE_CXX_FLAGS_COVERAGE "-O1 -DNDEBUG -fprofile-instr-generate=/tmp/shoal-coverage/%m%c.profraw -fcoverage-mapping \
 -mllvm=-runtime-counter-relocation -Qunused-arguments -Wno-deprecated-declarations")
 # As a shared library beside ASan, UBSan ignores log_path, on which tools/dev/release/sanitized relies.
 set(CMAKE_EXE_LINKER_FLAGS_ASAN "-static-libasan -static-libubsan")
