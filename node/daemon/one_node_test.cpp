@@ -58,7 +58,9 @@ TEST(OneNode, a_deployment_runs_on_simulated_nodes) {
   ASSERT_TRUE(node.started().ok()) << node.started().message();
   ASSERT_TRUE(may_create_pods(node)) << node.last();
   ASSERT_TRUE(node.until("/api/v1/nodes", [](const http::Response& response) {
-    return count(response.body.view(), R"("reason":"KubeletReady")") == 4;
+    // A node takes pods only when a controller has also removed this taint.
+    return count(response.body.view(), R"("reason":"KubeletReady")") == 4 &&
+           count(response.body.view(), "node.kubernetes.io/not-ready") == 0;
   })) << node.last();
   ASSERT_EQ(node.post(deployments, deployment("web", 12)).status, 201) << node.last();
   EXPECT_TRUE(node.until(std::string(deployments) + "/web", [](const http::Response& response) {
