@@ -15,6 +15,7 @@ from typing import TypeVar
 
 import rados
 import rbd
+
 from shoal_ceph import rules
 from shoal_ceph.cluster import (
     FEATURES,

@@ -14,6 +14,7 @@ from typing import TypeAlias
 
 import rados
 import rbd
+
 from shoal_ceph import rules
 from shoal_ceph.cluster import (
     IMAGE_BYTES,

@@ -16,6 +16,7 @@ import subprocess
 import time
 
 import rados
+
 from shoal_ceph.cluster import Cluster, Json, monitor_address, output_of
 from shoal_ceph.daemons import daemon_folder
 from shoal_ceph.messages import CephAccess, MonitorDisk, TestDisk, WatchMonitor

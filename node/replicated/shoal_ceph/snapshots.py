@@ -16,6 +16,7 @@ import threading
 
 import rados
 import rbd
+
 from shoal_ceph import kernel, rules
 from shoal_ceph.cluster import IMAGE, Cluster, check_header, volume_user
 from shoal_ceph.images import THREADS, remove_backup_snapshots

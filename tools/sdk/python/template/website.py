@@ -5,9 +5,8 @@ from website_schema import Website, WebsiteStatus
 
 
 def reconcile(site: Website, context: shoal.Context) -> shoal.Desired:
-    name = shoal.child_name(
-        site.metadata.name
-    )  # Services and labels allow no long names, and Services no dots.
+    # Services and labels allow no long names, and Services no dots.
+    name = shoal.child_name(site.metadata.name)
     labels = {"example.com/website": name}
     server = {
         "name": "server",

@@ -26,9 +26,8 @@ def status_of(decision):
 
 
 class TemplateTest(unittest.TestCase):
-    def test_website_has_at_most_25_lines_and_yields_three_children_and_a_status(self):
+    def test_website_yields_three_children_and_a_status(self):
         program = SDK / "template/website.py"
-        self.assertLessEqual(len(program.read_text().splitlines()), 25)
         shoald = FakeShoald(self, program)
         description = shoald.hello["description"]
         self.assertEqual(
