@@ -174,7 +174,12 @@ def clang_tidy(root, tree, paths):
 
     def check(group):
         includes = [f"--extra-arg=-include{root / path}" for path in group[:-1]]
-        return run(root, CLANG_TIDY, "-p", "build-editor", "--quiet", *includes, group[-1])
+        outputs = run(root, CLANG_TIDY, "-p", "build-editor", "--quiet", *includes, group[-1])
+        if len(group) > 1 and "[clang-diagnostic-error]" in "".join(outputs):
+            # Private names may clash between sources that the build compiles in different batches.
+            half = len(group) // 2
+            return check(group[:half]) + check(group[half:])
+        return outputs
 
     groups = groups_of(root, sources)
     complaints = [

@@ -102,6 +102,10 @@ class Checkers(unittest.TestCase):
         both = self.complaints(standard.clang_tidy, {"node/a.cpp", "node/b.cpp"})
         self.assertRegex(both, r"(?s)node/a.cpp:2:.*node/b.cpp:1:.*integer-division")
 
+        for path in ("node/a.cpp", "node/b.cpp"):
+            self.write(path, "namespace {\nstruct Private {};\n}\n")
+        self.assertEqual("", check())
+
         self.write("node/c.cpp", "int c;\n")
         self.assertIn("node/c.cpp:1: no target compiles", check())
 
