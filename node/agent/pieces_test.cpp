@@ -248,7 +248,7 @@ TEST(HostPorts, forward_to_the_pod_that_holds_them) {
     bool connected = connect(fd, reinterpret_cast<sockaddr*>(&host), sizeof host) == 0;
     char byte = 0;
     if (connected) {
-      int accepted = accept(served, nullptr, nullptr);
+      int accepted = accept4(served, nullptr, nullptr, SOCK_CLOEXEC);
       connected = write(accepted, "x", 1) == 1 && read(fd, &byte, 1) == 1 && byte == 'x';
       close(accepted);
     }

@@ -38,7 +38,7 @@ int main(int argc, char** argv) {
   char line[64];
   int size = snprintf(line, sizeof line, "%d %lld\n", getpid(),
                       static_cast<long long>(shoal::guard::boot_now_ns()));
-  int fd = open(argv[1], O_WRONLY | O_APPEND | O_CREAT, 0600);
+  int fd = open(argv[1], O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
   if (write(fd, line, size_t(size)) != size) return 2;
   close(fd);
   if (stops) return raise(SIGSTOP);

@@ -37,7 +37,8 @@ class Probing : public testing::Test {
   std::string hang(const Uid& pod = "pod") {
     start(pod);
     run_for(*system_, clock_, 1s);
-    const int fd = connections_.emplace_back(accept(listener_.get(), nullptr, nullptr)).get();
+    const int fd =
+        connections_.emplace_back(accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC)).get();
     std::string head;
     for (char c; !head.ends_with("\r\n\r\n") && read(fd, &c, 1) == 1;) head += c;
     return head;

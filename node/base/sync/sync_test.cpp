@@ -1,5 +1,6 @@
 #include "node/base/sync/sync.hpp"
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
 
 #include <future>
@@ -93,7 +94,7 @@ class WaitingSync final : public Sync {
       context().wake_at(*due_);
     } else if (!verify && !read_end_) {
       int ends[2];
-      EXPECT_EQ(pipe(ends), 0);
+      EXPECT_EQ(pipe2(ends, O_CLOEXEC), 0);
       read_end_.reset(ends[0]);
       context().wake_when_readable(read_end_.get());
       close(ends[1]);

@@ -29,7 +29,7 @@ class OlderShim {
  private:
   // Serves one client until it disconnects or ends the pod.
   void serve() {
-    Fd client(accept(listener_.get(), nullptr, nullptr));
+    Fd client(accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC));
     listener_.reset();
     shim::FrameReader reader;
     char buffer[4096];

@@ -19,7 +19,7 @@ class OddParent {
     umask_ = umask(077);
     for (int number : ignored) signal(number, SIG_IGN);
     setenv("SHOAL_TEST_SECRET", "leaked", 1);
-    open_file_ = dup(0);  // not closed by exec
+    open_file_ = dup(0);  // NOLINT(android-cloexec-dup): exec must not close it
     oom_score_ = shim::read_file("/proc/self/oom_score_adj");
     shim::write_file("/proc/self/oom_score_adj", "321");
   }

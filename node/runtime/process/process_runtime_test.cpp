@@ -259,7 +259,7 @@ TEST_F(RealShims, many_containers_at_once) {
   {
     Lock lock(mutex_);
     changed_.wait_for(lock, 20s,
-                      [&]() REQUIRES(mutex_) { return exits_.size() >= size_t(pods * each); });
+                      [&]() REQUIRES(mutex_) { return exits_.size() >= size_t(pods) * each; });
     EXPECT_EQ(exits_.size(), size_t(pods * each));
   }
   EXPECT_EQ(list().size(), size_t(pods));

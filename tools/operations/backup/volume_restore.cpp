@@ -20,17 +20,19 @@ constexpr const char* volumes_path = "/api/v1/persistentvolumes";
 constexpr const char* origin_annotation = "shoal.dev/restored-from-node";
 constexpr const char* local_provisioner = "local-path.shoal.dev";
 
+// Returns 0 without a suitable backup. Times count only if the user has named one.
+int64_t merit_of(const Repository& repository, const RestoreWish& wish) {
+  if (wish.at_s == 0) return int64_t(!repository.content.backups.empty());
+  int64_t last_s = 0;
+  for (const GoodBackup& backup : repository.content.backups)
+    if (backup.time_s <= wish.at_s) last_s = std::max(last_s, backup.time_s);
+  return last_s;
+}
+
 // After the restore of a cluster, the bucket can have snapshots that no repository lists. So one
 // without any is the last resort, and the node chooses the snapshot.
 Result<Repository> choose_repository(const objects::View& view, const RestoreWish& wish) {
-  // It is 0 without a suitable backup. Times count only if the user has named one.
-  const auto merit = [&](const Repository& each) {
-    if (wish.at_s == 0) return int64_t(!each.content.backups.empty());
-    int64_t last_s = 0;
-    for (const GoodBackup& backup : each.content.backups)
-      if (backup.time_s <= wish.at_s) last_s = std::max(last_s, backup.time_s);
-    return last_s;
-  };
+  const auto merit = [&](const Repository& each) { return merit_of(each, wish); };
   const std::string name = wish.namespace_ + "/" + wish.claim;
   auto all = all_repositories(view);
   std::erase_if(all, [&](const Repository& each) { return each.claim != name; });

@@ -40,14 +40,15 @@ class SpdySession {
   std::string answer(std::string_view input) {
     using streams::SpdyEncoder, streams::SpdyEvent;
     std::string out;
-    valid_ = valid_ && decoder_.push(input, [&](const SpdyEvent& event) {
+    const auto take = [&](const SpdyEvent& event) {
       if (event.type == SpdyEvent::Type::ping) SpdyEncoder::ping(event.bytes, out);
       if (event.type != SpdyEvent::Type::open) return;
       encoder_.accept(2 * opened_ + 1, out);
       ++opened_;
       for (uint32_t i = 0; opened_ == contents_.size() && i < opened_; ++i)
         SpdyEncoder::data(2 * i + 1, contents_[i], true, out);
-    });
+    };
+    if (valid_) valid_ = decoder_.push(input, take);
     return out;
   }
 
