@@ -327,7 +327,7 @@ Status RealCluster::open() {
     const auto member = cluster->directory.find(peer);
     return member && member->worker ? std::optional(link_limits_of(*member)) : std::nullopt;
   };
-  if (setup.self.worker) options.join_source = setup.self.host;
+  if (setup.self.worker && !setup.self.behind_nat) options.join_source = setup.self.host;
   SHOAL_ASSIGN(auto links, link::make_links(std::move(options), callbacks()));
   port_ = links->port();
   real_links_ = links.get();

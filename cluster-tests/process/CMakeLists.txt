@@ -20,6 +20,9 @@ endforeach()
 add_test(NAME unclean_machines COMMAND ${Python3_EXECUTABLE} -B unclean_machines_test.py $<TARGET_FILE:shoal> Handled
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(unclean_machines PROPERTIES TIMEOUT 1200 RUN_SERIAL TRUE)
+add_test(NAME encryption COMMAND ${Python3_EXECUTABLE} -B encryption_test.py $<TARGET_FILE:shoal>
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(encryption PROPERTIES TIMEOUT 1200 RUN_SERIAL TRUE)
 add_test(NAME status COMMAND ${Python3_EXECUTABLE} -B status_test.py $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(status PROPERTIES TIMEOUT 1200)
@@ -118,10 +121,11 @@ shoal_subfolders()
 
 set_tests_properties(databases fresh_cluster PROPERTIES TIMEOUT 2400 RUN_SERIAL TRUE)
 shoal_long_tests(access adapter_metrics api_address backup bad_input chaos_application chaos_run clocks costly_requests databases disk_space fencing
-                 first_year fresh_cluster harsh_places host_faults hostile_clients ingress ingress_acme ingress_annotations
+                 encryption first_year fresh_cluster harsh_places host_faults hostile_clients ingress ingress_acme ingress_annotations
                  kill_every_actor local_cluster metrics_api moved_nodes network node_flags push quarantine raft_status
                  recover removed_node rotation scrub short_cut snapshot soak status unclean_machines volume_backup volumes)
 set(python ${Python3_EXECUTABLE} -B)
+shoal_sample_test(encryption COMMAND ${python} encryption_test.py $<TARGET_FILE:shoal> Switch)
 shoal_sample_test(status COMMAND ${python} status_test.py $<TARGET_FILE:shoal> Status.test_containerd_hangs)
 shoal_sample_test(access COMMAND ${python} access_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
                   Tokens.test_expired_revoked_and_rotated_tokens_are_refused Commands.test_other_users_are_refused)

@@ -8,6 +8,7 @@
 #include "actors/runtime/services/thread_executor.hpp"
 #include "node/base/disk_reserve/disk_reserve.hpp"
 #include "node/daemon/services/exits.hpp"
+#include "node/network/tunnel/tunnel_key.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/random.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
@@ -106,6 +107,8 @@ cluster::Member member_of(const options::Options& options, MemberId id) {
   self.simulated_nodes = options.simulated_nodes;
   self.zone = options.zone;
   self.set_levels(options.levels);
+  self.encrypts = options.encrypt;
+  self.nat_address = options.nat_address;
   if (options.witness) return self;
   self.api = options.advertise + ":" + std::to_string(options.listen_api.port);
   self.pod_cidr = options.pod_cidr.starts_with("127.") ? "" : options.pod_cidr;
@@ -127,14 +130,20 @@ cluster::EntryOptions entry_of(const options::Options& options, const cluster::M
   return entry;
 }
 
-// Sets the identity and the role. `id` is the member id in the log.
-Status enter_as(const options::Options& options, MemberId id, node::StateParts& parts) {
+// Sets the identity and the role. `id` is the member id in the log, which may have just been made.
+Status enter_as(const options::Options& options, MemberId id, bool is_new_id,
+                node::StateParts& parts) {
   if (options.join.port && !options.join.host.starts_with("127.") &&
       options.advertise.starts_with("127."))
     log_warning("loopback_advertised",
                 {{"remedy", "set --advertise: other machines cannot reach this node at " +
                                 options.advertise}});
   parts.self = member_of(options, id);
+  // Every node has a key, so that a running cluster can begin to encrypt at once.
+  if (options.manage_network) {
+    SHOAL_ASSIGN(parts.self.tunnel_key,
+                 network::open_tunnel_key(options.data_dir, is_new_id, system_clock().wall()));
+  }
   SHOAL_ASSIGN(parts.identity,
                cluster::enter_cluster(entry_of(options, parts.self), system_clock()));
   parts.disk.first_membership = parts.identity.first_membership;
@@ -171,7 +180,8 @@ Status open_databases(const options::Options& options, metrics::Registry& metric
   parts.log_engine = log_engine.get();
   const MemberId fresh_id{entropy()};  // for a new log
   SHOAL_ASSIGN(auto log, log::LogStore::open(std::move(log_engine), fresh_id));
-  SHOAL_TRY(enter_as(options, log->state().member, parts));
+  const MemberId id = log->state().member;
+  SHOAL_TRY(enter_as(options, id, id == fresh_id, parts));
   const raft::Membership& first = parts.disk.first_membership;
   if (parts.self.id == fresh_id || (is_empty(*log) && first.voters.empty()))
     SHOAL_TRY(drop_orphaned_state(options.data_dir, first));

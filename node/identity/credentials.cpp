@@ -84,8 +84,8 @@ tls::ServerNames server_names(const options::Options& options) {
                internal_server_name};
   const auto services = options.service_range.value_or(api::default_service_range);
   names.ips = {"127.0.0.1", print_ipv4(services.base + 1)};  // that of the Service kubernetes
-  for (const auto& address :
-       {options.advertise, options.listen_api.host, options.listen_kubelet.host}) {
+  for (const auto& address : {options.advertise, options.nat_address, options.listen_api.host,
+                              options.listen_kubelet.host}) {
     if (!address.empty() && address != "0.0.0.0" && std::ranges::count(names.ips, address) == 0)
       names.ips.push_back(address);
   }

@@ -18,9 +18,12 @@ struct CurrentRanges : ClusterRanges {
 
   static CurrentRanges derive(const objects::View& view) {
     CurrentRanges ranges;
-    for (const auto& [name, member] : cluster::members_of(view.snapshot()))
+    const auto members = cluster::members_of(view.snapshot());
+    ranges.encrypted = cluster::is_encrypted(members);
+    for (const auto& [name, member] : members)
       if (const auto ip = parse_ipv4(member.host))
-        ranges.nodes.push_back({*ip, parse_ipv4_range(member.pod_cidr), member.port});
+        ranges.nodes.push_back({*ip, parse_ipv4_range(member.pod_cidr), member.port, member.worker,
+                                parse_ipv4(member.nat_address).value_or(0)});
     for (const auto& object : view.list<networking::ServiceCIDR>(""))
       for (const auto& text : object->spec.cidrs)
         if (const auto range = parse_ipv4_range(text); range && !ranges.is_in_use(*range))

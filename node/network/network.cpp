@@ -45,12 +45,14 @@ class RouteSync final : public node::Sync {
 
   Status run(const objects::View& view, bool) override {
     const auto ranges = view.derived<CurrentRanges>();
-    SHOAL_ASSIGN(const uint32_t tunnel, set_vxlan_device(node_));
+    // In an encrypted cluster, the Sync `tunnel` has the routes to other nodes.
+    const bool encrypted = node_.encrypt || ranges->encrypted;
+    SHOAL_ASSIGN(const uint32_t tunnel, set_vxlan_device(node_, node_.vxlan && !encrypted));
     const PathMtus mtus = paths_->mtus();
     // Packets for an unused address of this node's range must not circle through its gateway.
     std::vector<Route> routes{{.destination = node_.pod_range, .unreachable = true}};
     for (const auto& node : ranges->nodes) {
-      if (!node.pods || node.ip == node_.ip) continue;
+      if (encrypted || !node.pods || node.ip == node_.ip) continue;
       Route& route = routes.emplace_back(Route{*node.pods, node.ip, tunnel});
       if (const auto path = mtus.find(node.ip); path != mtus.end())
         route.mtu = path->second - (path->second && tunnel ? vxlan_header_bytes : 0);
@@ -271,7 +273,7 @@ std::vector<node::SyncSpec> network_syncs(const NetworkSetup& setup) {
       {.name = "routes",
        .sources = {cluster::members_prefix, service_ranges_prefix},
        .make = [=] { return std::make_unique<RouteSync>(setup); },
-       .wake = setup.paths->on_change},
+       .wake = setup.paths->wake_routes},
       {"services",
        {services_prefix, slices_prefix, cluster::members_prefix, service_ranges_prefix,
         controllers::LoadBalancerAddresses::sources[0]},

@@ -16,16 +16,17 @@ class PolicyGate;
 
 namespace shoal::network {
 
-// Passes the measurements of the Sync `checkup` to the Sync `routes`. Thread safe.
+// Passes the measurements of the Sync `checkup` to the Syncs `routes` and `tunnel`. Thread safe.
 class MeasuredPaths {
  public:
   PathMtus mtus() const { return *mtus_.get(); }
   void set(const PathMtus& mtus) {
     if (*mtus_.get() == mtus) return;
     mtus_.publish(mtus);
-    on_change();
+    wake_routes();
+    wake_tunnel();
   }
-  const node::SyncWaker on_change;
+  const node::SyncWaker wake_routes, wake_tunnel;
 
  private:
   Published<PathMtus> mtus_;

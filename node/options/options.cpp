@@ -99,6 +99,12 @@ void add_network_and_volume_flags(po::options_description& flags) {
       "provide Services, NetworkPolicies, DNS and routes to the pods of other nodes. Needs root, "
       "and changes the routes and nftables of this machine; see docs/reference/networking.md")(
       "vxlan", po::bool_switch(), "reach other nodes' pods by VXLAN; give it to all nodes or none")(
+      "encrypt", po::bool_switch(),
+      "encrypt all traffic between nodes with WireGuard. Once any replica has started with this "
+      "flag, the whole cluster encrypts, and it never stops")(
+      "nat-address", text(),
+      "public address that a router translates to --advertise, as in most clouds. Other nodes "
+      "connect there. Needs --encrypt")(
       "cluster-dns", text(),
       "address of the name server of pods. With --manage-network, this node serves DNS there, and "
       "it must be in 169.254.0.0/16 (default: 169.254.20.10 with --manage-network, otherwise "
@@ -388,6 +394,12 @@ Status set_network_and_volumes(const po::variables_map& given, Options& o) {
   o.manage_network = given["manage-network"].as<bool>();
   o.vxlan = given["vxlan"].as<bool>();
   if (o.vxlan && !o.manage_network) return wrong("vxlan", "needs --manage-network");
+  o.encrypt = given["encrypt"].as<bool>();
+  if (o.encrypt && !o.manage_network && !o.witness)
+    return wrong("encrypt", "needs --manage-network");
+  set_text(given, "nat-address", o.nat_address);
+  if (!o.nat_address.empty() && (!parse_ipv4(o.nat_address) || !o.encrypt))
+    return wrong("nat-address", "needs an IPv4 address, and --encrypt");
   if (o.manage_network) o.cluster_dns = "169.254.20.10";
   set_text(given, "cluster-dns", o.cluster_dns);
   set_text(given, "resolv-conf", o.resolv_conf);

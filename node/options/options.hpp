@@ -129,6 +129,8 @@ struct Options {
   // Whether this node changes the routes and nftables of its network namespace, and serves DNS.
   bool manage_network = false;
   bool vxlan = false;         // whether traffic to the pods of other nodes is encapsulated
+  bool encrypt = false;       // whether this node makes the cluster encrypt its traffic
+  std::string nat_address;    // that a router translates to `advertise`; empty: none
   bool open_firewall = true;  // whether other programs' firewalls get a rule for the cluster
   // The name server of pods. With manage_network, this node serves DNS at this address. Empty: the
   // cluster has no DNS, and pods use the name servers of resolv_conf.

@@ -30,6 +30,7 @@ constexpr ReplicaFlag flags_of_replicas[] = {
     {"service-account-jwks-uri", no_api},
     {"api-audiences", no_api},
     {"tls-san", no_api},
+    {"nat-address", "a worker behind NAT opens all of its connections itself"},
     {"max-requests-inflight", no_api},
     {"max-mutating-requests-inflight", no_api},
     {"authentication-token-webhook-config-file", no_secrets},

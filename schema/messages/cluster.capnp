@@ -28,6 +28,10 @@ struct Member $Mail.converts("cluster::Member") {
   # The leader has found that the node does not apply the log, so it gets no duties.
   simulatedNodes @16 :UInt32;  # How many simulated nodes a worker may host.
   clock @17 :UInt8;  # What the leader has found about its clock. 0: agrees, 1: wrong, 2: disputed.
+  tunnelKey @18 :Data $Mail.type("std::string");  # Its public WireGuard key, 32 bytes, or empty.
+  encrypts @19 :Bool;  # If any replica has this, all nodes encrypt their traffic.
+  natAddress @20 :Text;  # The address that a router translates to `host`, or empty.
+  behindNat @21 :Bool;  # No node can connect to this worker, and `host` is in its pod range.
 }
 
 struct Members $Mail.converts("cluster::Members") {

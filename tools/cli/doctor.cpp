@@ -31,6 +31,8 @@ doctor::Finding finding_of_node(const json::Value& node) {
   if (json::text_at(problem, "status") == "True")
     return {"nodes", FindingLevel::error, name + ": " + json::text_at(problem, "message")};
   if (problem.is_null()) return {"nodes", FindingLevel::note, name + " has not checked itself"};
+  if (const auto remarks = json::text_at(problem, "message"); remarks != doctor::no_problem_message)
+    return {"nodes", FindingLevel::warning, name + ": " + remarks};
   return {"nodes", FindingLevel::ok, name + " has found no problem"};
 }
 

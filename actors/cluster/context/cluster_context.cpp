@@ -96,6 +96,7 @@ void ClusterContext::send_addresses(const NodeName& to) const {
     if (!member) return;
     member->host = at.host;
     member->port = at.port;
+    member->nat_address.clear();
     reported[of] = std::move(*member);
   };
   {

@@ -109,6 +109,11 @@ Result<JoinAnswer> ask_to_join(const JoinOptions& options, const link::NodeKey& 
     SHOAL_ASSIGN(const auto bound,
                  make_join_links(options.self.name, options.token.cluster, key, options.self.host));
     auto again = try_addresses(*bound, addresses, request);
+    if (again.ok()) return again;
+    // Perhaps a router translates all of its addresses.
+    JoinRequest hidden = reported;
+    hidden.member.behind_nat = true;
+    if (auto last = try_addresses(*links, addresses, encode(hidden)); last.ok()) return last;
     if (again.status().code() != Code::unavailable) return again;
     return Status(Code::unavailable, answer.status().message() + " (from " + options.self.host +
                                          ": " + again.status().message() + ")");

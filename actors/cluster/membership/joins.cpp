@@ -58,6 +58,7 @@ Result<log::Transaction> registration(const store::Snapshot& snapshot, Member& m
                                       : "the pod range " + member.pod_cidr + " is another node's");
   }
   member.pod_cidr = *range;
+  if (member.behind_nat) member.move_to(range->substr(0, range->find('/')));
   log::Transaction transaction;
   put_level_precondition(transaction, snapshot, member);
   transaction.preconditions.push_back(
@@ -225,6 +226,7 @@ bool register_self(const ClusterContextPtr& cluster) {
     self.dead = mine->second.dead;  // changed only by the leader
     self.stalled = mine->second.stalled;
     self.clock = mine->second.clock;
+    self.encrypts = self.encrypts || is_encrypted(known);
     if (mine->second == self) return true;
   }
   auto transaction =

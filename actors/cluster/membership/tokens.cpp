@@ -66,7 +66,7 @@ Status start_token_request(const ClusterContextPtr& cluster, const CreateToken& 
   const Member& self = cluster->setup.self;
   const CreatedToken created{print_token(token.secret),
                              {token.secret.id, token.stored.role, token.stored.expires},
-                             self.host + ":" + std::to_string(self.port)};
+                             self.address().host + ":" + std::to_string(self.port)};
   store_token(cluster, token, created, request.reply);
   return {};
 }

@@ -121,6 +121,7 @@ Result<Member> worker_record(const Member& asking, const Member* before, const M
                              uint32_t simulated_nodes_max) {
   Member record{
       .name = asking.name, .pin = asking.pin, .pod_cidr = asking.pod_cidr, .worker = true};
+  record.behind_nat = asking.behind_nat;
   if (before) record = *before;
   record.id = asking.id;
   record.generation = asking.generation;

@@ -34,7 +34,11 @@ MemberFields to_fields(const Member& m) {
           m.role_changes,
           m.stalled,
           m.simulated_nodes,
-          static_cast<uint8_t>(m.clock)};
+          static_cast<uint8_t>(m.clock),
+          m.tunnel_key,
+          m.encrypts,
+          m.nat_address,
+          m.behind_nat};
 }
 
 Status from_fields(MemberFields f, Member& member) {
@@ -57,8 +61,22 @@ Status from_fields(MemberFields f, Member& member) {
             f.role_changes,
             f.stalled,
             f.simulated_nodes,
-            std::min(static_cast<ClockVerdict>(f.clock), ClockVerdict::disputed)};
+            std::min(static_cast<ClockVerdict>(f.clock), ClockVerdict::disputed),
+            f.tunnel_key.size() == tunnel_key_bytes ? std::move(f.tunnel_key) : "",
+            f.encrypts,
+            std::move(f.nat_address),
+            f.behind_nat};
   return {};
+}
+
+void Member::move_to(const std::string& new_host) {
+  if (api.starts_with(host + ":")) api.replace(0, host.size(), new_host);
+  host = new_host;
+}
+
+bool is_encrypted(const Members& members) {
+  return std::ranges::any_of(
+      members, [](const auto& each) { return each.second.has_replica() && each.second.encrypts; });
 }
 
 MembersFields to_fields(const Members& members) {

@@ -17,6 +17,7 @@ namespace shoal::cluster {
 
 inline constexpr size_t members_max = 1024;
 inline constexpr size_t pin_bytes = 32;
+inline constexpr size_t tunnel_key_bytes = 32;
 inline constexpr std::string_view members_prefix = "shoal.dev/members/";
 inline constexpr std::string_view tokens_prefix = "shoal.dev/jointokens/";
 // A pool of claims: the value is a range of addresses, the holder a node.
@@ -51,10 +52,22 @@ struct Member {
   bool stalled = false;          // does not apply the log, so it gets no duties (stall.hpp)
   uint32_t simulated_nodes = 0;  // how many simulated nodes a worker may host
   ClockVerdict clock = ClockVerdict::agrees;
+  // The public WireGuard key. Empty if the node does not manage its network, or runs 0.1.0.
+  std::string tunnel_key = {};
+  bool encrypts = false;  // see is_encrypted()
+  // The address at which other nodes reach `host`, if a router translates it. A worker has none.
+  std::string nat_address = {};
+  // No node can connect to this worker. Its `host` is the first address of its pod range, which
+  // exists only inside the tunnel. It keeps that address for as long as it is a member.
+  bool behind_nat = false;
   // Whether its duties go to other members.
   bool stands_back() const { return stalled || clock == ClockVerdict::wrong; }
   bool has_replica() const { return !witness && !worker; }
-  PeerAddress address() const { return {name, host, port}; }
+  // Where other nodes open their links to it. The port is 0 if they cannot.
+  PeerAddress address() const {
+    return {name, nat_address.empty() ? host : nat_address, behind_nat ? uint16_t{0} : port};
+  }
+  void move_to(const std::string& new_host);  // also changes `api`
   // A record that names no levels supports only the first one.
   log::Levels levels() const {
     if (!highest_level) return {log::level_first, log::level_first};
@@ -90,6 +103,9 @@ std::string_view simulating_host(std::string_view node);
 // Returns the replicas and the witnesses, and also the member `kept` if it is a worker.
 Members without_workers(const Members& members, std::string_view kept = {});
 size_t count_replicas(const Members& members);
+// Whether all traffic between nodes must be encrypted: one replica with --encrypt decides that.
+// The other replicas then set `encrypts` too, so the cluster stays encrypted without that one.
+bool is_encrypted(const Members& members);
 
 // These return null if there is no such member.
 const Member* find_member(const Members& members, MemberId id);

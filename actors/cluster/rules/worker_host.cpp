@@ -44,14 +44,16 @@ std::string other_use_of(uint32_t ip, const store::Snapshot& state, const Member
 Status check_worker_host(const store::Snapshot& state, const Member& worker,
                          std::string_view source) {
   if (is_stored_host(state, worker)) return {};
+  // It gets an address of its own pod range, which only the tunnel can reach.
+  if (worker.behind_nat && is_encrypted(members_of(state))) return {};
   source = source.substr(0, source.rfind(':'));
   const auto ip = parse_ipv4(worker.host);
-  if (!ip ||
+  if (!ip || worker.behind_nat ||
       (worker.host != source && !(worker.host.starts_with("127.") && source.starts_with("127."))))
     return {Code::forbidden,
             fmt::format("the worker {} advertises {}, but its connection comes from {}; set "
                         "--advertise to an address of its machine that the replicas reach "
-                        "without NAT",
+                        "without NAT, or encrypt the cluster with `shoal create --encrypt`",
                         worker.name, worker.host, source)};
   const std::string use = other_use_of(*ip, state, worker);
   if (use.empty()) return {};

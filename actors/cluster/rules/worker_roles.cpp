@@ -46,6 +46,7 @@ Member with_joining_role(Member joining, const Members& known) {
       (is_new ? joining.worker || count_replicas(known) >= replicas_max : before->second.worker);
   joining.role_changes = is_new ? 0 : before->second.role_changes;
   if (!joining.worker) joining.simulated_nodes = 0;
+  joining.behind_nat = joining.behind_nat && joining.worker;
   return joining;
 }
 
@@ -53,6 +54,8 @@ Member with_known_role(Member self, const Members& known) {
   if (const Member* own = find_member(known, self.id)) {
     self.worker = own->worker;
     self.role_changes = own->role_changes;
+    self.behind_nat = own->behind_nat;
+    if (own->behind_nat) self.move_to(own->host);
   }
   if (!self.worker) self.simulated_nodes = 0;
   return self;
@@ -69,18 +72,25 @@ void serialize_admission(log::Transaction& transaction, const store::Snapshot& s
                                 .body = Bytes::copy(std::to_string(state.revision().value))});
 }
 
-Result<Member> updated_worker(Member record, const Member& wanted, const Members& members,
+Result<Member> updated_worker(Member record, Member wanted, const Members& members,
                               uint32_t simulated_nodes_max) {
+  if (record.behind_nat && !record.host.empty()) wanted.move_to(record.host);
   const bool moves =
       wanted.host != record.host || wanted.port != record.port || wanted.api != record.api;
   if ((moves && !has_plain_addresses(wanted)) || !is_plain_zone(wanted.zone))
     return Status(Code::forbidden, "the addresses or the zone of " + record.name +
                                        " are malformed; check --advertise and --zone");
-  if (moves)
-    for (const auto& [name, other] : members)
-      if (name != record.name && takes_address_of(wanted, other))
-        return Status(Code::conflict, "the address " + wanted.host + " belongs to " + name +
-                                          " or to its pods; use another one, or remove " + name);
+  for (const auto& [name, other] : members) {
+    if (name == record.name) continue;
+    if (moves && !record.behind_nat && takes_address_of(wanted, other))
+      return Status(Code::conflict, "the address " + wanted.host + " belongs to " + name +
+                                        " or to its pods; use another one, or remove " + name);
+    if (!wanted.tunnel_key.empty() && wanted.tunnel_key == other.tunnel_key)
+      return Status(Code::conflict,
+                    record.name + " has the WireGuard key of " + name +
+                        "; delete tunnel.key in its data directory, and restart it");
+  }
+  record.tunnel_key = wanted.tunnel_key;
   record.host = wanted.host;
   record.port = wanted.port;
   record.api = wanted.api;
@@ -100,6 +110,8 @@ Result<Member> promoted(const Members& members, const NodeName& name) {
   if (member.has_replica()) return member;
   if (member.witness)
     return Status(Code::conflict, name + " is a witness; remove it, and let it join as a node");
+  if (member.behind_nat)
+    return Status(Code::conflict, name + " is behind NAT, but all nodes must reach a replica");
   if (member.dead) return Status(Code::conflict, name + " is declared dead; start it first");
   if (count_replicas(members) >= replicas_max)
     return Status(Code::conflict, "the cluster has " + std::to_string(replicas_max) +

@@ -29,8 +29,8 @@ void serialize_admission(log::Transaction& transaction, const store::Snapshot& s
 // Returns `record` with the addresses, the zone and the program of `wanted`. The number of
 // simulated nodes grows only up to `simulated_nodes_max`. Returns forbidden for malformed values,
 // and conflict for an address of another member.
-[[nodiscard]] Result<Member> updated_worker(Member record, const Member& wanted,
-                                            const Members& members, uint32_t simulated_nodes_max);
+[[nodiscard]] Result<Member> updated_worker(Member record, Member wanted, const Members& members,
+                                            uint32_t simulated_nodes_max);
 
 // Returns the record of this node with a replica. It is unchanged if the node has one already.
 [[nodiscard]] Result<Member> promoted(const Members& members, const NodeName& name);

@@ -69,7 +69,7 @@ std::shared_ptr<agent::AgentSetup> common_setup(const options::Options& options,
   setup->facts.pods = registration.pods_max;
   setup->routes_services = options.manage_network;
   if (options.manage_network) setup->policy_gate = std::make_shared<agent::PolicyGate>();
-  setup->facts.internal_ip = options.advertise;
+  setup->facts.internal_ip = common.address;
   setup->facts.kubelet_port = options.listen_kubelet.port;
   setup->pods_dir = pods_folder(options);
   setup->volumes_dir = options.volumes_path();
@@ -91,6 +91,9 @@ Result<std::shared_ptr<runtime::Driver>> open_driver(const options::Options& opt
          .hidden_paths = {options.data_dir, options.volumes_path()}});
   }
   const options::ContainerOptions& containers = options.containers;
+  const uint32_t plain_header_bytes = options.vxlan ? network::vxlan_header_bytes : 0;
+  const uint32_t pod_mtu = network::pod_mtu(
+      options.advertise, options.encrypt ? network::tunnel_header_bytes : plain_header_bytes);
   return runtime::open_cri_driver(
       {.pool = setup.pool,
        .socket = containers.socket,
@@ -101,7 +104,7 @@ Result<std::shared_ptr<runtime::Driver>> open_driver(const options::Options& opt
        .cni_config_dir = containers.cni_config_dir,
        .addresses_dir = options.data_dir + "/pod-addresses",
        .pod_cidr = setup.pod_cidr,
-       .pod_mtu = network::pod_mtu(options.advertise, options.vxlan),
+       .pod_mtu = pod_mtu,
        .pull_timeout = containers.pull_timeout,
        .images = {containers.image_gc_threshold_percent, containers.image_gc_age},
        .image_source = setup.image_source,

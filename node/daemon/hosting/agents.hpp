@@ -27,6 +27,7 @@ struct AgentsSetup {
   metrics::Registry* metrics = nullptr;
   const Clock* clock = nullptr;
   std::string pod_cidr;    // of the real node
+  std::string address;     // of its member record
   agent::NodeFacts facts;  // of the machine
   // See Environment::open_runtime.
   std::function<Result<std::vector<ActorSpec>>(agent::AgentSetup&)> open_runtime;

@@ -12,6 +12,7 @@
 #include "node/network/ingress/ingress_sync.hpp"
 #include "node/network/kernel/kernel.hpp"
 #include "node/network/network.hpp"
+#include "node/network/tunnel/tunnel_sync.hpp"
 #include "node/operations/doctor/doctor.hpp"
 
 namespace shoal::daemon {
@@ -30,7 +31,7 @@ std::map<routing::ListenerPort, network::Address> ingress_addresses(
   return addresses;
 }
 
-Result<network::LocalNode> local_node(const options::Options& options,
+Result<network::LocalNode> local_node(const options::Options& options, const node::State& state,
                                       const std::string& pod_cidr) {
   if (geteuid() != 0) return Status(Code::forbidden, "--manage-network needs root");
   if (access(network::nft_path, X_OK) != 0)
@@ -57,7 +58,10 @@ Result<network::LocalNode> local_node(const options::Options& options,
                             options.own_ports(),
                             options.vxlan,
                             options.listen_peer.port,
-                            ingress};
+                            ingress,
+                            options.listen_kubelet.port,
+                            options.encrypt || cluster::is_encrypted(state.identity().known),
+                            state.self().behind_nat};
 }
 
 std::string access_log_of(const options::Options& options) {
@@ -120,10 +124,10 @@ std::vector<node::SyncSpec> network_and_doctor(
     std::shared_ptr<node::HealthBoard> health) {
   const bool has_cni = options.runtime == options::RuntimeChoice::cri;
   auto specs = network::network_syncs(setup);
-  for (auto& spec : doctor::doctor_syncs({setup.node, options.open_firewall, options.cluster_cidr,
-                                          has_cni ? options.containers.cni_config_dir : "",
-                                          options.resolv_conf, setup.paths, setup.replica,
-                                          setup.writer, of_ingress, of_ports, health}))
+  for (auto& spec : doctor::doctor_syncs(
+           {setup.node, options.open_firewall, options.cluster_cidr,
+            has_cni ? options.containers.cni_config_dir : "", options.resolv_conf, setup.paths,
+            setup.replica, setup.writer, of_ingress, of_ports, health, options.data_dir}))
     specs.push_back(std::move(spec));
   for (auto& spec : specs) spec.area = cluster::Area::network;
   return specs;
@@ -141,13 +145,16 @@ Result<std::unique_ptr<node::Syncs>> open_syncs(
   const auto of_ingress = std::make_shared<doctor::SharedFindings>();
   network::LocalNode this_node{options.name, options.zone};
   if (options.manage_network) {
-    SHOAL_ASSIGN(const auto node, local_node(options, own.pod_cidr));
+    SHOAL_ASSIGN(const auto node, local_node(options, state, own.pod_cidr));
     this_node = node;
     const auto of_ports = std::make_shared<doctor::SharedFindings>();
-    specs =
-        network_and_doctor({node, &state.store().window(), writer, own.runtime.ref, setup.replica,
-                            setup.catch_up, own.policy_gate, api_address->partly_cut_off},
-                           options, of_ingress, of_ports, setup.health);
+    const network::NetworkSetup parts{
+        node,          &state.store().window(), writer,          own.runtime.ref,
+        setup.replica, setup.catch_up,          own.policy_gate, api_address->partly_cut_off};
+    specs = network_and_doctor(parts, options, of_ingress, of_ports, setup.health);
+    SHOAL_ASSIGN(specs.emplace_back(),
+                 network::tunnel_sync(
+                     {node, options.data_dir, state.self().tunnel_key, parts.paths, &clock}));
     if (!state.self().worker) {
       const network::ApiAddressSetup address{
           node,           options.listen_api.host, options.listen_api.port, public_ports(options),

@@ -121,6 +121,7 @@ Status open_agents(Parts& node) {
         std::bind_front(&chaos::FaultInjector::find_killing_fault, node.faults);
   setup.clock = &node.clock;
   setup.pod_cidr = own_pod_cidr(node);
+  setup.address = node.state->self().host;
   setup.facts = node.environment.measure_machine();
   setup.open_runtime = std::bind_front(&Environment::open_runtime, &node.environment);
   SHOAL_ASSIGN(node.agents, Agents::create(node.options, std::move(setup)));

@@ -137,6 +137,7 @@ class SupervisedChild final : public Child {
 
  private:
   std::string control_path(uint64_t serial) const {
+    if (!spec_.control_path.empty()) return spec_.control_path;
     return folder_ + "/control-" + std::to_string(serial);
   }
 
@@ -220,6 +221,9 @@ class SupervisedChild final : public Child {
     if (spec_.needs_all_sockets)
       for (const Status& status : open_sockets()) SHOAL_TRY(status);
     SHOAL_ASSIGN(const Fd control, open_control_socket(control_path(serial)));
+    const char* shared = spec_.control_path.c_str();
+    if (*shared && (chmod(shared, 0600) != 0 || chown(shared, account_.user, -1) != 0))
+      return failure_to("give " + spec_.control_path + " to its user");
     (void)output_->take_recent();
     const Fd pipe = output_->open_pipe();
     std::vector<int> descriptors{pipe.get(), pipe.get(), control.get()};
@@ -295,7 +299,8 @@ class SupervisedChild final : public Child {
 
 Result<std::unique_ptr<Child>> Child::open(ChildSpec spec) {
   SHOAL_ASSIGN(auto folder, make_child_folder(spec.data_dir, spec.name));
-  SHOAL_ASSIGN(const auto account, account_of(spec.user));
+  SHOAL_ASSIGN(auto account, account_of(spec.user));
+  account.manages_network = spec.manages_network;
   auto child = std::make_unique<SupervisedChild>(std::move(spec), std::move(folder), account);
   SHOAL_TRY(child->adopt());
   return std::unique_ptr<Child>(std::move(child));

@@ -50,12 +50,17 @@ struct ChildUser {
   const char* name = "";
   uid_t fallback_id = 0;
 };
-inline constexpr ChildUser ingress_user{"shoal-ingress", 65'480}, dns_user{"shoal-dns", 65'453};
+inline constexpr ChildUser ingress_user{"shoal-ingress", 65'480}, dns_user{"shoal-dns", 65'453},
+    tunnel_user{"shoal-tunnel", 65'420};
 
 struct ChildSpec {
-  std::string name;      // "ingress" or "dns"
+  std::string name;      // "ingress", "dns" or "tunnel"
   std::string data_dir;  // of the node; tells the nodes of one machine apart
   ChildUser user;
+  bool manages_network = false;  // it gets the capability CAP_NET_ADMIN
+  // If set, descriptor 3 listens at this path and belongs to the user. Only one process can have
+  // it, so kill() the serving one before start().
+  std::string control_path = {};
   std::vector<ChildSocket> sockets;
   // If false, call open_sockets() before each start(). The process gets only the open sockets, with
   // consecutive descriptors.

@@ -26,10 +26,12 @@ constexpr const char* child_oom_score = "-900";
 std::vector<std::string> without_privileges(const std::vector<std::string>& command,
                                             ChildAccount account) {
   std::vector<std::string> words{"/usr/bin/setpriv", "--no-new-privs"};
+  const std::string capabilities = account.manages_network ? "-all,+net_admin" : "-all";
   if (geteuid() == 0)
     words.insert(words.end(), {"--reuid=" + std::to_string(account.user),
                                "--regid=" + std::to_string(account.group), "--clear-groups",
-                               "--inh-caps=-all", "--bounding-set=-all"});
+                               "--inh-caps=" + capabilities, "--ambient-caps=" + capabilities,
+                               "--bounding-set=" + capabilities});
   words.push_back("--");
   words.insert(words.end(), command.begin(), command.end());
   return words;

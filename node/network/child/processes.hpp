@@ -41,6 +41,7 @@ struct ChildProcess {
 struct ChildAccount {
   uid_t user = 0;
   gid_t group = 0;
+  bool manages_network = false;  // that of ChildSpec
 };
 Result<ChildAccount> account_of(const ChildUser& user);
 

@@ -28,18 +28,22 @@ struct Route {
   uint32_t tunnel = 0;   // the index of the VXLAN device, if the gateway is reached through it
   bool unreachable = false;
   std::optional<uint32_t> mtu = {};  // 0: that of the interface. Not set: it stays as it is
+  uint32_t device = 0;               // the index of the WireGuard device, which needs no gateway
+  uint32_t source = 0;               // with `device`: the address that this machine sends from
   bool leads_like(const Route& other) const {
     return destination == other.destination && gateway == other.gateway && tunnel == other.tunnel &&
-           unreachable == other.unreachable;
+           unreachable == other.unreachable && device == other.device && source == other.source;
   }
 };
 
+inline constexpr uint8_t main_table = 254;
+
 // Adds the routes that are missing and deletes others that shoal has added. Never changes routes of
 // other programs. Tries all routes, and returns the first error.
-Status set_routes(std::span<const Route> wanted, uint32_t node_ip);
+Status set_routes(std::span<const Route> wanted, uint32_t node_ip, uint8_t table = main_table);
 Result<PodRoutes> pod_routes(const Ipv4Range& pod_range);
-// Creates the VXLAN device and returns its index. Without `node.vxlan`, deletes it and returns 0.
-Result<uint32_t> set_vxlan_device(const LocalNode& node);
+// Creates the VXLAN device and returns its index. Without `wanted`, deletes it and returns 0.
+Result<uint32_t> set_vxlan_device(const LocalNode& node, bool wanted);
 Status add_loopback_address(uint32_t ip);
 bool kernel_has_ipv6();
 Status enable_forwarding();

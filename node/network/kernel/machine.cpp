@@ -84,10 +84,10 @@ Result<KernelRoute> route_to(uint32_t ip) {
   return route;
 }
 
-uint32_t pod_mtu(const std::string& node_ip, bool vxlan) {
+uint32_t pod_mtu(const std::string& node_ip, uint32_t header_bytes) {
   const auto interface = interface_with(parse_ipv4(node_ip).value_or(0));
   if (!interface.ok() || interface->index == if_nametoindex("lo")) return 0;
-  return interface->mtu - (vxlan ? vxlan_header_bytes : 0);
+  return interface->mtu - header_bytes;
 }
 
 void tune_kernel() {

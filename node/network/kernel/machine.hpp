@@ -13,7 +13,8 @@ Result<std::vector<KernelRoute>> list_foreign_routes();
 Result<KernelRoute> route_to(uint32_t ip);
 
 // Returns the MTU for the pods of the node with this address, or 0 if no real interface has it.
-uint32_t pod_mtu(const std::string& node_ip, bool vxlan);
+// `header_bytes` are those of the tunnel.
+uint32_t pod_mtu(const std::string& node_ip, uint32_t header_bytes);
 
 // Adapts connection tracking and TCP to the work of a node, as far as the kernel permits. The
 // settings are listed in docs/reference/networking.md.

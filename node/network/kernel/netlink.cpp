@@ -20,13 +20,14 @@ constexpr int dump_attempts_max = 20;
 // A route that an administrator has added for the same range takes precedence.
 constexpr uint32_t route_metric = 1150;
 
-Status change_route(Netlink& netlink, bool add, const Route& route, uint32_t node_ip) {
+Status change_route(Netlink& netlink, bool add, const Route& route, uint32_t node_ip,
+                    uint8_t table) {
   if (route.tunnel && add) SHOAL_TRY(change_vxlan_peer(netlink, true, route.tunnel, route.gateway));
   if (route.tunnel && !add) (void)change_vxlan_peer(netlink, false, route.tunnel, route.gateway);
   const bool on_link = !route.gateway && !route.unreachable;
   const rtmsg header{.rtm_family = AF_INET,
                      .rtm_dst_len = route.destination.bits,
-                     .rtm_table = RT_TABLE_MAIN,
+                     .rtm_table = table,
                      .rtm_protocol = route_protocol,
                      .rtm_scope = uint8_t(on_link ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE),
                      .rtm_type = uint8_t(route.unreachable ? RTN_UNREACHABLE : RTN_UNICAST),
@@ -43,7 +44,10 @@ Status change_route(Netlink& netlink, bool add, const Route& route, uint32_t nod
     mnl_attr_put_u32(request, RTAX_MTU, *route.mtu);
     mnl_attr_nest_end(request, metrics);
   }
-  if (add && on_link) {
+  if (route.device) {
+    mnl_attr_put_u32(request, RTA_OIF, route.device);
+    mnl_attr_put_u32(request, RTA_PREFSRC, htonl(route.source));
+  } else if (add && on_link) {
     SHOAL_ASSIGN(const auto interface, interface_with(node_ip));
     mnl_attr_put_u32(request, RTA_OIF, interface.index);
   }
@@ -141,24 +145,27 @@ Result<PodRoutes> pod_routes(const Ipv4Range& pod_range) {
   return interfaces;
 }
 
-Status set_routes(std::span<const Route> wanted, uint32_t node_ip) {
+Status set_routes(std::span<const Route> wanted, uint32_t node_ip, uint8_t table) {
   Netlink netlink(NETLINK_ROUTE);
   std::vector<Route> present;
   netlink.begin(RTM_GETROUTE, NLM_F_DUMP, rtmsg{.rtm_family = AF_INET});
   const int error = netlink.send([&](const nlmsghdr* message) {
     const auto* header = static_cast<const rtmsg*>(mnl_nlmsg_get_payload(message));
-    if (header->rtm_protocol != route_protocol || header->rtm_table != RT_TABLE_MAIN) return;
+    if (header->rtm_protocol != route_protocol || header->rtm_table != table) return;
     const auto route = Payload::of(message, sizeof(rtmsg));
     present.push_back({{route[RTA_DST].big_endian(), header->rtm_dst_len},
                        route[RTA_GATEWAY].big_endian(),
                        header->rtm_flags & RTNH_F_ONLINK ? route[RTA_OIF].native() : 0,
                        header->rtm_type == RTN_UNREACHABLE,
-                       route[RTA_METRICS][RTAX_MTU].native()});
+                       route[RTA_METRICS][RTAX_MTU].native(),
+                       table == main_table ? 0 : route[RTA_OIF].native(),
+                       route[RTA_PREFSRC].big_endian()});
   });
   SHOAL_TRY(outcome(error, "list routes"));
   Status first;
   auto change = [&](bool add, const Route& route) {
-    if (Status status = change_route(netlink, add, route, node_ip); first.ok()) first = status;
+    if (Status status = change_route(netlink, add, route, node_ip, table); first.ok())
+      first = status;
   };
   for (const auto& route : present)
     if (std::ranges::none_of(wanted, [&](const Route& each) { return each.leads_like(route); }))

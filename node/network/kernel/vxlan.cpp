@@ -38,19 +38,19 @@ void describe_device(nlmsghdr* request, uint32_t node_ip) {
 
 }  // namespace
 
-Result<uint32_t> set_vxlan_device(const LocalNode& node) {
+Result<uint32_t> set_vxlan_device(const LocalNode& node, bool wanted) {
   Netlink netlink(NETLINK_ROUTE);
   std::string mac;  // stays empty if the device does not exist
   begin_link(netlink, RTM_GETLINK);
   netlink.send([&](const nlmsghdr* message) {
     mac = Payload::of(message, sizeof(ifinfomsg))[IFLA_ADDRESS].bytes;
   });
-  const bool keep = node.vxlan && mac == mac_of(node.ip);
+  const bool keep = wanted && mac == mac_of(node.ip);
   if (!mac.empty() && !keep) {
     begin_link(netlink, RTM_DELLINK);
     SHOAL_TRY(outcome(netlink.send(), "delete the VXLAN device"));
   }
-  if (!node.vxlan) return 0u;
+  if (!wanted) return 0u;
   SHOAL_ASSIGN(const auto below, interface_with(node.ip));
   auto* request = begin_link(netlink, RTM_NEWLINK, NLM_F_CREATE);
   mnl_attr_put_u32(request, IFLA_MTU, below.mtu - vxlan_header_bytes);

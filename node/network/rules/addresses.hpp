@@ -28,6 +28,13 @@ struct LocalNode {
   bool vxlan = false;
   uint16_t peer_port = 0;                   // the one of own_ports that is only for other nodes
   std::map<int32_t, Address> ingress = {};  // where HAProxy serves each listener port
+  uint16_t kubelet_port = 0;                // one of own_ports; 0: none
+  // It has --encrypt, or knew at its start that the cluster encrypts. See also ClusterRanges.
+  bool encrypt = false;
+  bool behind_nat = false;  // that of cluster::Member
+
+  // The address by which other nodes know this one.
+  uint32_t member_ip() const { return behind_nat ? pod_range.base : ip; }
 };
 
 // The indexes of the interfaces through which a node reaches its pods. 0: none.
@@ -44,10 +51,27 @@ inline constexpr uint16_t dns_port = 53;
 inline constexpr uint16_t vxlan_port = 4789;
 inline constexpr const char* vxlan_device = "shoal-vxlan";
 inline constexpr uint32_t vxlan_header_bytes = 50;
+inline constexpr uint16_t tunnel_port = 51820;  // of WireGuard, for UDP
+inline constexpr const char* tunnel_device = "shoal-wg";
+// The headers have 60 bytes, and WireGuard pads each packet with up to 15 more.
+inline constexpr uint32_t tunnel_header_bytes = 80;
 inline constexpr const char* probe_device = "shoal-probe";  // see path_rules.hpp
 
 inline bool contains(const Ipv4Range& range, uint32_t ip) {
   return ip - range.base < range.size();
+}
+
+// Those of RFC 1918, that of carriers and VPNs (RFC 6598), and loopback.
+inline constexpr Ipv4Range private_ipv4_ranges[] = {{10u << 24, 8},
+                                                    {172u << 24 | 16u << 16, 12},
+                                                    {192u << 24 | 168u << 16, 16},
+                                                    {100u << 24 | 64u << 16, 10},
+                                                    {127u << 24, 8}};
+
+inline bool is_private_ipv4(uint32_t ip) {
+  for (const Ipv4Range& range : private_ipv4_ranges)
+    if (contains(range, ip)) return true;
+  return false;
 }
 
 // Returns the name that nftables and DNS use for a protocol of the API. The default is TCP.

@@ -16,6 +16,12 @@ bool Card::has_address(uint32_t ip) const {
   return std::ranges::count(ips, ip, &Ip::address) > 0;
 }
 
+Card card_with(uint32_t ip, std::span<const Card> cards) {
+  for (const auto& card : cards)
+    if (card.has_address(ip)) return card;
+  return {};
+}
+
 bool is_pod_interface(std::string_view name) {
   return name.starts_with("veth") || name.starts_with("vh") || name.starts_with("shoal-");
 }

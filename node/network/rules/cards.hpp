@@ -33,6 +33,9 @@ struct KernelRoute {
   uint32_t source = 0;  // the address that this machine prefers to send from; 0: any
 };
 
+// Returns a card without a name if none has this address.
+Card card_with(uint32_t ip, std::span<const Card> cards);
+
 // Whether an interface with this name leads to pods.
 bool is_pod_interface(std::string_view name);
 

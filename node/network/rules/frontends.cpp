@@ -239,8 +239,10 @@ std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode&
     if (spec.externalTrafficPolicy == "Local") frontend.local_backends = candidates.on_this_node();
     frontend.address = {node.ip, static_cast<uint16_t>(port.nodePort)};
     // A port outside of the range could be one of the machine's own.
-    if (port.nodePort >= node_port_first && port.nodePort <= node_port_last)
+    if (port.nodePort >= node_port_first && port.nodePort <= node_port_last) {
       out.push_back(frontend);
+      if (node.behind_nat) out.emplace_back(frontend).address.ip = node.member_ip();
+    }
     add_external(*entry.service, sources, std::move(frontend), out);
   }
   return out;

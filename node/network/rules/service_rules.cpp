@@ -253,6 +253,9 @@ void ServiceRules::set_ranges(const ClusterRanges& ranges) {
     // A witness has no pods. It must not use the tunnel, in which it could pose as any pod.
     if (node.pods) items.element("nodes", print_ipv4(node.ip));
     items.element("peer-ports", fmt::format("{} . tcp . {}", print_ipv4(node.ip), node.peer_port));
+    if (node.nat_ip != 0)
+      items.element("peer-ports",
+                    fmt::format("{} . tcp . {}", print_ipv4(node.nat_ip), node.peer_port));
     if (node.pods && node.pods != node_.pod_range) pods += ", " + node.pods->to_string();
   }
   items.chain("leave-cluster", {"ip daddr != { " + pods + " } masquerade fully-random"});
@@ -280,7 +283,7 @@ std::optional<uint32_t> ServiceRules::drop_protected(const std::string& id,
       return true;
     const auto owns = [&](const ClusterRanges::Node& node) {
       return (node.pods && contains(*node.pods, ip)) ||
-             (node.ip == ip && origin == Frontend::external);
+             ((node.ip == ip || node.nat_ip == ip) && origin == Frontend::external);
     };
     return ip == node_.dns_ip || ip == api_address_ || owns({node_.ip, node_.pod_range}) ||
            std::ranges::any_of(ranges_.nodes, owns) ||

@@ -17,9 +17,12 @@ struct ClusterRanges {
     uint32_t ip = 0;
     std::optional<Ipv4Range> pods;  // a witness has none
     uint16_t peer_port = 0;
+    bool is_worker = false;
+    uint32_t nat_ip = 0;  // Member::nat_address; 0: none
   };
   std::vector<Node> nodes;
   std::vector<Ipv4Range> services;
+  bool encrypted = false;  // cluster::is_encrypted()
 };
 
 // A Service that does not get all the traffic that it asks for. The texts are those of its Event.

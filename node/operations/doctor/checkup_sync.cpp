@@ -3,9 +3,11 @@
 #include "node/network/current_ranges.hpp"
 #include "node/network/kernel/kernel.hpp"
 #include "node/network/kernel/machine.hpp"
+#include "node/network/tunnel/tunnel_key.hpp"
 #include "node/operations/doctor/doctor.hpp"
 #include "node/operations/doctor/machine/examination.hpp"
 #include "node/operations/doctor/network_tester.hpp"
+#include "node/operations/doctor/rules/sites.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/random.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -30,7 +32,8 @@ struct Neighbours {
                                                  network::service_ranges_prefix};
   static Neighbours derive(const objects::View& view) {
     Neighbours all;
-    for (const auto& [name, member] : cluster::members_of(view.snapshot())) {
+    all.members = cluster::members_of(view.snapshot());
+    for (const auto& [name, member] : all.members) {
       const auto ip = parse_ipv4(member.host);
       const auto pods = parse_ipv4_range(member.pod_cidr);
       if (!ip || !pods) continue;
@@ -47,6 +50,7 @@ struct Neighbours {
         if (const auto range = parse_ipv4_range(text)) all.ranges.push_back({*range, false});
     return all;
   }
+  cluster::Members members;
   std::vector<NetworkTester::Peer> peers;
   std::vector<ClusterRange> ranges;
 };
@@ -72,6 +76,27 @@ cluster::Check check_of(cluster::Area area, const char* part, const Findings& fi
   return {area, cluster::CheckState::failed, part, condition_of(findings).message};
 }
 
+cluster::Check check_of_sites(const Findings& findings) {
+  cluster::Check check = check_of(cluster::Area::network, "sites", findings);
+  const auto warning = std::ranges::find(findings, Finding::Level::warning, &Finding::level);
+  if (has_error(findings) || warning == findings.end()) return check;
+  check.state = cluster::CheckState::warning;
+  check.message = condition_of({}, {*warning}).message;
+  return check;
+}
+
+// Returns the network of this machine that contains the private address of a node at another site,
+// or "". Links bypass the tunnel, so a connection to the peer port shows whether the node is there.
+std::string overlapped_by(const cluster::Member& member, uint32_t ip,
+                          const std::vector<network::Card>& cards) {
+  if (member.nat_address.empty()) return "";
+  for (const auto& range : network::attached_networks(cards))
+    if (network::contains(range, ip) &&
+        network::try_connections({{ip, member.port}}, 500ms)[0] != 0)
+      return range.to_string();
+  return "";
+}
+
 class CheckupSync final : public node::Sync {
  public:
   CheckupSync(DoctorSetup setup, std::shared_ptr<SharedFindings> closed)
@@ -82,7 +107,11 @@ class CheckupSync final : public node::Sync {
     if (view.snapshot().count(cluster::members_prefix) == 0) return {};
     const auto neighbours = view.derived<Neighbours>();
     warn_of_unused_flag(view);
-    SHOAL_TRY(test_network(neighbours->peers, card_with(setup_.node.ip, cards).mtu));
+    const bool encrypted = setup_.node.encrypt || cluster::is_encrypted(neighbours->members);
+    const network::Card card = card_with(setup_.node.ip, cards);
+    // In an encrypted cluster, the test packets go through the tunnel.
+    const uint32_t path_mtu = card.mtu - (encrypted ? network::tunnel_header_bytes : 0);
+    SHOAL_TRY(test_network(neighbours->peers, path_mtu));
     SHOAL_ASSIGN(const auto networks, read_used_networks(cards, setup_.resolv_conf));
     Findings findings = check_ranges(neighbours->ranges, networks);
     if (!setup_.cni_config_dir.empty()) {
@@ -90,22 +119,47 @@ class CheckupSync final : public node::Sync {
       append(findings, check_pod_addresses(view, setup_.node));
     }
     // A closed firewall is only a problem if its owner has not admitted the traffic either.
-    const Findings failures = explain(tester_.failures(), setup_.node);
+    ProbeFailures failed = tester_.failures();
+    failed.encrypted = encrypted;
+    const Findings failures = explain(failed, setup_.node);
     if (!failures.empty() || !tester_.has_probe()) append(findings, *closed_->get());
     append(findings, failures);
     report_health(findings);
+    const Findings of_sites = explain(site_facts(neighbours->members, cards, path_mtu));
+    setup_.health->report(check_of_sites(of_sites), setup_.writer.clock->mono());
     // The first error gives the reason, and ServingNodes looks for that of the Ingress.
     Findings all = *setup_.of_ingress->get();
     append(all, *setup_.of_ports->get());
+    append(all, of_sites);
     append(all, findings);
     // The tests take time, and a write needs the current Node.
-    return publish(setup_.replica->view(), cards, condition_of(all));
+    return publish(setup_.replica->view(), cards, condition_of(all, of_sites));
   }
 
   bool in_progress() const override { return run_again_ || is_testing(); }
 
  private:
   bool is_testing() const { return tester_.is_undecided() || tester_.has_untested_peer(); }
+
+  // `path_mtu` is what the tester measures if no path is narrower than the card.
+  SiteFacts site_facts(const cluster::Members& members, const std::vector<network::Card>& cards,
+                       uint32_t path_mtu) const {
+    const network::Card card = card_with(setup_.node.ip, cards);
+    SiteFacts facts{.cluster_encrypts = cluster::is_encrypted(members),
+                    .card = card.name,
+                    .card_mtu = card.mtu};
+    facts.node_encrypts = facts.cluster_encrypts || setup_.node.encrypt;
+    facts.clock_behind = network::clock_behind_key(setup_.data_dir, setup_.writer.clock->wall());
+    for (const auto& [name, member] : members) {
+      const auto ip = parse_ipv4(member.host);
+      if (!ip || member.pod_cidr.empty() || member.dead || name == setup_.node.name) continue;
+      const uint32_t mtu = tester_.mtus().contains(*ip) ? tester_.mtus().at(*ip) : 0;
+      facts.peers.push_back({name, *ip, !member.tunnel_key.empty(),
+                             mtu && mtu < path_mtu ? path_mtu - mtu : 0,
+                             overlapped_by(member, *ip, cards)});
+    }
+    return facts;
+  }
 
   void report_health(const Findings& findings) const {
     using enum cluster::CheckState;
@@ -146,7 +200,7 @@ class CheckupSync final : public node::Sync {
 
   Status test_network(std::vector<NetworkTester::Peer> peers, uint32_t interface_mtu) {
     const network::LocalNode& node = setup_.node;
-    std::erase_if(peers, [&](const auto& peer) { return peer.ip == node.ip; });
+    std::erase_if(peers, [&](const auto& peer) { return peer.ip == node.member_ip(); });
     SHOAL_TRY(apply_path_rules());
     if (!measured_) network::tune_kernel();  // some settings exist only once there are rules
     // On a bridge, the address of the probe is the broadcast address.

@@ -24,6 +24,7 @@ struct DoctorSetup {
   node::WriterSetup writer;
   std::shared_ptr<const SharedFindings> of_ingress, of_ports;  // not null
   std::shared_ptr<node::HealthBoard> health;                   // gets the results of `checkup`
+  std::string data_dir;
 };
 
 // Call this before pods start, because it makes the node's CNI file sort first.

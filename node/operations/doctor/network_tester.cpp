@@ -83,7 +83,7 @@ void NetworkTester::run_round(const std::vector<Peer>& peers, uint32_t interface
   for (const auto* state : chosen)
     expected[state->peer.ip] = mtus_.contains(state->peer.ip) ? mtus_[state->peer.ip] : 0;
   if (!expected.empty() && interface_mtu != 0)
-    for (const auto& [ip, mtu] : network::measure_mtus(expected, node_.ip, interface_mtu))
+    for (const auto& [ip, mtu] : network::measure_mtus(expected, node_.member_ip(), interface_mtu))
       mtus_[ip] = mtu;
   if (pod_)
     connect(chosen);

@@ -39,8 +39,9 @@ uint32_t mtu_for_pods(const std::string& node_ip) {
   for (const ifaddrs* at = all; at; at = at->ifa_next) {
     const auto* address = reinterpret_cast<const sockaddr_in*>(at->ifa_addr);
     if (!address || address->sin_family != AF_INET) continue;
-    if (address->sin_addr.s_addr != parse_ipv4(node_ip) && strcmp(at->ifa_name, "shoal-vxlan") != 0)
-      continue;
+    const bool is_tunnel =
+        strcmp(at->ifa_name, "shoal-vxlan") == 0 || strcmp(at->ifa_name, "shoal-wg") == 0;
+    if (address->sin_addr.s_addr != parse_ipv4(node_ip) && !is_tunnel) continue;
     ifreq request{};
     strncpy(request.ifr_name, at->ifa_name, IFNAMSIZ - 1);
     if (ioctl(fd.get(), SIOCGIFMTU, &request) == 0) mtu = std::min(mtu, request.ifr_mtu);

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <sched.h>
 #include <sys/mount.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -106,6 +107,9 @@ Status prepare_node_view() {
   // Pods get copies of this mount namespace. With shared propagation they also see network
   // namespaces that are created later.
   mount("none", "/run/netns", nullptr, MS_SHARED, nullptr);
+  // Each node has a control socket of the same name there.
+  mkdir("/run/wireguard", 0755);
+  mount("shoal", "/run/wireguard", "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=755");
   SHOAL_TRY(write_sysctl("ip_forward", "1"));
   SHOAL_TRY(write_sysctl("conf/all/rp_filter", "0"));
   return write_sysctl("conf/all/route_localnet", "1");

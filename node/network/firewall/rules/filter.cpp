@@ -157,7 +157,15 @@ Items admit_marks(const LocalNode& node, const ClusterRanges& ranges,
     input.push_back("ip saddr " + ceph);
     output.push_back("ip daddr " + ceph);
   }
-  if (node.vxlan) {
+  if (node.encrypt || ranges.encrypted) {
+    const std::string from_tunnel = fmt::format(R"(iifname "{}")", tunnel_device);
+    // A worker behind NAT sends from an address that no record names.
+    input.push_back(fmt::format("udp dport {}", tunnel_port));
+    output.push_back(fmt::format("udp sport {}", tunnel_port));
+    forward.push_back(from_tunnel + " ip daddr " + pods);
+    if (node.kubelet_port != 0)
+      input.push_back(fmt::format("{} tcp dport {}", from_tunnel, node.kubelet_port));
+  } else if (node.vxlan) {
     input.push_back(fmt::format("ip saddr {} udp dport {}", nodes, vxlan_port));
     output.push_back(fmt::format("ip daddr {} udp dport {}", nodes, vxlan_port));
   }

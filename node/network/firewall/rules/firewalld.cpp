@@ -44,7 +44,14 @@ FirewalldEntries firewalld_entries(const LocalNode& node, const ClusterRanges& r
     entries.input.insert(accepting(from_nodes + port_match(replicated::monitor_port, "tcp")));
     entries.input.insert(accepting(from_nodes + port_match(disks, "tcp")));
   }
-  if (node.vxlan) entries.input.insert(accepting(from_nodes + port_match(vxlan_port, "udp")));
+  if (node.encrypt || ranges.encrypted) {
+    entries.input.insert(accepting(port_match(tunnel_port, "udp")));
+    entries.forward.insert(accepting(from_pods + R"(destination ipset="shoal-pods")"));
+    if (node.kubelet_port != 0)
+      entries.input.insert(accepting(from_nodes + port_match(node.kubelet_port, "tcp")));
+  } else if (node.vxlan) {
+    entries.input.insert(accepting(from_nodes + port_match(vxlan_port, "udp")));
+  }
   return entries;
 }
 

@@ -178,13 +178,15 @@ std::vector<PeerTest> test_peers(const options::Options& options,
     unknown[ip] = 0;
     for (const auto port : ports) targets.push_back({ip, port});
   }
-  const auto errors = network::try_connections(targets, 2500ms);
+  // The kernel gives up on ARP after 3 s.
+  const auto errors = network::try_connections(targets, 3500ms);
   auto mtus = network::measure_mtus(unknown, own.address, own.mtu);
   std::vector<PeerTest> tests;
   for (auto error = errors.begin(); const auto ip : peers) {
     const auto route = network::route_to(ip);
     PeerTest test{.ip = ip, .has_route = route.ok(), .mtu = mtus[ip]};
     test.behind_router = route.ok() && route->gateway != 0;
+    test.is_absent = !test.behind_router && *error == EHOSTUNREACH;
     for (size_t i = 0; i < ports.size(); ++i, ++error)
       if (ports[i] != 0 && *error != 0 && *error != ECONNREFUSED)
         (i < needed_by_nodes ? test.blocked_ports : test.blocked_ingress_ports).push_back(ports[i]);
@@ -270,7 +272,7 @@ Result<Examination> examine(const options::Options& options, bool is_running,
   }
   if (peers.empty()) return result;
   for (const auto& peer : test_peers(options, peers, result)) {
-    append(findings, explain(peer, options.vxlan));
+    append(findings, explain(peer, options.vxlan || options.encrypt));
     result.needs_vxlan |= peer.behind_router;
   }
   return result;

@@ -40,12 +40,6 @@ Result<std::vector<UsedNetwork>> read_used_networks(std::span<const network::Car
   return used_networks(cards, routes, name_servers);
 }
 
-network::Card card_with(uint32_t ip, std::span<const network::Card> cards) {
-  for (const auto& card : cards)
-    if (card.has_address(ip)) return card;
-  return {};
-}
-
 Findings check_cni(const std::string& folder, const std::string& pod_range, bool repair) {
   std::map<std::string, std::string> files;
   std::error_code error, ignored;

@@ -28,9 +28,14 @@ std::string to_text(const Findings& findings) {
   return text;
 }
 
-ConditionText condition_of(const Findings& findings) {
+ConditionText condition_of(const Findings& findings, const Findings& remarks) {
   constexpr size_t errors_max = 4;
-  if (!has_error(findings)) return {false, "NoProblemFound", "shoald has found no problem"};
+  if (!has_error(findings)) {
+    std::string text;
+    for (const Finding& each : remarks)
+      text += fmt::format("{}{}. Fix: {}.", text.empty() ? "" : " ", each.message, each.fix);
+    return {false, "NoProblemFound", text.empty() ? std::string(no_problem_message) : text};
+  }
   ConditionText condition{.holds = true};
   size_t count = 0;
   for (const auto& [check, level, message, fix] : findings) {

@@ -34,7 +34,9 @@ struct ConditionText {
   bool holds = false;
   std::string reason, message;
 };
-// Describes the first errors with their fixes.
-ConditionText condition_of(const Findings& findings);
+inline constexpr std::string_view no_problem_message = "shoald has found no problem";
+// Describes the first errors with their fixes. Without errors, the condition does not hold, and its
+// message describes the `remarks`.
+ConditionText condition_of(const Findings& findings, const Findings& remarks = {});
 
 }  // namespace shoal::doctor

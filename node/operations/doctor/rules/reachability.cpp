@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "node/operations/doctor/rules/sites.hpp"
+
 namespace shoal::doctor {
 namespace {
 
@@ -22,6 +24,11 @@ std::string names_of(const std::vector<ProbeFailures::Peer>& peers) {
 }
 
 std::string fix_between_nodes(const ProbeFailures& failures, bool vxlan) {
+  if (failures.encrypted)
+    return fmt::format(
+        "open UDP port {} on those nodes and on this one, also in the firewalls of their "
+        "providers. `wg show {}` shows the latest handshakes",
+        network::tunnel_port, network::tunnel_device);
   if (vxlan)
     return fmt::format("open UDP port {} between all nodes, and give `vxlan = true` to all or none",
                        network::vxlan_port);
@@ -65,23 +72,27 @@ Findings explain(const ProbeFailures& failures, const network::LocalNode& node) 
   return findings;
 }
 
-Findings explain(const PeerTest& peer, bool vxlan) {
+Findings explain(const PeerTest& peer, bool has_tunnel) {
   using enum Finding::Level;
   const std::string ip = print_ipv4(peer.ip);
   if (!peer.has_route)
     return {{"peers", error, "This machine has no route to " + ip,
              "connect the machines, or use addresses of a network that they share"}};
+  if (peer.is_absent)
+    return {{"peers", error, ip + " lies in a network of this machine, but no machine there has it",
+             fmt::format("check that it runs; {}", overlap_fix)}};
   Findings findings;
   if (!peer.blocked_ports.empty()) findings.push_back(blocked(error, ip, peer.blocked_ports));
   if (!peer.blocked_ingress_ports.empty())
     findings.push_back(blocked(warning, ip, peer.blocked_ingress_ports));
-  if (peer.behind_router && !vxlan)
+  if (peer.behind_router && !has_tunnel)
     findings.push_back(
         {"peers", note, ip + " is behind a router, so its pods need `vxlan = true` on all nodes"});
   if (peer.mtu != 0)
     findings.push_back(
         {"mtu", note,
-         fmt::format("The path to {} has an MTU of only {}; shoald adapts to it", ip, peer.mtu)});
+         fmt::format("The path to {} has an MTU of only {}; shoald adapts to it", ip, peer.mtu),
+         mtu_fix("this machine's card", peer.mtu)});
   if (findings.empty()) findings.push_back({"peers", ok, ip + " is reachable"});
   return findings;
 }

@@ -15,6 +15,7 @@ struct ProbeFailures {
   bool name_server = false;
   bool forwarding = false;  // to itself, through the node
   std::vector<Peer> peers;  // to their probes
+  bool encrypted = false;   // these go through WireGuard
 };
 Findings explain(const ProbeFailures& failures, const network::LocalNode& node);
 
@@ -25,7 +26,8 @@ struct PeerTest {
   std::vector<uint16_t> blocked_ports = {};          // that nodes need
   std::vector<uint16_t> blocked_ingress_ports = {};  // that only clients need
   uint32_t mtu = 0;                                  // 0: not below that of the interface
+  bool is_absent = false;  // it is in a network of this machine, but does not answer ARP requests
 };
-Findings explain(const PeerTest& peer, bool vxlan);
+Findings explain(const PeerTest& peer, bool has_tunnel);
 
 }  // namespace shoal::doctor
