@@ -78,8 +78,9 @@ std::vector<Option> with_new_cluster_options(std::vector<Option> own) {
        {"acme-ca-file", "FILE", "the authority of a private ACME server"},
        {"cluster-cidr", "RANGE", "the addresses of pods (default: a range that is free)"},
        {"service-cluster-ip-range", "RANGE", "those of Services (default: a range that is free)"},
-       {"vxlan", "",
-        "tunnel the traffic between pods, as networks that filter addresses need it"}});
+       {"vxlan", "", "tunnel the traffic between pods, as networks that filter addresses need it"},
+       {"encrypt", "",
+        "encrypt all traffic between nodes (default: if they share no private network)"}});
   return with_node_options(std::move(own));
 }
 
@@ -92,7 +93,8 @@ Result<NewClusterOptions> new_cluster_options_of(const Arguments& arguments) {
                                                    name, arguments.get(name)));
     cluster_options.settings.push_back({name, arguments.get(name)});
   }
-  if (arguments.has("vxlan")) cluster_options.settings.push_back({"vxlan", "true"});
+  for (const std::string name : {"vxlan", "encrypt"})
+    if (arguments.has(name)) cluster_options.settings.push_back({name, "true"});
   if (arguments.has("api-address")) {
     SHOAL_ASSIGN(cluster_options.api_config, api::api_settings_json(arguments.get("api-address")));
   }

@@ -21,7 +21,7 @@ Status read_settings(const Arguments& arguments, install::CreateRequest& request
   SHOAL_ASSIGN(const auto cluster_options, new_cluster_options_of(arguments));
   SHOAL_ASSIGN(request.node_settings, node_settings_of(arguments));
   for (const auto& [name, value] : request.node_settings)
-    if (name == "name" || name == "advertise")
+    if (name == "name" || name == "advertise" || name == "nat-address")
       return {Code::bad_request, "--set applies to all machines, so it cannot set " + name};
   request.cluster_settings = cluster_options.settings;
   for (const auto& setting : install::shared_settings(request.node_settings))
@@ -136,6 +136,8 @@ Command create_command() {
       "starts the nodes, and adds a context to your kubeconfig, which becomes the current one.\n"
       "It ends with the checks of `shoal status`. If the network of a new cluster drops the\n"
       "packets of pods, as most clouds do, it switches the nodes to VXLAN.\n"
+      "If the machines share no private network, it encrypts all traffic between them. Workers\n"
+      "may then be behind NAT. --encrypt asks for that anywhere, also for a running cluster.\n"
       "After any failure or interruption, repeat it. To add machines, repeat it with them.\n"
       "With --from-backup, it takes an existing cluster back to a backup of the first machine.\n"
       "All later changes of objects are lost. Volumes stay as they are.\n\n"

@@ -10,7 +10,7 @@
 #include "schema/base/json/lookup.hpp"
 #include "tools/machines/install/creation_steps.hpp"
 #include "tools/machines/install/doctor_report.hpp"
-#include "tools/machines/install/rules/machine_checks.hpp"
+#include "tools/machines/install/rules/network_plan.hpp"
 #include "tools/machines/install/user_kubeconfig.hpp"
 
 namespace shoal::install {
@@ -62,7 +62,7 @@ class Creation {
     if (restores()) SHOAL_TRY(check_restoration(*machines_.front(), facts_, request_));
     // A minimal system gets the program `ip` with the package.
     if (std::ranges::none_of(facts_, [](auto& each) { return each.addresses.empty(); }))
-      SHOAL_TRY(plan_network());
+      SHOAL_TRY(choose_network(false));
     if (std::ranges::none_of(facts_, [](auto& each) { return each.cluster.empty(); })) return {};
     SHOAL_ASSIGN(packages_, find_packages(given, machines_, facts_));
     return {};
@@ -71,9 +71,9 @@ class Creation {
   Status build() {
     SHOAL_TRY(restores() ? restore() : in_parallel([&](size_t i) { return install(i); }));
     if (request_.storage) SHOAL_TRY(in_parallel([&](size_t i) { return install_storage(i); }));
-    if (addresses_.empty()) {
+    if (plan_.addresses.empty()) {
       SHOAL_TRY(gather_facts());
-      SHOAL_TRY(plan_network());
+      SHOAL_TRY(choose_network(false));
     }
     SHOAL_TRY(examine());
     SHOAL_TRY(start_nodes());
@@ -96,8 +96,10 @@ class Creation {
   std::string reached_as(size_t i) const {
     const std::string& named = request_.destinations[i];
     if (!machines_[i]->is_local() || !remote::is_localhost(named)) return named;
-    return named.substr(0, named.rfind("localhost")) + addresses_[i];
+    return named.substr(0, named.rfind("localhost")) + address(i);
   }
+  std::string address(size_t i) const { return print_ipv4(plan_.addresses[i]); }
+  bool encrypts() const { return value_of(settings_, "encrypt") == "true"; }
   bool restores() const { return !request_.backup.empty(); }
   bool is_new(size_t i) const { return facts_[i].cluster.empty(); }
   // A node that was restored from a backup is neither new nor configured.
@@ -140,6 +142,7 @@ class Creation {
       facts_[i] = parse_facts(text);
       facts_[i].destination = request_.destinations[i];
       facts_[i].ssh_address = parse_ipv4(machines_[i]->address()).value_or(0);
+      facts_[i].dialed_address = dialed_address(*machines_[i]);
       return {};
     });
   }
@@ -151,11 +154,25 @@ class Creation {
     return run_shoal(0, init, request_.init_input).status();
   }
 
-  Status plan_network() {
+  Status choose_network(bool apart) {
     const auto api_address = parse_ipv4(request_.api_host);
     if (api_address && !request_.skip_checks) SHOAL_TRY(check_api_address(facts_, *api_address));
-    SHOAL_ASSIGN(const auto chosen, choose_addresses(facts_, {request_.network, api_address}));
-    for (const uint32_t address : chosen) addresses_.push_back(print_ipv4(address));
+    SHOAL_ASSIGN(plan_,
+                 plan_network(facts_, {request_.network, api_address, apart, request_.workers}));
+
+    const bool was_asked = !value_of(settings_, "encrypt").empty();
+    if (is_configured(0) && !facts_[0].encrypts && encrypts())
+      return check_can_encrypt(*machines_[0]);
+    const bool adds_node = std::ranges::count(facts_, "", &MachineFacts::cluster) > 0;
+    if (was_asked || !(facts_[0].encrypts || (plan_.is_public && adds_node))) return {};
+    if (is_configured(0) && !facts_[0].encrypts)
+      return {
+          Code::conflict,
+          "the machines share no private network, but the cluster does not encrypt its traffic. "
+          "Name all of its replicas, and add --encrypt"};
+    if (!facts_[0].encrypts)
+      say_("the machines share no private network, so their traffic will be encrypted");
+    settings_.push_back({"encrypt", "true"});
     return {};
   }
 
@@ -189,12 +206,21 @@ class Creation {
   Result<DoctorReport> ask_doctor(size_t i) {
     Settings settings = settings_;
     settings.insert(settings.end(), request_.node_settings.begin(), request_.node_settings.end());
-    settings.push_back({"advertise", addresses_[i]});
-    auto peers = addresses_;
-    std::erase(peers, addresses_[i]);
+    std::ranges::copy(network_settings(plan_, i), std::back_inserter(settings));
+    // In an encrypted cluster, a worker may be behind NAT.
+    const size_t reachable = machines_.size() - (encrypts() ? request_.workers : 0);
+    std::vector<std::string> peers;
+    for (size_t other = 0; other < reachable; ++other) {
+      const uint32_t translated = plan_.nat_addresses[other];
+      if (other != i) peers.push_back(translated ? print_ipv4(translated) : address(other));
+    }
     peers.resize(std::min(peers.size(), doctor_peers_max));
     SHOAL_ASSIGN(const auto finished, machines_[i]->attempt(doctor_script(settings, peers)));
     return read_doctor_report(finished);
+  }
+
+  bool may_choose_vxlan() const {
+    return !is_configured(0) && !encrypts() && value_of(settings_, "vxlan").empty();
   }
 
   // Also chooses the settings of a new cluster.
@@ -206,9 +232,17 @@ class Creation {
       return {};
     };
     SHOAL_TRY(in_parallel(ask));
-    if (!is_configured(0) && value_of(settings_, "vxlan").empty() &&
-        std::ranges::any_of(reports, &DoctorReport::needs_vxlan)) {
-      say_("the machines share no network, so pods will use VXLAN");
+    if (std::ranges::any_of(reports, &DoctorReport::misses_peer) && !plan_.is_public &&
+        !request_.network && has_public_address(facts_) &&
+        value_of(settings_, "encrypt") != "false") {
+      say_("the machines do not reach each other at these addresses; trying their public ones");
+      SHOAL_TRY(choose_network(true));
+      SHOAL_TRY(in_parallel(ask));
+    }
+    if (may_choose_vxlan() && std::ranges::any_of(reports, &DoctorReport::needs_vxlan)) {
+      say_(
+          "the machines share no network, so pods will use VXLAN; --encrypt would encrypt their "
+          "traffic");
       settings_.push_back({"vxlan", "true"});
       SHOAL_TRY(in_parallel(ask));
     }
@@ -238,19 +272,32 @@ class Creation {
                        "only a kubeconfig, name one node and no options");
   }
 
+  // All nodes follow the first one at once. A worker needs no setting.
+  Status begin_to_encrypt(size_t i) {
+    const bool is_worker = i + request_.workers >= machines_.size();
+    const bool is_current = facts_[i].encrypts && facts_[i].nat_address == plan_.nat_addresses[i];
+    if (!encrypts() || is_current || is_worker) return {};
+    say_(about(i, "restarting the node with encryption; its pods keep running"));
+    Settings settings = network_settings(plan_, i);
+    settings.push_back({"encrypt", "true"});
+    return change_settings(*machines_[i], settings);
+  }
+
   // Runs `shoal init` or `shoal join`, and returns its JSON.
   Result<json::Value> start_node(size_t i, std::vector<std::string> words, Settings settings,
                                  const std::string& input) {
     if (!is_configured(i)) {
-      settings.push_back({"advertise", addresses_[i]});
+      std::ranges::copy(network_settings(plan_, i), std::back_inserter(settings));
       settings.insert(settings.end(), request_.node_settings.begin(), request_.node_settings.end());
+    } else {
+      SHOAL_TRY(begin_to_encrypt(i));
     }
     for (const auto& setting : settings) words.push_back("--set=" + setting.to_string());
     if (request_.skip_checks) words.push_back("--skip-checks");
     words.insert(words.end(), {"--reached-as=" + reached_as(i), "-o", "json"});
     SHOAL_ASSIGN(const auto printed, run_shoal(i, words, input));
-    cluster_.nodes.push_back({facts_[i].name(), addresses_[i], reached_as(i)});
-    say_(about(i, fmt::format("the node {} is ready at {}", facts_[i].name(), addresses_[i])));
+    cluster_.nodes.push_back({facts_[i].name(), address(i), reached_as(i)});
+    say_(about(i, fmt::format("the node {} is ready at {}", facts_[i].name(), address(i))));
     return json::parse(printed);
   }
 
@@ -259,8 +306,7 @@ class Creation {
     std::vector<std::string> init = {"shoal", "init", "--token-ttl=1h"};
     init.insert(init.end(), request_.init_words.begin(), request_.init_words.end());
     SHOAL_ASSIGN(const auto founded, start_node(0, init, settings_, request_.init_input));
-    if (!is_configured(0) && value_of(settings_, "vxlan").empty())
-      SHOAL_TRY(mark_network_untested(*machines_.front()));
+    if (may_choose_vxlan()) SHOAL_TRY(mark_network_untested(*machines_.front()));
     cluster_.id = json::text_at(founded, "cluster");
     tokens_[TokenChoice{TokenRole::node}] = {json::text_at(founded, "tokenId"),
                                              json::text_at(founded, "token")};
@@ -348,7 +394,7 @@ class Creation {
   // These have an element for each destination.
   Machines machines_;
   std::vector<MachineFacts> facts_;
-  std::vector<std::string> addresses_;
+  NetworkPlan plan_;
   std::vector<std::optional<remote::Package>> packages_;  // only if a machine is new
   std::vector<TokenChoice> former_roles_;                 // only if restores()
   struct Token {

@@ -28,6 +28,13 @@ Result<std::vector<ListedMember>> list_members(remote::Machine& first);
 Status write_user_credentials(remote::Machine& first, const CreateRequest& request,
                               const ProgressCallback& say, CreatedCluster& cluster);
 
+// Returns the IPv4 address to which ssh connects, or 0.
+uint32_t dialed_address(const remote::Machine& machine);
+// Fails if a replica of the first machine's cluster has no key for the tunnel.
+Status check_can_encrypt(remote::Machine& first);
+// Writes the settings into the file of a node, and restarts it. Its pods keep running.
+Status change_settings(remote::Machine& machine, const Settings& settings);
+
 // The following functions check the new nodes. `cluster.nodes` has an element for each machine.
 
 // Marks a new cluster, whose pods have not yet reached another node.

@@ -48,6 +48,7 @@ Result<DoctorReport> read_doctor_report(const remote::Finished& finished) {
     const std::string text = json::text_at(finding, "message") + (fix.empty() ? "" : "\n  " + fix);
     if (level == "error")
       (of_containerd ? report.containerd_errors : report.errors).push_back(text);
+    report.misses_peer |= level == "error" && json::text_at(finding, "check") == "peers";
     if (level == "warning") report.warnings.push_back(text);
   }
   return report;

@@ -12,6 +12,7 @@ struct DoctorReport {
   std::vector<std::string> containerd_errors;  // `init` and `join` correct most of these
   std::vector<Ipv4Range> networks;
   bool needs_vxlan = false;
+  bool misses_peer = false;  // one of the errors says that another machine is not reachable
 };
 
 // Returns a shell script that asks about a node with the installed settings and these.

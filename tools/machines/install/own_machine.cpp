@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "node/network/firewall/firewall.hpp"
+#include "node/network/rules/addresses.hpp"
 #include "schema/base/files.hpp"
 #include "tools/machines/install/doctor_report.hpp"
 #include "tools/machines/install/own_services.hpp"
@@ -134,6 +135,10 @@ Result<Settings> OwnMachine::settings_of_new_node(const NodeSetup& setup,
   SHOAL_TRY(add_name_and_address(facts, setup, added));
   if (is_witness(added)) added.push_back({"manage-network", "false"});
   const bool founds = setup.join_address.empty();
+  // The nodes that join later would send the traffic of pods over a public network.
+  if (founds && value_of(added, "encrypt").empty() &&
+      !network::is_private_ipv4(parse_ipv4(value_of(added, "advertise")).value_or(0)))
+    added.push_back({"encrypt", "true"});
   Settings all = settings_in(with_settings(read_file(config_file), added));
   if (!exists(setup_folder)) SHOAL_TRY(check_own_folders(all));
   SHOAL_ASSIGN(auto report, ask_doctor(added, setup));

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "node/network/rules/addresses.hpp"
 #include "schema/base/text.hpp"
 #include "schema/model/walk/names.hpp"
 
@@ -133,19 +134,24 @@ std::vector<Ipv4Range> subnets_of(const MachineFacts& first, std::optional<uint3
       if (contains(each.subnet, ip)) subnets.push_back(each.subnet);
   if (first.advertise.empty())
     for (const auto& each : first.addresses) subnets.push_back(each.subnet);
+  std::ranges::stable_partition(subnets, [&](const Ipv4Range& each) {
+    return network::is_private_ipv4(each.base) || contains(each, api_address.value_or(0));
+  });
   return subnets;
 }
 
+// The last `hidden` machines may be behind NAT, where no other node uses their addresses.
 Result<std::vector<uint32_t>> checked(FactsList machines, std::vector<uint32_t> addresses,
-                                      const std::string& where) {
+                                      const std::string& where, size_t hidden = 0) {
   Problems problems;
   for (size_t i = 0; i < machines.size(); ++i) {
     const size_t same = std::ranges::find(addresses, addresses[i]) - addresses.begin();
     if (addresses[i] == 0)
       problems.push_back(about(machines[i], "it has no IPv4 address" + where));
-    else if (same != i)
+    else if (same != i && i + hidden < machines.size())
       problems.push_back(fmt::format(
-          "{} and {} have the same address, {}; name the network of the nodes with --network",
+          "{} and {} have the same address, {}; name the network of the nodes with --network. If "
+          "they are at different sites, move one site to another private range",
           machines[same].destination, machines[i].destination, print_ipv4(addresses[i])));
   }
   SHOAL_TRY(refusal_of(problems));
@@ -277,8 +283,12 @@ Result<std::vector<uint32_t>> choose_addresses(FactsList machines,
     return checked(machines, all_in(*constraints.network),
                    " in " + constraints.network->to_string());
   for (const auto& subnet : subnets_of(machines.front(), constraints.api_address))
-    if (auto addresses = all_in(subnet); are_usable(addresses)) return addresses;
-  return checked(machines, each_address(machines, routed_address), "");
+    if (auto addresses = all_in(subnet); are_usable(addresses) && !constraints.apart)
+      return addresses;
+  const auto routed = each_address(machines, routed_address);
+  const bool is_public =
+      constraints.apart || !std::ranges::all_of(routed, network::is_private_ipv4);
+  return checked(machines, routed, "", is_public ? constraints.workers : 0);
 }
 
 Status check_api_address(FactsList machines, uint32_t address) {

@@ -27,10 +27,13 @@ struct MachineFacts {
   std::vector<InterfaceAddress> addresses;  // empty if the program `ip` is missing
   uint32_t ssh_address = 0;                 // at which the machine was reached; may be 0
   uint32_t default_address = 0;             // the source address of the default route; may be 0
+  uint32_t dialed_address = 0;  // to which ssh connects; behind NAT, no card has it; may be 0
   bool probed_address_answers = false;
 
   std::string cluster;               // its ID, if the machine is a node
   std::string node_name, advertise;  // from its settings; may be empty
+  uint32_t nat_address = 0;          // likewise; may be 0
+  bool encrypts = false;             // likewise
   std::string api_host;              // that the node writes into kubeconfigs
   std::vector<std::string> members;  // as far as the node knows them
   bool has_node_key = false;         // it has at least tried to enter a cluster

@@ -7,6 +7,7 @@
 #include "schema/base/text.hpp"
 #include "tools/machines/install/rules/containerd_config.hpp"
 #include "tools/machines/install/rules/machine_checks.hpp"
+#include "tools/machines/install/rules/network_plan.hpp"
 #include "tools/machines/install/rules/settings.hpp"
 
 namespace shoal::install {
@@ -26,6 +27,7 @@ std::vector<MachineFacts> machines_of(const golden::Block& block) {
     machines.push_back(parse_facts(fmt::format("{}\n{}host={}\n", facts, good_machine, name)));
     machines.back().destination = "root@" + name;
     machines.back().ssh_address = parse_ipv4(value_of(settings_in(facts), "ssh")).value_or(0);
+    machines.back().dialed_address = parse_ipv4(value_of(settings_in(facts), "dialed")).value_or(0);
   }
   return machines;
 }
@@ -45,6 +47,18 @@ std::string addresses_of(const golden::Block& block, const std::string& constrai
   return text;
 }
 
+// The last machine is a worker.
+std::string plan_of(const golden::Block& block, bool apart) {
+  const auto plan = plan_network(machines_of(block), {.apart = apart, .workers = 1});
+  if (!plan.ok()) return text_of(plan.status());
+  std::string text = plan->is_public ? "public\n" : "private\n";
+  for (size_t i = 0; i < plan->addresses.size(); ++i) {
+    for (const Setting& setting : network_settings(*plan, i)) text += setting.to_string() + " ";
+    text.back() = '\n';
+  }
+  return text;
+}
+
 struct Story {
   std::string run(const golden::Block& block) {
     const auto words = split_at(block.command(), ' ');
@@ -55,6 +69,7 @@ struct Story {
     if (words[0] == "api")
       return text_of(check_api_address(machines_of(block), *parse_ipv4(argument)));
     if (words[0] == "addresses") return addresses_of(block, argument);
+    if (words[0] == "plan") return plan_of(block, argument == "apart");
     const ContainerdNeeds needs{argument == "restricted", "/usr/lib/cni"};
     const std::string adapted = adapt_containerd_config(block.body(), needs);
     EXPECT_EQ(adapt_containerd_config(adapted, needs), adapted);

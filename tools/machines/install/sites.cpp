@@ -1,0 +1,39 @@
+// The steps of create_cluster() for machines at several sites.
+
+#include <fmt/format.h>
+#include <netdb.h>
+
+#include "tools/machines/install/creation_steps.hpp"
+#include "tools/machines/install/own_machine.hpp"
+
+namespace shoal::install {
+
+uint32_t dialed_address(const remote::Machine& machine) {
+  const auto host = machine.host();
+  addrinfo hints{.ai_family = AF_INET}, *found = nullptr;
+  if (!host.ok() || getaddrinfo(host->c_str(), nullptr, &hints, &found) != 0) return 0;
+  const uint32_t ip = ntohl(reinterpret_cast<const sockaddr_in*>(found->ai_addr)->sin_addr.s_addr);
+  freeaddrinfo(found);
+  return ip;
+}
+
+Status check_can_encrypt(remote::Machine& first) {
+  SHOAL_ASSIGN(const auto members, saved_members_of(first));
+  for (const auto& [name, member] : members)
+    if (member.has_replica() && member.tunnel_key.empty())
+      return {Code::conflict,
+              "the node " + name + " cannot encrypt yet; run `shoal upgrade apply` first"};
+  return {};
+}
+
+Status change_settings(remote::Machine& machine, const Settings& settings) {
+  SHOAL_ASSIGN(const auto present, machine.run(fmt::format("cat {}", config_file)));
+  // The copy keeps the file's mode. If the command is interrupted before the restart, the node gets
+  // the settings at its next start.
+  const std::string script = fmt::format(
+      "cp -p {0} {0}.new; cat > {0}.new; sync {0}.new; mv {0}.new {0}; systemctl restart shoal",
+      config_file);
+  return machine.run(script, {.input = with_settings(present, settings)}).status();
+}
+
+}  // namespace shoal::install
