@@ -114,8 +114,9 @@ class Machine:
 
     BOOT_TIMEOUT_S = 120
 
-    def __init__(self, name, address):
-        self.name, self.address = name, address
+    def __init__(self, name, address, gateway=GATEWAY, switch=NAME):
+        """`switch` is the network namespace with the bridge `lan`, to which the card leads."""
+        self.name, self.address, self.gateway, self.switch = name, address, gateway, switch
         self.destination = f"root@{name}"
         self.disk = STATE / f"{name}.disk"
         self.image = STATE / f"{name}.image"  # a link to the folder of its system
@@ -216,8 +217,8 @@ class Machine:
             self.disk,
             self.name,
             f"{self.address}/24",
-            GATEWAY,
-            NAME,
+            self.gateway,
+            self.switch,
         ]
 
     def has_booted(self):
@@ -235,7 +236,7 @@ class Machine:
 
         Unlike after a real loss of power, all writes reach the disk."""
         pid = self.pid()
-        ip, port = ["ip", "-n", NAME], f"to-{self.name}"
+        ip, port = ["ip", "-n", self.switch], f"to-{self.name}"
         # The bridge forgets the machine first. Otherwise, a SYN that arrives while the link goes
         # down reaches no other machine, so no node can rescue it, and a test would measure TCP's
         # retransmission after one second.
