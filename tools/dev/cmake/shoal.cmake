@@ -395,6 +395,8 @@ function(shoal_program NAME)
   endif()
   if(P_SMALL)
     target_compile_options(${NAME} PRIVATE -Os -fno-rtti -fno-sanitize=all)
+    target_compile_options(${NAME} PRIVATE  # the others get it with the precompiled headers
+                           $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-include${PROJECT_SOURCE_DIR}/tools/dev/cmake/kj_operators.hpp>)
     target_link_options(${NAME} PRIVATE -static -fno-sanitize=all)
   else()
     shoal_use_precompiled_header(${NAME})
