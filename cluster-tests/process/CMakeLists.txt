@@ -112,6 +112,7 @@ add_test(NAME scrub
          COMMAND ${Python3_EXECUTABLE} -B scrub_test.py $<TARGET_FILE:shoald>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(scrub PROPERTIES TIMEOUT 600)
+add_test(NAME wan COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/wan_test.py)
 add_test(NAME soak_trend COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/soak_trend_test.py)
 add_test(NAME soak COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/soak --minutes 3 --name soak-test
                            --programs $<TARGET_FILE_DIR:shoald>)
