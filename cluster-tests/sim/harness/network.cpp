@@ -15,11 +15,14 @@ constexpr Duration connect_max = 5ms;
 constexpr Duration tick_max = 100ms;  // links look for silence periodically
 constexpr Duration retransmit_max = 200ms;
 constexpr Duration join_timeout = 6s;
+constexpr Duration retransmission_timeout_min = 200ms;  // Linux adds it to the round trip
+constexpr size_t packet_bytes = 1348;                   // what an MTU of 1,400 leaves
+constexpr int handshake_ways = 6;                       // three round trips: TCP, TLS and Hello
 
 }  // namespace
 
 Network::Network(EventLoop& loop, Random random, std::vector<NodeName> nodes)
-    : loop_(loop), random_(random), paths_(nodes.size() * nodes.size()) {
+    : loop_(loop), random_(random), paths_(nodes.size() * nodes.size()), sites_(nodes.size()) {
   for (auto& name : nodes) hosts_.push_back({std::move(name)});
 }
 
@@ -66,6 +69,20 @@ void Network::set_blocked(const NodeName& from, const NodeName& to, bool is) {
   update(a, b);
 }
 
+void Network::set_distance(Distance distance) {
+  distance_ = distance;
+  if (sends_heartbeats_) return;
+  sends_heartbeats_ = true;
+  send_distant_heartbeats();
+}
+
+void Network::cut_off(const std::string& site) {
+  for (size_t from = 0; from < hosts_.size(); ++from)
+    for (size_t to = 0; to < hosts_.size(); ++to)
+      if ((sites_[from] == site) != (sites_[to] == site))
+        set_blocked(hosts_[from].name, hosts_[to].name, true);
+}
+
 void Network::heal() {
   quality_ = {};
   for (const auto& from : hosts_)
@@ -104,7 +121,7 @@ void Network::update(size_t a, size_t b) {
   update_end(a, b);
   update_end(b, a);
   if (!may_connect(a, b)) return;
-  loop_.after(up_to(connect_max), [this, a, b] {
+  loop_.after(up_to(connect_max) + handshake_ways * one_way(a, b), [this, a, b] {
     if (may_connect(a, b)) connect(a, b);
   });
 }
@@ -120,7 +137,7 @@ void Network::update_end(size_t from, size_t to) {
     return;
   }
   if (connected(from, to) && !end.silent_since) return;
-  const Duration wait = end.silent_since ? up_to(retransmit_max) : delay();
+  const Duration wait = one_way(from, to) + (end.silent_since ? up_to(retransmit_max) : delay());
   loop_.after(wait, [this, from, to, connection = end.connection] {
     if (path(from, to).connection == connection && carries(from, to)) hear_again(from, to);
   });
@@ -146,7 +163,8 @@ void Network::hear_again(size_t from, size_t to) {
   Path& end = path(from, to);
   if (!connected(from, to)) {
     close_end(from, to, LinkDown::closed);
-    loop_.after(refused_after, [this, from, to, life = hosts_[to].life] {
+    const Duration refusal_takes = refused_after + 2 * one_way(from, to);
+    loop_.after(refusal_takes, [this, from, to, life = hosts_[to].life] {
       if (!hosts_[from].links && hosts_[to].life == life && carries(from, to) && carries(to, from))
         report_down(from, to, LinkDown::peer_refused);
     });
@@ -165,6 +183,8 @@ void Network::connect(size_t a, size_t b) {
   close_end(a, b, LinkDown::closed);
   close_end(b, a, LinkDown::closed);
   path(a, b).connection = path(b, a).connection = ++connections_;
+  for (Path* way : {&path(a, b), &path(b, a)})
+    way->last_delivery = std::max(way->last_delivery, loop_.now());
   for (const auto& [here, there] : {std::pair(a, b), std::pair(b, a)})
     if (auto& up = hosts_[here].links->callbacks_.on_up) up(hosts_[there].name, LinkClass::control);
 }
@@ -203,6 +223,7 @@ void Network::send(size_t from, size_t to, const Frame& frame, LinkClass link) {
     if (link == LinkClass::bulk) bulk_loss_noticed_ = loop_.now() + cluster::chunk_deadline;
     return;
   }
+  if (is_distant(from, to)) return loop_.at(cross(from, to, frame.payload.size(), link), arrive);
   uint64_t copies = random_.below(1000) < quality_.twice_permille ? 2 : 1;
   for (uint64_t i = 0; i < copies; ++i) {
     Duration at = loop_.now() + delay();
@@ -215,6 +236,74 @@ void Network::send(size_t from, size_t to, const Frame& frame, LinkClass link) {
   loop_.after(Duration(static_cast<int64_t>(late)), arrive);
 }
 
+bool Network::is_distant(size_t from, size_t to) const {
+  return one_way(from, to) > Duration(0);
+}
+
+Duration Network::one_way(size_t from, size_t to) const {
+  return sites_[from] == sites_[to] ? Duration(0) : distance_.round_trip / 2;
+}
+
+// Returns when a message that is sent now arrives in another site.
+Duration Network::cross(size_t from, size_t to, size_t bytes, LinkClass link) {
+  Duration late = retransmission_delay(true);
+  for (size_t packet = 0; packet < bytes / packet_bytes; ++packet)
+    late = std::max(late, retransmission_delay(false));
+  const Duration arrival = loop_.now() + one_way(from, to) + delay() + late;
+
+  Path& end = path(from, to);
+  if (link == LinkClass::bulk) {
+    end.last_bulk_delivery = std::max(end.last_bulk_delivery, arrival);
+    return end.last_bulk_delivery;
+  }
+  end.has_sent = true;
+  if (late > Duration(0)) suspect_during(from, to, end.last_delivery, arrival);
+  end.last_delivery = std::max(end.last_delivery, arrival);
+  return end.last_delivery;
+}
+
+// The packets behind a lost one reveal the loss within a round trip. If it was the last one of its
+// message, or is lost again, the sender waits for a timeout that doubles each time. That is the
+// worst case: Linux often learns of such a loss earlier, from the next message.
+Duration Network::retransmission_delay(bool is_last_packet) {
+  const auto is_lost = [this] { return random_.below(1000) < distance_.loss_permille; };
+  Duration late{0};
+  if (!is_last_packet) {
+    if (!is_lost()) return late;
+    late = distance_.round_trip;
+  }
+  for (Duration timeout = retransmission_timeout_min + distance_.round_trip;
+       late < close_after && is_lost(); timeout *= 2)
+    late += timeout;
+  return late;
+}
+
+// The receiver hears nothing between these times.
+void Network::suspect_during(size_t from, size_t to, Duration begin, Duration end) {
+  const Duration noticed = std::max(begin + suspect_after + up_to(tick_max), loop_.now());
+  if (noticed >= end) return;
+  const auto report = [this, from, to, begin, connection = path(from, to).connection](bool is) {
+    Path& way = path(from, to);
+    if (way.connection != connection || way.silent_since || way.suspected == is) return;
+    way.suspected = is;
+    if (const auto& suspect = hosts_[to].links->callbacks_.on_suspect)
+      suspect(hosts_[from].name, is, loop_.now() - begin);
+  };
+  loop_.at(noticed, [report] { report(true); });
+  loop_.at(end, [report] { report(false); });
+}
+
+// The heartbeats of a link get lost too, so its silence does not depend on its other traffic.
+void Network::send_distant_heartbeats() {
+  for (size_t from = 0; from < hosts_.size(); ++from)
+    for (size_t to = 0; to < hosts_.size(); ++to) {
+      if (is_distant(from, to) && connected(from, to) && !path(from, to).has_sent)
+        cross(from, to, 0, LinkClass::control);
+      path(from, to).has_sent = false;
+    }
+  loop_.after(tick_max, [this] { send_distant_heartbeats(); });
+}
+
 void Network::join(const NodeName& from, const NodeName& to, const JoinHello& hello,
                    std::function<void(Result<Bytes>)> done) {
   auto once = std::make_shared<std::function<void(Result<Bytes>)>>(std::move(done));
@@ -223,7 +312,8 @@ void Network::join(const NodeName& from, const NodeName& to, const JoinHello& he
     if (then) then(result);
   };
   loop_.after(join_timeout, [answer] { answer(Status(Code::timeout, "no answer to the join")); });
-  loop_.after(delay(), [this, from = place_of(from), to = place_of(to), hello, answer] {
+  const Duration handshake = handshake_ways * one_way(place_of(from), place_of(to));
+  loop_.after(handshake + delay(), [this, from = place_of(from), to = place_of(to), hello, answer] {
     SimLinks* links = hosts_[to].links;
     if (!links || path(from, to).blocked || hosts_[to].silent || !links->callbacks_.on_join) return;
     links->callbacks_.on_join(hello, [this, from, to, answer](Result<Bytes> result) {

@@ -7,6 +7,10 @@
 // refused. When a path is blocked or a machine is silent, frames wait as they do in TCP; the
 // receiver suspects its peer after suspect_after and closes the connection after close_after. Each
 // end of a connection notices this by itself.
+//
+// Each machine is in a site. A path between two sites can have a Distance. It loses packets instead
+// of frames, as a program sees it through TCP: a frame with a lost packet is late, and so are all
+// frames behind it. Bandwidth is not limited.
 
 #include <map>
 #include <memory>
@@ -36,6 +40,11 @@ struct PathQuality {
   bool operator==(const PathQuality&) const = default;
 };
 
+struct Distance {
+  Duration round_trip{0};      // 0: the sites are as close as the machines of one site
+  uint64_t loss_permille = 0;  // of the packets in each direction
+};
+
 class SimLinks;
 
 class Network {
@@ -47,7 +56,11 @@ class Network {
 
   void set_blocked(const NodeName& from, const NodeName& to, bool blocked);
   void set_quality(PathQuality quality) { quality_ = quality; }
-  void heal();  // unblocks and repairs all paths
+  void place(const NodeName& node, std::string site) { sites_[place_of(node)] = std::move(site); }
+  void set_distance(Distance distance);  // between any two sites
+  // Blocks all paths into and out of a site. Its machines keep running.
+  void cut_off(const std::string& site);
+  void heal();  // unblocks and repairs all paths; the distance stays
   bool blocked(const NodeName& from, const NodeName& to) const;
   // No path is impaired, and no node still waits for a bulk frame that was lost.
   bool good() const { return quality_ == PathQuality{} && loop_.now() >= bulk_loss_noticed_; }
@@ -79,7 +92,10 @@ class Network {
     uint64_t connection = 0;  // 0: the receiver has none
     std::optional<Duration> silent_since;
     bool suspected = false;
-    std::vector<Frame> held;  // until the silence ends
+    std::vector<Frame> held = {};  // until the silence ends
+    // Only between distant sites, where each of the two connections waits for its own packets.
+    Duration last_bulk_delivery{0};
+    bool has_sent = false;  // since the last round of heartbeats
   };
   size_t place_of(const NodeName& node) const;
   Path& path(size_t from, size_t to) { return paths_[from * hosts_.size() + to]; }
@@ -89,6 +105,12 @@ class Network {
   bool may_connect(size_t a, size_t b) const;
 
   void send(size_t from, size_t to, const Frame& frame, LinkClass link);
+  bool is_distant(size_t from, size_t to) const;
+  Duration one_way(size_t from, size_t to) const;  // what the distance adds to a packet's way
+  Duration cross(size_t from, size_t to, size_t bytes, LinkClass link);
+  Duration retransmission_delay(bool is_last_packet);
+  void suspect_during(size_t from, size_t to, Duration begin, Duration end);
+  void send_distant_heartbeats();
   void deliver(size_t from, size_t to, const Frame& frame, uint64_t life);
   void closed(size_t node);
   // These schedule what follows from a change of paths, machines or processes.
@@ -107,6 +129,9 @@ class Network {
   Random random_;
   std::vector<Host> hosts_;
   std::vector<Path> paths_;
+  std::vector<std::string> sites_;  // of each host
+  Distance distance_;
+  bool sends_heartbeats_ = false;  // send_distant_heartbeats() has begun to repeat
   PathQuality quality_;
   Duration bulk_loss_noticed_{0};
   uint64_t connections_ = 0;

@@ -43,7 +43,8 @@ std::string progress_text(const raft::PeerStatus& peer) {
 
 }  // namespace
 
-SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t workers, bool witness)
+SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t workers, bool witness,
+                       std::string_view zones)
     : random_(seed), founders_(nodes) {
   std::vector<cluster::Member> members;
   std::vector<NodeName> names;
@@ -58,7 +59,7 @@ SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t worker
     member.witness = witness && i + 1 == nodes;
     member.host = "10.0.0." + std::to_string(i + 1);
     member.port = 7443;
-    member.zone = std::string(1, static_cast<char>('a' + std::min(i / 2, size_t{2})));
+    member.zone = zones[std::min(i, zones.size() - 1)];
     member.pod_cidr = "10.244." + std::to_string(i) + ".0/24";
     // The run begins during an upgrade: some nodes run the old program until they restart.
     const bool of_before = i < nodes && i % 2 == 0;
@@ -72,6 +73,7 @@ SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t worker
   std::sort(voters.voters.begin(), voters.voters.end());
   replicas_.began_with(voters);
   network_ = std::make_unique<Network>(loop_, Random(random_.next()), names);
+  for (const auto& member : members) network_->place(member.name, member.zone);
   for (auto& member : members)
     nodes_.push_back(std::make_unique<SimNode>(
         NodeParts{member, first, random_.next(), &loop_, network_.get(), events()}));

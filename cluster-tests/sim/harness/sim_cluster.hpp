@@ -19,9 +19,10 @@ namespace shoal::sim {
 class SimCluster {
  public:
   // The first `nodes` machines found the cluster; spare ones may join it. `workers` further
-  // machines join at once as workers. With `witness`, the last founder is a witness.
+  // machines join at once as workers. With `witness`, the last founder is a witness. `zones` has
+  // one letter for each machine, which is its zone and its site; further machines get the last one.
   SimCluster(uint64_t seed, size_t nodes, size_t spares = 0, size_t workers = 0,
-             bool witness = false);
+             bool witness = false, std::string_view zones = "aabbc");
   ~SimCluster();
 
   EventLoop& loop() { return loop_; }

@@ -51,6 +51,36 @@ TEST_F(SimulatedLink, keeps_frames_during_a_short_cut) {
   EXPECT_EQ(at_b, "");
 }
 
+TEST(DistantLink, delays_the_frames_behind_a_lost_packet_and_keeps_their_order) {
+  EventLoop loop;
+  Network network(loop, Random(1), {"a", "b"});
+  network.place("b", "far");
+  network.set_distance({40ms, 10});
+  std::vector<Duration> ways;  // of each frame; a frame contains the time at which it was sent
+  Duration last_sent{0};
+  LinkCallbacks receiver;
+  receiver.on_frame = [&](const NodeName&, const Frame& frame) {
+    const Duration sent(std::stoll(std::string(frame.payload.view())));
+    EXPECT_GT(sent, last_sent);
+    last_sent = sent;
+    ways.push_back(loop.now() - sent);
+  };
+  const auto a = network.open("a", {}), b = network.open("b", receiver);
+  for (Duration at = 1s; at < 101s; at += 10ms)
+    loop.at(at, [&] {
+      Frame frame;
+      frame.payload = Bytes::copy(std::to_string(loop.now().count()));
+      EXPECT_EQ(a->send("b", frame, LinkClass::control), Sent::queued);
+    });
+  for (; loop.now() < 110s; loop.run_due()) loop.advance(*loop.next());
+
+  ASSERT_EQ(ways.size(), 10'000u);
+  EXPECT_GE(std::ranges::min(ways), 20ms);
+  // One frame in a hundred waits for 240 ms, and holds up the next 23.
+  EXPECT_NEAR(std::ranges::count_if(ways, [](Duration way) { return way >= 260ms; }), 100, 60);
+  EXPECT_NEAR(std::ranges::count_if(ways, [](Duration way) { return way > 21ms; }), 2200, 700);
+}
+
 TEST_F(SimulatedLink, delivers_nothing_to_a_paused_machine_until_it_resumes) {
   network.silence("b");
   pass(4s);

@@ -1,0 +1,141 @@
+// Clusters whose sites are far apart, and lose packets between them.
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "cluster-tests/sim/harness/api_wire.hpp"
+#include "cluster-tests/sim/harness/rollouts.hpp"
+#include "cluster-tests/sim/harness/run.hpp"
+#include "cluster-tests/sim/harness/store_clients.hpp"
+
+namespace shoal::sim {
+namespace {
+
+constexpr size_t spread_pods = 6;
+constexpr const char* spread_deployment = R"({"metadata":{"name":"spread"},"spec":{"replicas":6,
+  "selector":{"matchLabels":{"app":"spread"}},
+  "template":{"metadata":{"labels":{"app":"spread"}},
+    "spec":{"containers":[{"name":"app","image":"app","command":["sleep","100000"]}]}}}})";
+
+struct Layout {
+  std::string zones;  // a letter for each machine
+  Duration round_trip{0};
+  uint64_t seed = 1;
+  size_t workers = 0;  // the last machines
+  bool witness = false;
+};
+
+// A settled cluster with 1% loss between its sites, whose clients read and write all the time.
+class DistantCluster {
+ public:
+  explicit DistantCluster(const Layout& layout)
+      : sim(layout.seed, layout.zones.size() - layout.workers, 0, layout.workers, layout.witness,
+            layout.zones) {
+    sim.network().set_distance({layout.round_trip, 10});
+    sim.start();
+    administrator_.register_members();
+    sim.run_for(5s);
+    send_until_done(sim, plain_request("POST", "/apis/apps/v1/namespaces/default/deployments",
+                                       spread_deployment));
+    clients_.start();
+    sim.run_for(10s);
+    events_.clear();
+  }
+
+  // How often any node has logged this event since the cluster has settled.
+  int count(const std::string& event) { return events_[event]; }
+  const std::string& leader_zone() { return sim.leader()->self().zone; }
+  const StoreClients& clients() const { return clients_; }
+
+  size_t ready_pods_outside(const std::string& zone) {
+    const auto view = sim.newest_view();
+    if (!view) return 0;
+    const auto members = cluster::members_of(view->snapshot());
+    return std::ranges::count_if(view->list<core::Pod>("default"), [&](const auto& pod) {
+      return pod->metadata.name.starts_with("spread-") && facts_of(*pod).ready &&
+             members.at(pod->spec.nodeName).zone != zone;
+    });
+  }
+
+  struct Outage {
+    Duration writes;  // until each replica of the other sites has committed a new write
+    Duration pods;    // until all pods are ready in the other sites
+  };
+  Outage lose(const std::string& zone) {
+    EXPECT_LT(ready_pods_outside(zone), spread_pods);
+    sim.network().cut_off(zone);
+    const Duration lost_at = sim.loop().now();
+    const auto waiting = std::make_shared<size_t>(0);
+    for (size_t i = 0; i < sim.size(); ++i) {
+      if (!sim.node(i).serves() || sim.node(i).self().zone == zone) continue;
+      ++*waiting;
+      clients_.write(sim.node(i), Action::put, StoreClients::key(i), 0, {},
+                     [waiting](const Operation& op) { *waiting -= op.answer == Answer::done; });
+    }
+    sim.run_until(10s, [&] { return *waiting == 0; });
+    const Duration writes = sim.loop().now() - lost_at;
+    sim.run_until(30s, [&] { return ready_pods_outside(zone) >= spread_pods; });
+    return {writes, sim.loop().now() - lost_at};
+  }
+
+  SimCluster sim;
+
+ private:
+  void note(std::string_view line) {
+    const auto event = line.substr(line.find("event=") + 6);
+    ++events_[std::string(event.substr(0, event.find_first_of(" \n")))];
+  }
+
+  std::map<std::string, int> events_;
+  LogListener listener_{[this](std::string_view line) { note(line); }};
+  Administrator administrator_{sim};
+  StoreClients clients_{sim, {}};
+};
+
+void expect_calm(const Layout& layout, Duration lasting) {
+  DistantCluster distant(layout);
+  Rollouts rollouts(distant.sim, 1);
+  rollouts.start();
+  const Term term = distant.sim.leader()->leadership().term();
+  distant.sim.run_for(lasting);
+  fmt::print("{} at {} ms: {} operations, {} retried; {} elections, {} campaigns, {} deaths, {} "
+             "lines about stalls\n",
+             layout.zones, layout.round_trip / 1ms, distant.clients().answered(),
+             distant.clients().retries(), distant.count("elected"), distant.count("campaign"),
+             distant.count("node_declared_dead"), distant.count("node_stalled"));
+  EXPECT_GT(distant.clients().answered(), 10 * (lasting / 1s));
+  EXPECT_EQ(distant.sim.node(0).leadership().term(), term);
+  EXPECT_EQ(distant.count("node_declared_dead"), 0);
+  EXPECT_TRUE(distant.sim.violations().empty());
+}
+
+void expect_loss_of_leaders_site_is_short(Layout layout, uint64_t seeds) {
+  DistantCluster::Outage longest{};
+  for (layout.seed = 1; layout.seed <= seeds; ++layout.seed) {
+    DistantCluster distant(layout);
+    const auto outage = distant.lose(distant.leader_zone());
+    EXPECT_LT(outage.writes, 2s) << "seed " << layout.seed << ": " << outage.writes / 1ms << " ms";
+    EXPECT_LT(outage.pods, 15s) << "seed " << layout.seed << distant.sim.describe();
+    EXPECT_TRUE(distant.sim.violations().empty());
+    longest = {std::max(longest.writes, outage.writes), std::max(longest.pods, outage.pods)};
+  }
+  fmt::print("{} at {} ms: writes after at most {} ms, pods after {} ms\n", layout.zones,
+             layout.round_trip / 1ms, longest.writes / 1ms, longest.pods / 1ms);
+}
+
+TEST(SitesAtLength, an_hour_at_a_round_trip_of_40_ms_is_calm) {
+  expect_calm({"abc", 40ms}, 1h);
+}
+
+TEST(SitesAtLength, an_hour_at_40_ms_each_way_is_calm) {
+  expect_calm({"abc", 80ms}, 1h);
+}
+
+TEST(SitesAtLength, the_loss_of_a_site_is_short) {
+  expect_loss_of_leaders_site_is_short({"abc", 40ms}, 20);
+  expect_loss_of_leaders_site_is_short({"abc", 80ms}, 20);
+  expect_loss_of_leaders_site_is_short({.zones = "aabbcabc", .round_trip = 80ms, .workers = 3}, 5);
+}
+
+}  // namespace
+}  // namespace shoal::sim
