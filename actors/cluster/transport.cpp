@@ -69,6 +69,12 @@ MonoTime Transport::heard(MemberId peer) const {
          gain_during(*cluster_->setup.clock, heartbeat_pause_max);
 }
 
+Duration Transport::round_trip(MemberId peer) const {
+  const auto group = cluster_->directory.group();
+  const Member* member = find_member(*group, peer);
+  return member ? cluster_->round_trips.to(member->name) : Duration();
+}
+
 std::optional<Frame> Transport::beat(const NodeName& peer) const {
   auto to = cluster_->directory.find(peer);
   auto message =

@@ -26,6 +26,7 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
                                MonoTime until) override;
   void renew_repeated_heartbeats(MonoTime until) override { repeated_heartbeats_.renew(until); }
   MonoTime heard(MemberId peer) const override;
+  Duration round_trip(MemberId peer) const override;
   // Returns the frame to send to this peer instead of the link's own heartbeat.
   std::optional<Frame> beat(const NodeName& peer) const;
   void take_raft(const Member& sender, raft::Message message);

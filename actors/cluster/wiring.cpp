@@ -105,6 +105,16 @@ class RealCluster final : public Cluster {
 
   Members members() const override { return *cluster_->directory.members(); }
   bool connected(const NodeName& node) const override { return cluster_->is_up(node); }
+  Duration round_trip(const NodeName& node) const override {
+    return cluster_->round_trips.to(node);
+  }
+  Duration allowance() const override {
+    Duration longest{};
+    const auto group = cluster_->directory.group();
+    for (const auto& [name, member] : *group)
+      if (!member.dead) longest = std::max(longest, cluster_->round_trips.allowance(name));
+    return longest;
+  }
   bool partly_cut_off() const override {
     const PeerObservations& seen = cluster_->peer_observations;
     const auto leader = cluster_->directory.find(cluster_->setup.leadership->leader());
@@ -230,6 +240,9 @@ struct Inbox {
   }
   void on(const Member& from, Inspection& m) const {
     if (auto* request = std::get_if<FaultRequest>(&m)) request->sender = from.name;
+    const auto* question = std::get_if<GetNodeStatus>(&m);
+    if (question && question->round_trip > Duration() && !cluster->setup.self.has_replica())
+      cluster->round_trips.note_told(from.name, question->round_trip);
     answer_inspection(cluster, m);
   }
   void on(const Member& from, Observation& m) const {
@@ -322,6 +335,9 @@ Status RealCluster::open() {
   options.faults = link_faults_;
   options.is_quiet = [cluster = cluster_](const NodeName& peer) {
     return cluster->worker() || cluster->directory.is_worker(peer);
+  };
+  options.allowance = [cluster = cluster_](const NodeName& peer) {
+    return cluster->round_trips.allowance(peer);
   };
   options.limits_of = [cluster = cluster_](const NodeName& peer) {
     const auto member = cluster->directory.find(peer);

@@ -25,9 +25,10 @@ void add_range_flags(po::options_description& flags) {
       "range from which each node gets 256 addresses for its pods. A cluster keeps the range that "
       "it was created with (default: 10.244.0.0/14)");
   add("election-timeout-ms", po::value<int64_t>(),
-      "how long a node waits for a silent leader, at least. On a slow network, choose five round "
-      "trips; the limits for dead and stalled nodes grow by as much. Give every node and the "
-      "witness the same value (default: 200)");
+      "how long a node waits for a silent leader, at least. Nodes add up to a second for the round "
+      "trips that they measure, so raise it only if these exceed 400 ms, or if machines pause. The "
+      "limits for dead and stalled nodes grow by as much. Give every node and the witness the same "
+      "value (default: 200)");
   add("open-firewall", po::value<bool>(),
       "with --manage-network, add a rule for the traffic of the cluster to firewalls that drop "
       "packets by default, such as those of Docker, ufw and firewalld (default: true)");

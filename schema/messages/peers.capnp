@@ -149,6 +149,8 @@ struct GetNodeStatus {
   reply @0 :Mail.Reply(NodeStatus);  # Answered at once.
   withChecks @1 :Bool;  # The answer must have the checks. The failure detector does not need them.
   entry @2 :Mail.LogIndex;  # The answer must say whether the node skips this entry. 0: none.
+  roundTrip @3 :Mail.Duration;
+  # What the sender has measured to the receiver, for a witness or a worker. 0: it does not say.
 }
 
 struct NodeStatus {

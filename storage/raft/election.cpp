@@ -101,7 +101,7 @@ bool lacks_committed_entry(const RaftState& core, Term last_term, LogIndex last)
 // then votes at last, but only for a log that has all that it has lost.
 bool abstains(const RaftState& core) {
   return core.lacks_lost_entries() &&
-         core.leaderless < abstention_timeouts * core.config.election_ticks;
+         core.leaderless < abstention_timeouts * core.election_ticks();
 }
 
 void count_votes(RaftState& core) {
@@ -138,7 +138,7 @@ void become_pre_candidate(RaftState& core) {
 // But if all replicas are held before the same entry, one of them must lead, so that the record
 // that skips the entry can be written.
 bool lets_others_lead(const RaftState& core) {
-  return core.log.held_at() && core.leaderless < held_timeout * core.config.election_ticks;
+  return core.log.held_at() && core.leaderless < held_timeout * core.election_ticks();
 }
 
 }  // namespace
@@ -166,6 +166,14 @@ int timeout_factor(const RaftState& core) {
   return 1 << std::max(core.backoff.elections / 2 - 1, 0);
 }
 
+int campaign_ticks(const RaftState& core) {
+  return core.election_timeout * timeout_factor(core) + core.extra_ticks;
+}
+
+int answer_ticks(const RaftState& core) {
+  return core.config.election_ticks * timeout_factor(core) + core.extra_ticks;
+}
+
 void ask_again(RaftState& core) {
   if (core.role == Role::pre_candidate) {
     ask_for_votes(core, MessageType::pre_vote, core.term.next(), core.send_now);
@@ -180,13 +188,13 @@ void recount_votes(RaftState& core) {
 
 bool defends_leader(const RaftState& core) {
   return core.config.check_quorum && core.leader && !core.leader_refused &&
-         core.election_elapsed < core.config.election_ticks;
+         core.election_elapsed < core.election_ticks();
 }
 
 bool defends_candidate(const RaftState& core, MemberId requester) {
   const bool voted = core.vote_fresh && core.vote != requester && !core.refused.contains(core.vote);
   if (core.role != Role::candidate && !voted) return false;
-  return core.election_elapsed < core.config.election_ticks / 2;
+  return core.election_elapsed < core.election_ticks() / 2;
 }
 
 void become_follower(RaftState& core, Term term, MemberId leader) {

@@ -43,8 +43,9 @@ uint64_t turn(const RaftState& core) {
 }
 
 uint64_t pause(RaftState& core) {
-  const uint64_t base = std::max<uint64_t>(core.config.election_retry_ms, 1) *
-                        static_cast<uint64_t>(timeout_factor(core));
+  const uint64_t retry_ms = std::max<uint64_t>(core.config.election_retry_ms, 1) *
+                            static_cast<uint64_t>(timeout_factor(core));
+  const uint64_t base = std::max<uint64_t>(retry_ms, core.round_trip_ms);
   const auto grown =
       base * static_cast<uint64_t>(1 + core.fast_election.tries_made / backoff_tries);
   return grown + core.random.below(base);

@@ -78,7 +78,7 @@ bool well_formed(const Message& message) {
 void ask_for_state(RaftState& core) {
   if (!core.log.wants_state() || !core.leader || --core.state_wait > 0) return;
   mark(planted::Mark::lost_state_requested);
-  core.state_wait = core.config.election_ticks;
+  core.state_wait = core.election_ticks();
   Message reply = to_peer(core, MessageType::append_reply, core.leader);
   reply.reject = true;
   reply.hint = core.log.last_index();

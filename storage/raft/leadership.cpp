@@ -24,7 +24,7 @@ bool commits_nothing(RaftState& core) {
     core.commit_age = 0;
     return false;
   }
-  return ++core.commit_age >= 2 * core.config.stall_ticks;
+  return ++core.commit_age >= 2 * (core.config.stall_ticks + core.extra_ticks);
 }
 
 }  // namespace
@@ -34,7 +34,7 @@ bool may_lead(const RaftState& core, MemberId id) {
 }
 
 void tick_leader(RaftState& core) {
-  if (++core.election_elapsed >= core.config.election_ticks * timeout_factor(core)) {
+  if (++core.election_elapsed >= answer_ticks(core)) {
     core.election_elapsed = 0;
     core.transferee = {};  // a transfer that takes an election timeout is given up
     if (core.config.check_quorum && !quorum_is_active(core)) {

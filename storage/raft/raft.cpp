@@ -160,7 +160,7 @@ void Raft::tick() {
   ++core.election_elapsed;
   if (!core.leader) ++core.leaderless;
   answer_postponed_votes(core);
-  if (core.election_elapsed < core.election_timeout * timeout_factor(core)) return;
+  if (core.election_elapsed < campaign_ticks(core)) return;
   if (raft::promotable(core))
     raft::campaign(core, Election::ordinary);
   else if (core.leader)
@@ -172,13 +172,13 @@ int Raft::idle_ticks() const {
   const int elapsed = core.election_elapsed;
   int left = core.config.election_ticks;
   if (core.is_leader()) {
-    left = left * timeout_factor(core) - elapsed;
+    left = answer_ticks(core) - elapsed;
     if (!all_heartbeats_repeated(core))
       left = std::min(left, core.config.heartbeat_ticks - core.heartbeat_elapsed);
   } else if (!core.reads.asked.empty() || !core.postponed_votes.empty() || core.log.wants_state())
     left = 1;
   else if (raft::promotable(core))
-    left = core.election_timeout * timeout_factor(core) - elapsed;
+    left = campaign_ticks(core) - elapsed;
   // The owner would treat a longer gap as a pause of the process, and end its repeated heartbeats.
   return std::clamp(left, 1, 2 * core.config.election_ticks - 1);
 }
@@ -272,7 +272,7 @@ void Raft::report_snapshot(MemberId peer, bool delivered) {
   if (it->second.state_under_way) {
     it->second.state_under_way = false;
     // Ignores a second request that the follower may have sent in the meantime.
-    it->second.state_pause = core_->config.election_ticks;
+    it->second.state_pause = core_->election_ticks();
   }
   if (it->second.state != ReplicaState::snapshot) return;
   if (!delivered) it->second.pending_snapshot = {};
@@ -280,6 +280,11 @@ void Raft::report_snapshot(MemberId peer, bool delivered) {
   // The next append waits for the follower's acknowledgement or for its answer to the next
   // heartbeat.
   it->second.probe_sent = true;
+}
+
+void Raft::set_distance(int extra_ticks, uint32_t round_trip_ms) {
+  core_->extra_ticks = extra_ticks;
+  core_->round_trip_ms = round_trip_ms;
 }
 
 void Raft::peer_link_refused(MemberId peer) {

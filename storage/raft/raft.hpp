@@ -191,6 +191,9 @@ class Raft {
   // The disk or the state machine makes no progress. A leader transfers leadership or steps down at
   // once, and this member does not campaign until this is reset.
   void set_stalled(bool stalled);
+  // The other members are this far away (distance.hpp). The election timeout grows by
+  // `extra_ticks`, and a fast election waits a round trip for its answers.
+  void set_distance(int extra_ticks, uint32_t round_trip_ms);
 
   bool has_ready() const;
   Ready take_ready();

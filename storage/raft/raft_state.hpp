@@ -82,6 +82,10 @@ struct RaftState {
   int election_elapsed = 0;
   int heartbeat_elapsed = 0;
   int election_timeout = 0;
+  // Set by the owner (Raft::set_distance). The extra ticks are neither randomized nor doubled by
+  // the backoff, so they delay a failover only once.
+  int extra_ticks = 0;
+  uint32_t round_trip_ms = 0;
 
   // Leader only.
   std::map<MemberId, Progress> peers;  // every other member
@@ -111,6 +115,7 @@ struct RaftState {
   SaveToken own_vote_token = 0;  // the token of that save; 0: not handed out yet
 
   const Membership& membership() const { return history.newest().membership; }
+  int election_ticks() const { return config.election_ticks + extra_ticks; }
   bool is_leader() const { return role == Role::leader; }
   HardState hard_state() const { return {term, vote, log.committed(), lost_up_to}; }
   // True from the evidence of a rollback until the log has the lost entries again.
@@ -132,6 +137,8 @@ void count_own_vote(RaftState& core);
 bool promotable(const RaftState& core);
 void count_elections(RaftState& core);      // called on each tick
 int timeout_factor(const RaftState& core);  // 1, or up to 8 while elections repeat
+int campaign_ticks(const RaftState& core);  // how long this member waits for a leader
+int answer_ticks(const RaftState& core);  // how long this member waits for the answers of others
 // Returns true if vote requests must be refused because a leader is active.
 bool defends_leader(const RaftState& core);
 // Returns true if a pre-vote request must wait because the current election may still succeed.

@@ -150,7 +150,7 @@ void fail_reads(RaftState& core) {
 void tick_reads(RaftState& core) {
   auto& asked = core.reads.asked;
   for (Reads::Asked& question : asked) ++question.age;
-  while (!asked.empty() && asked.front().age > core.config.election_ticks * timeout_factor(core)) {
+  while (!asked.empty() && asked.front().age > answer_ticks(core)) {
     answer_asked(core, asked.front(), {}, true);
     asked.pop_front();
   }

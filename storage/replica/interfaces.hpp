@@ -62,6 +62,7 @@ class PeerSender {
                                        MonoTime until) = 0;
   virtual void renew_repeated_heartbeats(MonoTime until) = 0;
   virtual MonoTime heard(MemberId peer) const = 0;  // MonoTime::min(): not yet
+  virtual Duration round_trip(MemberId) const { return {}; }  // zero: not known, or very short
 };
 
 // Sends transactions to the current leader, which may be this node itself. Thread safe; nothing

@@ -74,7 +74,7 @@ void ProposerActor::on(const CheckTimeouts&) {
   auto now = context().now();
   const auto before = setup_->outbox->size();
   setup_->outbox->expire(now);
-  auto overdue = setup_->outbox->overdue(now - setup_->repeat_after, now);
+  auto overdue = setup_->outbox->overdue(now - setup_->repeat_after - setup_->allowance(), now);
   if (const auto expired = before - setup_->outbox->size(); expired > 0) {
     if (metrics_) metrics_->failed.add(expired);
     timed_.reset();

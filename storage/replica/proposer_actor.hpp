@@ -29,6 +29,9 @@ struct ProposerSetup {
   // are refused.
   std::function<uint32_t()> feature_level = [] { return log::level_first; };
   Duration repeat_after = std::chrono::milliseconds(250);
+  // Is added to repeat_after. Between distant nodes, a write is usually late instead of lost, and a
+  // copy would only add to the traffic.
+  std::function<Duration()> allowance = [] { return Duration(); };
   metrics::Registry* metrics = nullptr;  // may be null
 };
 

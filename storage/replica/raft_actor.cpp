@@ -5,6 +5,7 @@
 #include "schema/actor/trace.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/log/transaction.hpp"
+#include "storage/raft/distance.hpp"
 #include "storage/replica/paged_reader.hpp"
 #include "storage/replica/replica_metrics.hpp"
 
@@ -81,6 +82,16 @@ void RaftActor::on(const LogOpened& m) {
   drain();
 }
 
+void RaftActor::follow_distance() {
+  const Duration round_trip =
+      raft::election_round_trip(raft_->membership(), setup_->id, raft_->leader(),
+                                std::bind_front(&PeerSender::round_trip, setup_->peers));
+  const Duration allowance = raft::allowance_for(round_trip);
+  const Duration tick = setup_->timing.tick;
+  raft_->set_distance(static_cast<int>((allowance + tick - 1ns) / tick),
+                      static_cast<uint32_t>(std::min(round_trip, allowance) / 1ms));
+}
+
 // Raft gets skipped ticks, which have no effect, all at once before the next input.
 void RaftActor::pass_time(int ticks_max) {
   const auto passed = (context().now() - ticked_) / setup_->timing.tick;
@@ -137,6 +148,7 @@ void RaftActor::on(const ElectionTimer& m) {
 void RaftActor::on(const Tick& m) {
   if (m.number != wakings_) return;
   waking_ = {};
+  follow_distance();
   pass_time(2 * setup_->timing.election_ticks);
   // After a long pause of the process, most of the missed ticks are skipped.
   ticked_ = std::max(ticked_, context().now() - setup_->timing.tick);

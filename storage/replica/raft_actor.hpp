@@ -101,6 +101,7 @@ class RaftActor final : public Actor<RaftActor, RaftMail>, public WarmsUp, publi
  private:
   raft::Config config();
   bool awake();  // false: the disk is not open yet
+  void follow_distance();
   void pass_time(int ticks_max);
   MonoTime repeat_until() const;
   void repeat_heartbeats(std::vector<raft::RepeatedHeartbeat> repeated_heartbeats);

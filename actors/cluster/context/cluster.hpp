@@ -171,6 +171,9 @@ class Cluster : public replica::LeaderRoute {
   // All members, sorted by name. The node's own record contains its range of pod addresses.
   virtual Members members() const = 0;
   virtual bool connected(const NodeName& node) const = 0;
+  virtual Duration round_trip(const NodeName& node) const = 0;  // zero: not known, or very short
+  // The allowance (storage/raft/distance.hpp) for the farthest live replica or witness.
+  virtual Duration allowance() const = 0;
   // Whether the leader cannot hear this node. If there is no leader, it returns is_partly_cut_off()
   // (rules/death.hpp).
   virtual bool partly_cut_off() const = 0;

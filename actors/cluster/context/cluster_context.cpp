@@ -161,6 +161,7 @@ void ClusterContext::follow(Members now) {
     SharedLock lock(links_mutex_);
     if (links_) links_->forget(gone);
     peer_observations.forget(gone);
+    round_trips.forget(gone);
     disks.forget(gone);
     Lock moved(moved_mutex_);
     moved_.erase(gone);

@@ -13,6 +13,7 @@
 #include "actors/cluster/context/live_snapshot.hpp"
 #include "actors/cluster/context/member_records.hpp"
 #include "actors/cluster/context/peer_observations.hpp"
+#include "actors/cluster/context/round_trips.hpp"
 #include "actors/cluster/rules/peer_messages.hpp"
 #include "actors/net/link/links.hpp"
 #include "schema/base/mutex.hpp"
@@ -27,6 +28,7 @@ struct ClusterContext {
   Directory directory;
   MemberRecords records;
   PeerObservations peer_observations;
+  RoundTrips round_trips;
   DiskReportTable disks;
   LiveExports exports;
   HashExchange hashes;

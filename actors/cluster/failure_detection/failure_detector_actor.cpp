@@ -35,12 +35,30 @@ std::set<NodeName> workers_without_node(const Members& members, const store::Sna
   return joining;
 }
 
+std::map<NodeName, Duration> allowances_of(const Members& members, const RoundTrips& round_trips) {
+  std::map<NodeName, Duration> allowances;
+  for (const auto& [name, member] : members)
+    if (const Duration allowance = round_trips.allowance(name); allowance > Duration())
+      allowances[name] = allowance;
+  return allowances;
+}
+
 StallDetector stall_detector(Duration extra_patience) {
   StallRules rules;
   for (Duration* limit : {&rules.held_state, &rules.lag_max, &rules.keeps_up_lag,
                           &rules.worker_lag_max, &rules.worker_keeps_up_lag})
     *limit += extra_patience;
   return StallDetector(rules);
+}
+
+void take_report(const ClusterContextPtr& cluster, const Member& from, MonoTime asked,
+                 const Result<NodeStatus>& status) {
+  PeerComparison& comparison = *cluster->setup.comparison;
+  const Duration took = comparison.mono() - asked;
+  // If this node was paused, the answer can be older than its deadline.
+  if (!status.ok() || took > clock_reading_error) return;
+  cluster->round_trips.note_answer(from.name, took);
+  comparison.note_report(from, *status);
 }
 
 }  // namespace
@@ -107,11 +125,13 @@ void FailureDetectorActor::judge() {
   const auto seen = cluster_->peer_observations.seen();
   const auto restarts = leader_state_->restarts.decide(nodes_.announced_restarts(view), now);
   DeathRules rules{.planned_restarts = restarts.valid,
-                   .joining = workers_without_node(members, view.snapshot())};
+                   .joining = workers_without_node(members, view.snapshot()),
+                   .allowances = allowances_of(members, cluster_->round_trips)};
   rules.grace_silent += cluster_->setup.extra_patience;
   rules.reconnect += cluster_->setup.extra_patience;
   auto deaths = decide_deaths(members, seen, leader_state_->leader, now, rules);
   flaps_.hold_back(deaths, cluster_->name(), now);
+  leader_state_->stalls.set_allowances(rules.allowances);
   const auto stalls = leader_state_->stalls.decide(members, deaths.suspected, now);
   Members wanted = members;
   for (const auto& name : deaths.dead) wanted.at(name).dead = true;
@@ -152,21 +172,22 @@ void FailureDetectorActor::collect_reports() {
   }
   std::erase_if(reports_asked_, [&](const auto& each) {
     const auto member = members->find(each.first);
-    return member == members->end() ||
-           now - each.second >= (member->second.worker ? worker_report_gap : report_gap);
+    return member == members->end() || now - each.second >= report_gap_of(member->second);
   });
   for (const auto& [name, member] : *members) {
     if (name == cluster_->name() || reports_asked_.contains(name) || !cluster_->is_up(name))
       continue;
     reports_asked_[name] = now;
-    const Reply<NodeStatus> reply(
-        [comparison, from = member, asked = comparison->mono()](const Result<NodeStatus>& status) {
-          // If this node was paused, the answer can be older than its deadline.
-          if (status.ok() && comparison->mono() - asked <= clock_reading_error)
-            comparison->note_report(from, *status);
-        });
-    cluster_->inspect(name, GetNodeStatus{reply}, clock_reading_error);
+    const Reply<NodeStatus> reply(std::bind_front(take_report, cluster_, member, comparison->mono()));
+    const GetNodeStatus question{.reply = reply, .round_trip = cluster_->round_trips.to(name)};
+    cluster_->inspect(name, question, clock_reading_error);
   }
+}
+
+// The first reports follow each other quickly, so that the round trip is known soon.
+Duration FailureDetectorActor::report_gap_of(const Member& member) const {
+  const Duration usual = member.worker ? worker_report_gap : report_gap;
+  return cluster_->round_trips.is_measured(member.name) ? usual : usual / 10;
 }
 
 // A verdict waits for the next reports, because all clocks may have been set at the same time.

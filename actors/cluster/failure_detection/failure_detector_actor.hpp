@@ -6,8 +6,8 @@
 // the term in which it was decided as a precondition.
 //
 // The rounds run on every replica, because a node that becomes leader must know when it was paused.
-// They also collect the reports for PeerComparison. The leader records wrong clocks, and hands over
-// if its own clock is wrong or its own disk is slow.
+// They also collect the reports for PeerComparison, and time them for RoundTrips. The leader records
+// wrong clocks, and hands over if its own clock is wrong or its own disk is slow.
 
 #include <map>
 
@@ -54,6 +54,7 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
   void take_status(const raft::RaftStatus& status);
   void judge();
   void collect_reports();
+  Duration report_gap_of(const Member& member) const;
   void judge_clocks(Members& wanted);
   void yield_to_better_voter(const Members& members, const std::vector<NodeName>& keeping_up);
   void ask(const NodeName& name);

@@ -81,7 +81,12 @@ std::optional<MonoTime> confirmed_at(const NodeName& name, const NodeName& leade
   return MonoTime{};
 }
 
-// Returns when the grace period of this observation ends.
+Duration allowance_of(const NodeName& name, const DeathRules& rules) {
+  const auto found = rules.allowances.find(name);
+  return found == rules.allowances.end() ? Duration() : found->second;
+}
+
+// Returns when the grace period of this observation ends on a local network.
 MonoTime ripe(const ObservedHealth& what, const DeathRules& rules) {
   return what.since +
          (what.health == PeerHealth::refused ? rules.grace_refused : rules.grace_silent);
@@ -107,7 +112,7 @@ MonoTime start_expected_by(const NodeName& name, const ObservedHealth& what,
 void review_death(const NodeName& name, const ObservingLeader& leader, const ObservedHealth* mine,
                   MonoTime now, const DeathRules& rules, Verdict& verdict) {
   if (name == leader.name || heard(mine)) verdict.back.push_back(name);
-  if (gone(mine) && ripe(*mine, rules) <= now) verdict.still_dead.push_back(name);
+  if (gone(mine) && ripe(*mine, rules) + allowance_of(name, rules) <= now) verdict.still_dead.push_back(name);
 }
 
 }  // namespace
@@ -134,7 +139,7 @@ Verdict decide_deaths(const Members& members, const Observations& seen,
     if (!leader_counts_from) continue;
 
     const MonoTime started = start_expected_by(name, *mine, rules);
-    const MonoTime due = std::max({ripe(*mine, rules), started, *leader_counts_from, *confirmed});
+    const MonoTime due = std::max({ripe(*mine, rules), started, *leader_counts_from, *confirmed}) + allowance_of(name, rules);
     mark(planted::Mark::verdict_waits_for_leader,
          ripe(*mine, rules) <= now && now < *leader_counts_from);
     if (due <= now)

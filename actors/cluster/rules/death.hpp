@@ -38,6 +38,8 @@ struct DeathRules {
   // some time after it was admitted. No pods or duties wait for a verdict about them.
   std::set<NodeName> joining = {};
   Duration grace_joining = std::chrono::minutes(1);
+  // A verdict about one of these distant nodes comes that much later (storage/raft/distance.hpp).
+  std::map<NodeName, Duration> allowances = {};
 };
 
 struct ObservingLeader {

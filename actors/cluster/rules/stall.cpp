@@ -75,11 +75,13 @@ void StallDetector::judge(const Member& member, bool suspected, MonoTime now,
   const Duration lag = lag_of(position, now);
   if (member.worker && lag == Duration()) position.advanced_at = now;  // it had nothing to apply
   if (should_ask(member, position, lag, now)) verdict.ask.push_back(member.name);
-  const bool stands_still = std::min(lag, now - position.advanced_at) >= rules_.held_state;
-  if (member.worker ? lag >= rules_.worker_lag_max : lag >= rules_.lag_max || stands_still)
+  const auto allowance = allowances_.find(member.name);
+  const Duration extra = allowance == allowances_.end() ? Duration() : 2 * allowance->second;
+  const bool stands_still = std::min(lag, now - position.advanced_at) >= rules_.held_state + extra;
+  if (member.worker ? lag >= rules_.worker_lag_max : lag >= rules_.lag_max + extra || stands_still)
     verdict.stalled.insert(member.name);
-  if (!keeps_up(position, member.worker ? rules_.worker_keeps_up_lag : rules_.keeps_up_lag, now))
-    return position.keeps_up_since.reset();
+  const Duration lag_max = member.worker ? rules_.worker_keeps_up_lag : rules_.keeps_up_lag + extra;
+  if (!keeps_up(position, lag_max, now)) return position.keeps_up_since.reset();
   if (!position.keeps_up_since) position.keeps_up_since = now;
   if (member.has_replica()) verdict.keeping_up.push_back(member.name);
   if (member.stalled && now - *position.keeps_up_since >= position.recovery)

@@ -55,6 +55,9 @@ class StallDetector {
 
   void note_committed(LogIndex index, MonoTime now);
   void note_applied(const NodeName& member, LogIndex index, MonoTime now);
+  // The limits for distant replicas grow by twice their allowance (storage/raft/distance.hpp),
+  // because both the entries and the answer may be late. Those for workers are long enough.
+  void set_allowances(std::map<NodeName, Duration> allowances) { allowances_ = std::move(allowances); }
   // `suspected` comes from decide_deaths(). These members are probably dead instead of stalled.
   StallVerdict decide(const Members& members, const std::set<NodeName>& suspected, MonoTime now);
 
@@ -78,6 +81,7 @@ class StallDetector {
   void spare_workers_if_most_lag(const Members& members, MonoTime now, StallVerdict& verdict);
 
   StallRules rules_;
+  std::map<NodeName, Duration> allowances_;
   // When each commit index was first seen. Only one sample is older than worker_lag_max.
   std::map<LogIndex, MonoTime> commits_;
   std::map<NodeName, Position> positions_;

@@ -82,6 +82,16 @@ void Connection::tune() {
   if (!ignored) remote_ = remote.address().to_string() + ":" + std::to_string(remote.port());
 }
 
+// CUBIC, the default of Linux, takes each loss for congestion. At 40 ms and 1% loss, one large
+// object then holds up the heartbeats for seconds. A kernel without BBR keeps its default.
+void Connection::tolerate_loss() {
+  if (tolerates_loss_) return;
+  tolerates_loss_ = true;
+  constexpr std::string_view algorithm = "bbr";
+  ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_CONGESTION, algorithm.data(),
+               algorithm.size());
+}
+
 bool Connection::began_tls() const {
   Lock lock(mutex_);
   return channel_.began();

@@ -63,6 +63,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // to `message_max` bytes.
   void trust(size_t message_max);
   void allow(size_t message_max) { message_max_ = message_max; }
+  // Keeps the connection fast on a long path that loses packets. Only the first call does anything.
+  void tolerate_loss();
   // Lets the faults of the link to `peer` delay messages from now on. `faults` may be null.
   void subject_to(std::shared_ptr<LinkFaults> faults, NodeName peer);
 
@@ -124,6 +126,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   size_t parsed_ = 0;
   size_t message_max_ = stranger_message_max;
   const asio::steady_timer::time_point began_ = asio::steady_timer::clock_type::now();
+  bool tolerates_loss_ = false;
   bool ended_ = false;  // the other side has ended TLS
   std::atomic<bool> wrote_{false};
   bool close_when_written_ = false;

@@ -38,6 +38,8 @@ struct LinkOptions {
   // within a second.
   SuspicionOptions quiet_suspicion{.interval = 250ms, .floor = 700ms};
   std::function<bool(const NodeName& peer)> is_quiet = [](const NodeName&) { return false; };
+  // Returns how much later a distant peer is suspected. Zero for a peer on the local network.
+  std::function<Duration(const NodeName&)> allowance = [](const NodeName&) { return Duration(); };
   Duration silence_max = 3s;    // without a message for this long, the control connection is closed
   Duration handshake_max = 5s;  // for TLS and Hello together
   Duration reconnect_first = 2ms;      // first delay before a reconnect; it then doubles

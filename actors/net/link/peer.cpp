@@ -473,7 +473,11 @@ void Peer::tick() {
     connection->write(Wire::heartbeat, {});
     (void)connection->wrote();
   }
-  bool suspected = suspicion_->suspected(now);
+  const Duration allowance = context_.options.allowance(name_);
+  if (allowance > Duration())
+    for (const LaneState* state : {&control_, &bulk_})
+      if (const auto& distant = state->lane.connection()) distant->tolerate_loss();
+  bool suspected = suspicion_->suspected(now, allowance);
   if (suspected != suspected_) {
     suspected_ = suspected;
     if (context_.callbacks.on_suspect) {

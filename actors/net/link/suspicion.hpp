@@ -23,7 +23,9 @@ class Suspicion {
   void heard(MonoTime now, bool heartbeat);
   Duration silence(MonoTime now) const { return now - last_; }
   Duration threshold() const;
-  bool suspected(MonoTime now) const { return silence(now) > threshold(); }
+  bool suspected(MonoTime now, Duration allowance = {}) const {
+    return silence(now) > threshold() + allowance;
+  }
 
  private:
   SuspicionOptions options_;

@@ -6,6 +6,7 @@
 
 #include "actors/cluster/snapshots/snapshot_transfers.hpp"
 #include "actors/net/link/frame_codec.hpp"
+#include "storage/raft/distance.hpp"
 
 namespace shoal::sim {
 namespace {
@@ -132,7 +133,7 @@ void Network::update_end(size_t from, size_t to) {
   if (!carries(from, to)) {
     if (end.silent_since) return;
     end.silent_since = loop_.now();
-    for (const Duration limit : {suspect_after, close_after})
+    for (const Duration limit : {suspicion_limit(from, to), close_after})
       loop_.after(limit + up_to(tick_max), [this, from, to] { check_silence(from, to); });
     return;
   }
@@ -148,7 +149,7 @@ void Network::check_silence(size_t from, size_t to) {
   if (!end.silent_since || hosts_[to].silent) return;
   const Duration silence = loop_.now() - *end.silent_since;
   const auto& suspect = hosts_[to].links->callbacks_.on_suspect;
-  if (silence >= suspect_after && !end.suspected) {
+  if (silence >= suspicion_limit(from, to) && !end.suspected) {
     end.suspected = true;
     if (suspect) suspect(hosts_[from].name, true, silence);
   }
@@ -244,6 +245,10 @@ Duration Network::one_way(size_t from, size_t to) const {
   return sites_[from] == sites_[to] ? Duration(0) : distance_.round_trip / 2;
 }
 
+Duration Network::suspicion_limit(size_t from, size_t to) const {
+  return suspect_after + raft::allowance_for(2 * one_way(from, to));
+}
+
 // Returns when a message that is sent now arrives in another site.
 Duration Network::cross(size_t from, size_t to, size_t bytes, LinkClass link) {
   Duration late = retransmission_delay(true);
@@ -280,7 +285,7 @@ Duration Network::retransmission_delay(bool is_last_packet) {
 
 // The receiver hears nothing between these times.
 void Network::suspect_during(size_t from, size_t to, Duration begin, Duration end) {
-  const Duration noticed = std::max(begin + suspect_after + up_to(tick_max), loop_.now());
+  const Duration noticed = std::max(begin + suspicion_limit(from, to) + up_to(tick_max), loop_.now());
   if (noticed >= end) return;
   const auto report = [this, from, to, begin, connection = path(from, to).connection](bool is) {
     Path& way = path(from, to);

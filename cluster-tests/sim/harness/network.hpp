@@ -107,6 +107,7 @@ class Network {
   void send(size_t from, size_t to, const Frame& frame, LinkClass link);
   bool is_distant(size_t from, size_t to) const;
   Duration one_way(size_t from, size_t to) const;  // what the distance adds to a packet's way
+  Duration suspicion_limit(size_t from, size_t to) const;
   Duration cross(size_t from, size_t to, size_t bytes, LinkClass link);
   Duration retransmission_delay(bool is_last_packet);
   void suspect_during(size_t from, size_t to, Duration begin, Duration end);

@@ -195,6 +195,7 @@ Status add_proposer(Parts& node) {
   setup->feature_level = [&state] { return state.store().snapshot().feature_level(); };
   setup->metrics = &node.metrics;
   setup->route = node.cluster.get();
+  setup->allowance = std::bind_front(&cluster::Cluster::allowance, node.cluster.get());
   node.add(
       worker<replica::ProposerActor>("proposer", node.proposer, setup).on(Scheduler::consensus));
   state.on_applied([proposer = node.proposer, origin](const store::Applied& applied) {
