@@ -173,6 +173,7 @@ struct NodeStatus {
   portTests @14 :List(PortTest) $Mail.max(32);  # Its last tests of the other replicas.
   checks @15 :List(Check) $Mail.max(64);  # Whether the parts of the node work.
   skipsEntry @16 :Bool;  # It skips the request's entry, although `applied` may be beyond it.
+  prefersZone @17 :Bool;  # Its program places shards in the majority's zone. 0.1.0 does not.
 }
 
 struct Check $Mail.cpp("cluster::Check") {

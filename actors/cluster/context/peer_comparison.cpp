@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/cluster/rules/majority_zone.hpp"
+#include "actors/cluster/rules/placement.hpp"
 #include "actors/runtime/services/skewed_clock.hpp"
 
 namespace shoal::cluster {
@@ -40,7 +42,7 @@ void PeerComparison::follow(const Members& members) {
 }
 
 void PeerComparison::note_report(const Member& from, const NodeStatus& status) {
-  Report report{mono(), {}, status.save_time, status.port_tests};
+  Report report{mono(), {}, status.save_time, status.port_tests, status.prefers_zone};
   if (status.wall != WallTime()) report.wall = comparable(status.wall);
   const Lock lock(mutex_);
   (from.worker ? of_workers_ : of_group_)[from.name] = std::move(report);
@@ -70,6 +72,7 @@ void PeerComparison::describe(NodeStatus& own) const {
   const Lock lock(mutex_);
   own.wall = comparable(clock_.wall());
   own.save_time = save_time();
+  own.prefers_zone = true;
   if (mono() - tested_at_ <= other_report_life) own.port_tests = port_tests_;
 }
 
@@ -133,6 +136,25 @@ std::vector<NodeName> PeerComparison::faster_now() const {
 std::vector<NodeName> PeerComparison::much_faster_members() const {
   const Lock lock(mutex_);
   return slow_ ? faster_now() : std::vector<NodeName>();
+}
+
+bool PeerComparison::has_much_slower_disk(const NodeName& member) const {
+  const Lock lock(mutex_);
+  const auto report = of_group_.find(member);
+  return report != of_group_.end() &&
+         !much_faster(report->second.save_time, {{self_, save_time()}}).empty();
+}
+
+bool PeerComparison::ignores_zones(const NodeName& member) const {
+  const Lock lock(mutex_);
+  const auto report = of_group_.find(member);
+  return report != of_group_.end() && !report->second.prefers_zone;
+}
+
+std::vector<NodeName> PeerComparison::controller_hosts(const Members& members) const {
+  const auto is_old = [this](const NodeName& name) { return ignores_zones(name); };
+  if (std::ranges::any_of(live_members(members), is_old)) return shard_hosts(members);
+  return cluster::controller_hosts(members);
 }
 
 std::vector<PortTest> PeerComparison::failing_ports() const {

@@ -33,7 +33,14 @@ class PeerComparison final : public Clock {
 
   // Empty unless this node's disk has been much slower than others for some time.
   std::vector<NodeName> much_faster_members() const;
+  bool has_much_slower_disk(const NodeName& member) const;  // than this node
   std::vector<PortTest> failing_ports() const;
+
+  // Whether this replica or witness has last reported a program that places shards in all zones.
+  bool ignores_zones(const NodeName& member) const;
+  // Returns the members over which the shards are distributed. All replicas must agree on them, so
+  // zones count only when no live one ignores them.
+  std::vector<NodeName> controller_hosts(const Members& members) const;
 
  private:
   struct Report {
@@ -41,6 +48,7 @@ class PeerComparison final : public Clock {
     std::optional<WallTime> wall;  // when it was received
     Duration save_time;
     std::vector<PortTest> port_tests;
+    bool prefers_zone = false;
   };
   // These need the lock.
   WallTime time_of(const Report& report) const { return *report.wall + (mono() - report.received); }

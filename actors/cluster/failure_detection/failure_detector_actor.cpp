@@ -58,7 +58,9 @@ void take_report(const ClusterContextPtr& cluster, const Member& from, MonoTime 
   // If this node was paused, the answer can be older than its deadline.
   if (!status.ok() || took > clock_reading_error) return;
   cluster->round_trips.note_answer(from.name, took);
+  const bool ignored_zones = comparison.ignores_zones(from.name);
   comparison.note_report(from, *status);
+  if (comparison.ignores_zones(from.name) != ignored_zones) cluster->notify_actors();
 }
 
 }  // namespace
@@ -144,6 +146,7 @@ void FailureDetectorActor::judge() {
     hand_over(members, stalls.keeping_up);
   else
     yield_to_better_voter(members, stalls.keeping_up);
+  yield_to_majority_zone(members, seen, stalls.keeping_up, rules);
   std::erase_if(leader_state_->asked,
                 [&](const auto& each) { return now - each.second >= member_ask_gap; });
   for (const auto& name : stalls.ask) ask(name);
@@ -226,6 +229,23 @@ void FailureDetectorActor::yield_to_better_voter(const Members& members,
     return cluster_->setup.raft.send_unbounded(
         replica::TransferLeadership{members.at(name).id, {}});
   }
+}
+
+// The successor must have no reason to give up the leadership again.
+void FailureDetectorActor::yield_to_majority_zone(const Members& members, const Observations& seen,
+                                                  std::vector<NodeName> keeping_up,
+                                                  const DeathRules& rules) {
+  auto better = better_placed_voters(members, leader_state_->leader, seen, std::move(keeping_up));
+  std::erase_if(better, [&](const NodeName& name) {
+    return rules.planned_restarts.contains(name) ||
+           cluster_->disks.reported()[name].state != disk_pressure::DiskState::ok ||
+           cluster_->setup.comparison->has_much_slower_disk(name);
+  });
+  const auto successor = zone_handover_.due(leader_state_->term, better, context().now());
+  if (!successor) return;
+  const Member& member = members.at(*successor);
+  log_info("leader_moves_to_zone", {{"successor", member.name}, {"zone", member.zone}});
+  cluster_->setup.raft.send_unbounded(replica::TransferLeadership{member.id, {}});
 }
 
 // Asks a member for its position in the log, and for the members that it does not hear.

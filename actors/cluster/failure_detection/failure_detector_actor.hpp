@@ -7,13 +7,15 @@
 //
 // The rounds run on every replica, because a node that becomes leader must know when it was paused.
 // They also collect the reports for PeerComparison, and time them for RoundTrips. The leader records
-// wrong clocks, and hands over if its own clock is wrong or its own disk is slow.
+// wrong clocks, and hands over if its own clock is wrong, if its own disk is slow, or if it is
+// outside the majority's zone.
 
 #include <map>
 
 #include "actors/cluster/context/check_timer.hpp"
 #include "actors/cluster/context/cluster_context.hpp"
 #include "actors/cluster/rules/cluster_actors.capnp.hpp"
+#include "actors/cluster/rules/majority_zone.hpp"
 #include "actors/cluster/rules/node_liveness.hpp"
 #include "actors/cluster/rules/planned_restart.hpp"
 #include "actors/cluster/rules/stall.hpp"
@@ -57,6 +59,8 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
   Duration report_gap_of(const Member& member) const;
   void judge_clocks(Members& wanted);
   void yield_to_better_voter(const Members& members, const std::vector<NodeName>& keeping_up);
+  void yield_to_majority_zone(const Members& members, const Observations& seen,
+                              std::vector<NodeName> keeping_up, const DeathRules& rules);
   void ask(const NodeName& name);
   void probe_disks();
   void hand_over(const Members& members, const std::vector<NodeName>& keeping_up);
@@ -71,6 +75,7 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
   std::shared_ptr<objects::Cache> cache_;
   NodeLiveness nodes_;
   FlapDamping flaps_;
+  ZoneHandover zone_handover_;
   std::optional<LeaderState> leader_state_;
   std::map<NodeName, MonoTime> reports_asked_;  // when each member was last asked for its report
   bool own_clock_ok_ = true;                    // as last logged

@@ -1,8 +1,8 @@
 #pragma once
 // PlacementActor starts and stops the controllers of the shards that this node hosts. hosts()
-// distributes the shards over all members that are neither declared dead nor stalled. A shard may
-// run on two nodes for a short time. Its epoch is raised at every start, so only the newer one can
-// write.
+// distributes the shards over all members that are neither declared dead nor stalled, preferably
+// in the majority's zone. A shard may run on two nodes for a short time. Its epoch is raised at
+// every start, so only the newer one can write.
 //
 // It also logs when a member stalls or recovers. The leader cannot do that alone, because its own
 // disk may be the one that hangs.

@@ -28,7 +28,7 @@ std::vector<NodeName> live_members(const Members& members);
 // the duty has a host. The candidates must be members.
 std::vector<NodeName> prefer_unstalled(std::vector<NodeName> candidates, const Members& members);
 
-// Returns the members over which the shards are distributed.
+// Returns the members that can host shards and other duties.
 std::vector<NodeName> shard_hosts(const Members& members);
 
 }  // namespace shoal::cluster

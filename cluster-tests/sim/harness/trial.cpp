@@ -1,5 +1,7 @@
 #include "cluster-tests/sim/harness/trial.hpp"
 
+#include "actors/cluster/rules/majority_zone.hpp"
+
 namespace shoal::sim {
 namespace {
 
@@ -140,6 +142,9 @@ void run_trial(Trial trial, SimCluster& cluster, StoreClients& store_clients) {
       voters.insert(&cluster.node(i) == leader ? voters.begin() : voters.end(), i);
   if (trial == Trial::chain && voters.size() > chain_max) trial = Trial::everybody_reaches_one;
   const Term term = leader->leadership().term();
+  // A leader outside the majority's zone may be about to hand over.
+  const std::string zone = cluster::zone_of_most_voters(leader->cluster().members(), membership);
+  const bool must_stay = trial == Trial::broken_link && (zone.empty() || zone == leader->self().zone);
   auto probing = std::make_shared<Probe>(Probe{cluster, store_clients, cluster.loop().now()});
   begin(trial, cluster, voters);
   probe(probing, 0);
@@ -153,7 +158,7 @@ void run_trial(Trial trial, SimCluster& cluster, StoreClients& store_clients) {
   if (probing->longest > outage_max)
     cluster.violations().add(
         "keeps_serving", name + ": no write for " + std::to_string(probing->longest / 1ms) + " ms");
-  if (trial == Trial::broken_link && (!leader->up() || leader->leadership().term() != term))
+  if (must_stay && (!leader->up() || leader->leadership().term() != term))
     cluster.violations().add("keeps_serving", name + ": a healthy leader was deposed");
   cluster.network().heal();
   leader->heal_disks();
