@@ -12,6 +12,7 @@
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/operation.hpp"
+#include "storage/raft/distance.hpp"
 
 namespace shoal::replicated {
 namespace {
@@ -146,7 +147,8 @@ class DiskSync final : public node::Sync {
                           .record = read_record<DiskRecord>(daemon_.folder(run, *pool)),
                           .test = test_.observe(run),
                           .free_bytes_min = free_bytes_min(),
-                          .silent = silent_nodes(view, *pool)};
+                          .silent = silent_nodes(view, *pool),
+                          .round_trip = longest_round_trip(*pool)};
     const DiskDecision decision = decide_disk(input, memory_);
     memory_ = decision.memory;
 
@@ -184,6 +186,13 @@ class DiskSync final : public node::Sync {
       if (!cluster::members_of(view.snapshot())[other.name].dead) silent.insert(other.name);
     }
     return silent;
+  }
+
+  Duration longest_round_trip(const StoragePool& pool) const {
+    Duration longest{};
+    for (const PoolNode& other : pool.status.nodes)
+      if (!other.disk.empty()) longest = std::max(longest, setup_.round_trip(other.name));
+    return longest < raft::distant_round_trip_min ? Duration() : longest;
   }
 
   static void assert_safe(const DiskInput& input, const CephRequest& request) {

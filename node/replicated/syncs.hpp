@@ -21,6 +21,7 @@ struct StorageSetup {
   // Returns the bytes that must stay free on a disk of this size.
   std::function<uint64_t(uint64_t disk_bytes)> reserve;
   std::function<bool(const NodeName&)> is_connected;
+  std::function<Duration(const NodeName&)> round_trip;
   // The Syncs give it a child for each daemon of Ceph that runs.
   SupervisorRef daemons;
 };

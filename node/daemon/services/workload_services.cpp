@@ -64,6 +64,7 @@ void add_storage_syncs(Parts& node, const SupervisorRef& daemons,
       .clock = &node.clock,
       .reserve = node.images->setup().reserve,
       .is_connected = std::bind_front(&cluster::Cluster::connected, node.cluster.get()),
+      .round_trip = std::bind_front(&cluster::Cluster::round_trip, node.cluster.get()),
       .daemons = daemons};
   const auto add = [&](auto make) {
     syncs.emplace_back(make(setup)).area = cluster::Area::storage;

@@ -299,6 +299,7 @@ DiskDecision decide_disk(const DiskInput& input, DiskMemory memory) {
   entry.name = daemon.node;
   entry.observedGeneration = pool.metadata.generation;
   entry.unreachable = decide_links(input, decision);
+  entry.roundTripMilliseconds = static_cast<int32_t>(input.round_trip / 1ms);
   if (!pool.spec.id.empty()) {
     const bool has_record = input.record.ok() && input.record->has_value();
     entry.disk = has_record ? (*input.record)->uuid : "";

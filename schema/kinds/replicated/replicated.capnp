@@ -92,6 +92,8 @@ struct PoolNode {
   # The takenOutAt of its disk, once the node has seen that disk work again.
   cephRelease @8 :Int32 $Api.proto(9);
   # The major version of its Ceph, such as 18. It is 0 if that is unknown.
+  roundTripMilliseconds @9 :Int32 $Api.proto(10);
+  # The longest round trip from this node to another one with a disk. It is 0 on a local network.
 }
 
 struct PoolMonitor {

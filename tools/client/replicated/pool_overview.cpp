@@ -58,6 +58,25 @@ std::string read_errors_text(const StoragePoolStatus& status) {
   return text;
 }
 
+// Returns the longest round trip between two nodes with disks, or 0 on a local network.
+int64_t round_trip_ms_of(const StoragePoolStatus& status) {
+  int32_t longest_ms = 0;
+  for (const auto& node : status.nodes)
+    if (!node.disk.empty()) longest_ms = std::max(longest_ms, node.roundTripMilliseconds);
+  return longest_ms;
+}
+
+// A read or write goes to the first copy of its block, which may be on any disk. That disk sends a
+// write on to the others.
+std::string distance_cost_text(int64_t round_trip_ms) {
+  if (round_trip_ms == 0) return "";
+  return fmt::format(
+      "At this distance, each synced write waits {0} to {1} ms for the network, and a read up to "
+      "{0} ms.\nA program that syncs its writes one by one makes at most {2} per second.\n"
+      "Give a database that replicates itself the class local-path instead.\n",
+      round_trip_ms, 2 * round_trip_ms, std::max<int64_t>(1000 / round_trip_ms, 1));
+}
+
 json::Value node_row(const StoragePool& pool, const PoolDisk& disk, bool dead, bool checked) {
   const auto state = [&](bool up) { return !checked ? "unknown" : up && !dead ? "up" : "down"; };
   std::string source = "file", monitor, problem;
@@ -258,8 +277,11 @@ PoolOverview pool_overview(const objects::View& view, int64_t now_s) {
     overview.state = now.state == "Unknown" ? unknown : failed;
   if (lost > 0)
     overview.line += fmt::format("; LOST volumes: {} (see `shoal volume restore --all`)", lost);
+  const int64_t round_trip_ms = round_trip_ms_of(pool->status);
+  if (round_trip_ms > 0)
+    overview.line += fmt::format("; the round trip between disks is up to {} ms", round_trip_ms);
   const int64_t reserved = view.derived<Space>()->reserved_bytes;
-  overview.tables =
+  overview.tables = distance_cost_text(round_trip_ms) +
       fmt::format("Volumes have reserved {} of {}.\n", size_text(reserved),
                   size_text(pool->status.capacityBytes)) +
       rows_text({"NODE", "SOURCE", "DISK", "SIZE", "USED", "MONITOR", "PROBLEM"}, nodes) +
@@ -276,7 +298,8 @@ PoolOverview pool_overview(const objects::View& view, int64_t now_s) {
                                 {"failures_without_loss", int64_t(now.without_loss)},
                                 {"repair_bytes", pool->status.health.repairBytes},
                                 {"repair_seconds", pool->status.health.repairSeconds},
-                                {"capacity_bytes", pool->status.capacityBytes},
+                                {"round_trip_ms", round_trip_ms},
+{"capacity_bytes", pool->status.capacityBytes},
                                 {"reserved_bytes", reserved},
                                 {"nodes", nodes},
                                 {"volumes", volumes}};
