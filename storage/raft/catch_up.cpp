@@ -84,8 +84,7 @@ bool refused_for_log(RaftState& core, const Message& reply) {
 bool should_catch_up(const RaftState& core) {
   const bool others_may_win = std::any_of(core.newer.begin(), core.newer.end(),
                                           [&](MemberId id) { return may_lead(core, id); });
-  if (others_may_win && core.leaderless < leaderless_timeouts * core.election_ticks())
-    return false;
+  if (others_may_win && core.leaderless < leaderless_timeouts * core.election_ticks()) return false;
   return quorum_vote(core.membership(), [&](MemberId id) -> std::optional<bool> {
            auto it = core.votes.find(id);
            return core.newer.contains(id) || (it != core.votes.end() && it->second);

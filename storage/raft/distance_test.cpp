@@ -6,9 +6,9 @@ namespace shoal::raft {
 namespace {
 
 TEST(Distance, the_allowance_is_zero_on_a_local_network_and_has_a_limit) {
-  const std::pair<Duration, Duration> rows[] = {
-      {0ms, 0ms},    {4ms, 0ms},    {5ms, 75ms},    {20ms, 300ms},
-      {40ms, 570ms}, {80ms, 690ms}, {200ms, 1s},    {5s, 1s}};
+  const std::pair<Duration, Duration> rows[] = {{0ms, 0ms},    {4ms, 0ms},    {5ms, 75ms},
+                                                {20ms, 300ms}, {40ms, 570ms}, {80ms, 690ms},
+                                                {200ms, 1s},   {5s, 1s}};
   for (const auto& [round_trip, allowance] : rows)
     EXPECT_EQ(allowance_for(round_trip), allowance) << round_trip / 1ms;
 }

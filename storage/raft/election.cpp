@@ -100,8 +100,7 @@ bool lacks_committed_entry(const RaftState& core, Term last_term, LogIndex last)
 // (catch_up.cpp). That is impossible without a leader if it needs a snapshot or is a witness. It
 // then votes at last, but only for a log that has all that it has lost.
 bool abstains(const RaftState& core) {
-  return core.lacks_lost_entries() &&
-         core.leaderless < abstention_timeouts * core.election_ticks();
+  return core.lacks_lost_entries() && core.leaderless < abstention_timeouts * core.election_ticks();
 }
 
 void count_votes(RaftState& core) {

@@ -138,7 +138,7 @@ bool promotable(const RaftState& core);
 void count_elections(RaftState& core);      // called on each tick
 int timeout_factor(const RaftState& core);  // 1, or up to 8 while elections repeat
 int campaign_ticks(const RaftState& core);  // how long this member waits for a leader
-int answer_ticks(const RaftState& core);  // how long this member waits for the answers of others
+int answer_ticks(const RaftState& core);    // how long this member waits for the answers of others
 // Returns true if vote requests must be refused because a leader is active.
 bool defends_leader(const RaftState& core);
 // Returns true if a pre-vote request must wait because the current election may still succeed.

@@ -61,7 +61,7 @@ class PeerSender {
   virtual void set_repeated_heartbeats(std::vector<raft::RepeatedHeartbeat> repeated_heartbeats,
                                        MonoTime until) = 0;
   virtual void renew_repeated_heartbeats(MonoTime until) = 0;
-  virtual MonoTime heard(MemberId peer) const = 0;  // MonoTime::min(): not yet
+  virtual MonoTime heard(MemberId peer) const = 0;            // MonoTime::min(): not yet
   virtual Duration round_trip(MemberId) const { return {}; }  // zero: not known, or very short
 };
 

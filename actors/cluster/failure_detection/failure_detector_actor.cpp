@@ -181,7 +181,8 @@ void FailureDetectorActor::collect_reports() {
     if (name == cluster_->name() || reports_asked_.contains(name) || !cluster_->is_up(name))
       continue;
     reports_asked_[name] = now;
-    const Reply<NodeStatus> reply(std::bind_front(take_report, cluster_, member, comparison->mono()));
+    const Reply<NodeStatus> reply(
+        std::bind_front(take_report, cluster_, member, comparison->mono()));
     const GetNodeStatus question{.reply = reply, .round_trip = cluster_->round_trips.to(name)};
     cluster_->inspect(name, question, clock_reading_error);
   }

@@ -6,9 +6,9 @@
 // the term in which it was decided as a precondition.
 //
 // The rounds run on every replica, because a node that becomes leader must know when it was paused.
-// They also collect the reports for PeerComparison, and time them for RoundTrips. The leader records
-// wrong clocks, and hands over if its own clock is wrong, if its own disk is slow, or if it is
-// outside the majority's zone.
+// They also collect the reports for PeerComparison, and time them for RoundTrips. The leader
+// records wrong clocks, and hands over if its own clock is wrong, if its own disk is slow, or if it
+// is outside the majority's zone.
 
 #include <map>
 

@@ -130,7 +130,8 @@ void list_peers(const ClusterContextPtr& cluster, Reply<std::string> reply) {
          [cluster, reply](const std::map<NodeName, NodeStatus>& answers) {
            std::vector<PeerRow> rows;
            const auto members = cluster->directory.members();
-           const auto placed = hosts(cluster->setup.shards->all(), cluster->setup.comparison->controller_hosts(*members));
+           const auto placed = hosts(cluster->setup.shards->all(),
+                                     cluster->setup.comparison->controller_hosts(*members));
            for (const auto& [name, member] : *members) {
              PeerRow row{member, {}, name == cluster->name()};
              for (const auto& [shard, host] : placed)

@@ -20,7 +20,8 @@ void PlacementActor::on(const CheckPlacement&) {
   HostedShards::Names wanted;
   // A node hosts no shards before it is a member.
   if (members->contains(cluster_->name()))
-    for (const auto& [shard, node] : hosts(shards.all(), cluster_->setup.comparison->controller_hosts(*members))) {
+    for (const auto& [shard, node] :
+         hosts(shards.all(), cluster_->setup.comparison->controller_hosts(*members))) {
       const bool here = node == cluster_->name();
       if (here) wanted.insert(shard);
       if (here && !shards.has(shard)) log_info("shard_started", {{"shard", shard}});

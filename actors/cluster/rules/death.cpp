@@ -112,7 +112,8 @@ MonoTime start_expected_by(const NodeName& name, const ObservedHealth& what,
 void review_death(const NodeName& name, const ObservingLeader& leader, const ObservedHealth* mine,
                   MonoTime now, const DeathRules& rules, Verdict& verdict) {
   if (name == leader.name || heard(mine)) verdict.back.push_back(name);
-  if (gone(mine) && ripe(*mine, rules) + allowance_of(name, rules) <= now) verdict.still_dead.push_back(name);
+  if (gone(mine) && ripe(*mine, rules) + allowance_of(name, rules) <= now)
+    verdict.still_dead.push_back(name);
 }
 
 }  // namespace
@@ -139,7 +140,8 @@ Verdict decide_deaths(const Members& members, const Observations& seen,
     if (!leader_counts_from) continue;
 
     const MonoTime started = start_expected_by(name, *mine, rules);
-    const MonoTime due = std::max({ripe(*mine, rules), started, *leader_counts_from, *confirmed}) + allowance_of(name, rules);
+    const MonoTime due = std::max({ripe(*mine, rules), started, *leader_counts_from, *confirmed}) +
+                         allowance_of(name, rules);
     mark(planted::Mark::verdict_waits_for_leader,
          ripe(*mine, rules) <= now && now < *leader_counts_from);
     if (due <= now)

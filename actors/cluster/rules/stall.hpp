@@ -57,7 +57,9 @@ class StallDetector {
   void note_applied(const NodeName& member, LogIndex index, MonoTime now);
   // The limits for distant replicas grow by twice their allowance (storage/raft/distance.hpp),
   // because both the entries and the answer may be late. Those for workers are long enough.
-  void set_allowances(std::map<NodeName, Duration> allowances) { allowances_ = std::move(allowances); }
+  void set_allowances(std::map<NodeName, Duration> allowances) {
+    allowances_ = std::move(allowances);
+  }
   // `suspected` comes from decide_deaths(). These members are probably dead instead of stalled.
   StallVerdict decide(const Members& members, const std::set<NodeName>& suspected, MonoTime now);
 

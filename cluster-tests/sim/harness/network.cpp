@@ -285,7 +285,8 @@ Duration Network::retransmission_delay(bool is_last_packet) {
 
 // The receiver hears nothing between these times.
 void Network::suspect_during(size_t from, size_t to, Duration begin, Duration end) {
-  const Duration noticed = std::max(begin + suspicion_limit(from, to) + up_to(tick_max), loop_.now());
+  const Duration noticed =
+      std::max(begin + suspicion_limit(from, to) + up_to(tick_max), loop_.now());
   if (noticed >= end) return;
   const auto report = [this, from, to, begin, connection = path(from, to).connection](bool is) {
     Path& way = path(from, to);

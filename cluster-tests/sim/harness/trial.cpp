@@ -144,7 +144,8 @@ void run_trial(Trial trial, SimCluster& cluster, StoreClients& store_clients) {
   const Term term = leader->leadership().term();
   // A leader outside the majority's zone may be about to hand over.
   const std::string zone = cluster::zone_of_most_voters(leader->cluster().members(), membership);
-  const bool must_stay = trial == Trial::broken_link && (zone.empty() || zone == leader->self().zone);
+  const bool must_stay =
+      trial == Trial::broken_link && (zone.empty() || zone == leader->self().zone);
   auto probing = std::make_shared<Probe>(Probe{cluster, store_clients, cluster.loop().now()});
   begin(trial, cluster, voters);
   probe(probing, 0);

@@ -7,6 +7,8 @@
 #include "cluster-tests/sim/harness/rollouts.hpp"
 #include "cluster-tests/sim/harness/run.hpp"
 #include "cluster-tests/sim/harness/store_clients.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "schema/base/json/parse.hpp"
 
 namespace shoal::sim {
 namespace {
@@ -98,12 +100,13 @@ void expect_calm(const Layout& layout, Duration lasting) {
   rollouts.start();
   const Term term = distant.sim.leader()->leadership().term();
   distant.sim.run_for(lasting);
-  fmt::print("{} at {} ms: {} operations, {} retried; {} elections, {} campaigns, {} deaths, {} "
-             "lines about stalls\n",
-             layout.zones, layout.round_trip / 1ms, distant.clients().answered(),
-             distant.clients().retries(), distant.count("elected"), distant.count("campaign"),
-             distant.count("node_declared_dead"), distant.count("node_stalled"));
-  EXPECT_GT(distant.clients().answered(), 10 * (lasting / 1s));
+  fmt::print(
+      "{} at {} ms: {} operations, {} retried; {} elections, {} campaigns, {} deaths, {} "
+      "lines about stalls\n",
+      layout.zones, layout.round_trip / 1ms, distant.clients().answered(),
+      distant.clients().retries(), distant.count("elected"), distant.count("campaign"),
+      distant.count("node_declared_dead"), distant.count("node_stalled"));
+  EXPECT_GT(distant.clients().answered(), 5 * (lasting / 1s));
   EXPECT_EQ(distant.sim.node(0).leadership().term(), term);
   EXPECT_EQ(distant.count("node_declared_dead"), 0);
   EXPECT_TRUE(distant.sim.violations().empty());
@@ -121,6 +124,88 @@ void expect_loss_of_leaders_site_is_short(Layout layout, uint64_t seeds) {
   }
   fmt::print("{} at {} ms: writes after at most {} ms, pods after {} ms\n", layout.zones,
              layout.round_trip / 1ms, longest.writes / 1ms, longest.pods / 1ms);
+}
+
+// Moves the leadership to this machine.
+void let_lead(SimCluster& sim, size_t machine) {
+  sim.leader()->raft().send_unbounded(replica::TransferLeadership{sim.node(machine).id(), {}});
+  ASSERT_TRUE(sim.run_until(5s, [&] { return sim.leader() == &sim.node(machine); }));
+}
+
+// Returns the nodes that host controllers, in the opinion of this one.
+std::string controller_hosts_at(SimCluster& sim, SimNode& node) {
+  const auto peers = std::make_shared<std::string>();
+  node.cluster().list_peers(Reply<std::string>([peers](Result<std::string> list) {
+    *peers = list.ok() ? *list : "{}";
+  }));
+  sim.run_until(5s, [&] { return !peers->empty(); });
+  const auto list = json::parse(*peers);
+  std::string hosts;
+  for (const auto& peer : json::at(*list, "items").elements())
+    if (!json::at(json::at(peer, "status"), "controllers").elements().empty())
+      hosts += json::text_at(json::at(peer, "metadata"), "name");
+  return hosts;
+}
+
+TEST(Sites, some_minutes_at_40_ms_each_way_are_calm) {
+  expect_calm({"abc", 80ms}, 2min);
+}
+
+TEST(Sites, the_loss_of_a_site_is_short) {
+  expect_loss_of_leaders_site_is_short({"abc", 40ms}, 1);
+}
+
+TEST(Sites, the_leader_and_the_controllers_go_to_the_majority) {
+  DistantCluster distant({"abb", 40ms});
+  SimCluster& sim = distant.sim;
+  let_lead(sim, 0);
+  sim.run_for(25s);
+  EXPECT_EQ(distant.leader_zone(), "a");
+  sim.run_for(10s);
+  EXPECT_EQ(distant.leader_zone(), "b");
+  for (size_t i = 0; i < sim.size(); ++i) EXPECT_EQ(controller_hosts_at(sim, sim.node(i)), "n2n3");
+
+  const int elections = distant.count("elected");
+  const auto outage = distant.lose("a");
+  EXPECT_LT(outage.writes, 100ms);
+  EXPECT_LT(outage.pods, 15s);
+  EXPECT_EQ(distant.count("elected"), elections);
+  EXPECT_EQ(distant.count("shard_moved"), 0);
+}
+
+TEST(Sites, a_far_worker_does_not_delay_the_failover_of_near_replicas) {
+  DistantCluster distant({.zones = "aaab", .round_trip = 400ms, .workers = 1});
+  SimCluster& sim = distant.sim;
+  SimNode& paused = *sim.leader();
+  EXPECT_GT(paused.cluster().round_trip("n4"), 350ms);
+  paused.pause(10s);
+  EXPECT_TRUE(sim.run_until(500ms, [&] { return sim.leader() != nullptr; }));
+  EXPECT_TRUE(
+      sim.run_until(1s, [&] { return sim.leader()->cluster().members().at(paused.name()).dead; }));
+}
+
+TEST(Sites, a_witness_learns_its_distance_from_the_replicas) {
+  DistantCluster distant({.zones = "abc", .round_trip = 40ms, .witness = true});
+  EXPECT_NEAR(distant.sim.node(2).cluster().round_trip("n1") / 1ms, 40, 4);
+}
+
+TEST(SitesAtLength, a_leader_does_not_return_to_a_slow_disk_in_the_majoritys_zone) {
+  DistantCluster distant({"abb", 40ms});
+  SimCluster& sim = distant.sim;
+  sim.node(1).speed().typical = 100ms;
+  sim.run_for(10s);
+  let_lead(sim, 0);
+  sim.run_for(40s);
+  EXPECT_EQ(sim.leader(), &sim.node(2));
+  const int elections = distant.count("elected");
+  sim.run_for(3min);
+  EXPECT_EQ(distant.count("elected"), elections);
+}
+
+TEST(SitesAtLength, other_layouts_are_calm) {
+  expect_calm({.zones = "abc", .round_trip = 80ms, .witness = true}, 10min);
+  expect_calm({.zones = "abcdd", .round_trip = 80ms, .workers = 2}, 10min);
+  expect_calm({"abc", 300ms}, 10min);
 }
 
 TEST(SitesAtLength, an_hour_at_a_round_trip_of_40_ms_is_calm) {

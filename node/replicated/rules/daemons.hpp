@@ -78,7 +78,7 @@ struct DiskInput {
   StepStatus test;             // of TestDisk, which runs beside the rounds
   int64_t free_bytes_min = 0;  // must stay free in the folder of volumes
   std::set<NodeName> silent;   // the nodes that are neither connected to this one nor dead
-  Duration round_trip{};  // to the farthest node with a disk; zero on a local network
+  Duration round_trip{};       // to the farthest node with a disk; zero on a local network
 };
 
 // A disk that was taken out must pass a test on its own node, because no other node reaches it.

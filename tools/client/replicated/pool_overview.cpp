@@ -281,7 +281,8 @@ PoolOverview pool_overview(const objects::View& view, int64_t now_s) {
   if (round_trip_ms > 0)
     overview.line += fmt::format("; the round trip between disks is up to {} ms", round_trip_ms);
   const int64_t reserved = view.derived<Space>()->reserved_bytes;
-  overview.tables = distance_cost_text(round_trip_ms) +
+  overview.tables =
+      distance_cost_text(round_trip_ms) +
       fmt::format("Volumes have reserved {} of {}.\n", size_text(reserved),
                   size_text(pool->status.capacityBytes)) +
       rows_text({"NODE", "SOURCE", "DISK", "SIZE", "USED", "MONITOR", "PROBLEM"}, nodes) +
@@ -299,7 +300,7 @@ PoolOverview pool_overview(const objects::View& view, int64_t now_s) {
                                 {"repair_bytes", pool->status.health.repairBytes},
                                 {"repair_seconds", pool->status.health.repairSeconds},
                                 {"round_trip_ms", round_trip_ms},
-{"capacity_bytes", pool->status.capacityBytes},
+                                {"capacity_bytes", pool->status.capacityBytes},
                                 {"reserved_bytes", reserved},
                                 {"nodes", nodes},
                                 {"volumes", volumes}};
