@@ -10,15 +10,15 @@ namespace shoal::routing {
 
 namespace {
 
-std::optional<std::string> address_if_ready(const objects::BoxPtr& box) {
+using cluster::NodeAddresses;
+
+std::optional<NodeAddresses> address_if_ready(const objects::BoxPtr& box) {
   const auto* node = box ? &box->as<core::Node>() : nullptr;
   if (!node || !node->metadata.labels.contains(ingress_node_label)) return std::nullopt;
   const bool ready = std::ranges::any_of(node->status.conditions, [](const auto& condition) {
     return condition.type == "Ready" && condition.status == "True";
   });
-  for (const auto& address : node->status.addresses)
-    if (ready && address.type == "InternalIP") return address.address;
-  return "";
+  return ready ? cluster::addresses_of(*node) : NodeAddresses();
 }
 
 bool has_ingress_problem(const objects::BoxPtr& box) {
@@ -29,9 +29,9 @@ bool has_ingress_problem(const objects::BoxPtr& box) {
 
 }  // namespace
 
-std::optional<std::string> serving_address(const objects::BoxPtr& box) {
+std::optional<NodeAddresses> serving_address(const objects::BoxPtr& box) {
   const auto address = address_if_ready(box);
-  return address && has_ingress_problem(box) ? "" : address;
+  return address && has_ingress_problem(box) ? NodeAddresses() : address;
 }
 
 std::set<std::string> ingress_labels(const objects::BoxPtr& box) {
@@ -45,6 +45,7 @@ std::set<std::string> ingress_labels(const objects::BoxPtr& box) {
 ServingNodes ServingNodes::derive(const objects::View& view) {
   constexpr size_t addresses_max = 32;
   ServingNodes healthy, troubled;  // the latter may still serve some ports
+  std::map<std::string, NodeAddresses> by_name;
   std::optional<cluster::Members> members;
   const auto is_of_worker = [&](const std::string& node) {
     if (!members) members = cluster::members_of(view.snapshot());
@@ -57,13 +58,18 @@ ServingNodes ServingNodes::derive(const objects::View& view) {
     if (!address || is_of_worker(box->as<core::Node>().metadata.name)) return true;
     healthy.exist = troubled.exist = true;
     ServingNodes& nodes = has_ingress_problem(box) ? troubled : healthy;
-    if (address->empty() || nodes.addresses.size() == addresses_max) return true;
+    if (address->internal.empty() || nodes.addresses.size() == addresses_max) return true;
     nodes.names.push_back(box->as<core::Node>().metadata.name);
-    nodes.addresses.push_back(*address);
+    nodes.addresses.push_back(address->internal);
+    by_name[nodes.names.back()] = *address;
     nodes.labels.merge(ingress_labels(box));
     return healthy.addresses.size() < addresses_max;
   });
-  return healthy.addresses.empty() ? troubled : healthy;
+  ServingNodes chosen = healthy.addresses.empty() ? troubled : healthy;
+  std::vector<NodeAddresses> addresses;
+  for (const auto& name : chosen.names) addresses.push_back(by_name.at(name));
+  chosen.published = cluster::addresses_to_publish(addresses);
+  return chosen;
 }
 
 }  // namespace shoal::routing

@@ -112,7 +112,9 @@ void RegistrarActor::update_node() {
   const NodeReport report = measured          ? *measured
                             : setup().machine ? report_in(stored->status)
                                               : NodeReport{.images = stored->status.images};
-  next.status = node_status(setup(), runtime_, stored->status, report, ready, context().wall());
+  if (!registered_) remove_former_address(setup(), next.status);
+  next.status = node_status(setup(), runtime_, next.status, report, ready, context().wall());
+  registered_ |= next.status.addresses == stored->status.addresses;
   if (next.status == stored->status) return requeue_in(check_every(setup()));
   NodeWritten then{stored->metadata.uid, node_events(stored->status, next.status)};
   write(operation(Verb::update_status, "", std::move(next)), view, std::move(then));

@@ -36,6 +36,7 @@ class RegistrarActor final : public Actor<RegistrarActor, RegistrarMail> {
   runtime::Capabilities runtime_ = setup().runtime.capabilities;  // the last known ones
   bool writing_ = false;                                          // or waiting for the runtime
   bool again_ = false;  // something has changed during the write
+  bool registered_ = false;  // it has seen the present address of the node in the Node
   std::optional<TimerId> timer_;
 };
 

@@ -43,6 +43,10 @@ inline Status set_seconds(const po::variables_map& given, const char* flag, Dura
 void add_ingress_flags(po::options_description& flags);
 Status set_ingress_options(const po::variables_map& given, Options& options);
 
+// address_flags.cpp. Options::advertise and the options of the Ingress must be set before.
+void add_address_flags(po::options_description& flags);
+Status set_address_options(const po::variables_map& given, Options& options);
+
 // tls_names.cpp: --tls-san. Options::witness and tls_cert_file must be set before.
 Status set_tls_names(const po::variables_map& given, Options& options);
 

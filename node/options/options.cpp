@@ -108,6 +108,7 @@ void add_network_and_volume_flags(po::options_description& flags) {
       "/dev/null: none)")("volumes-dir", text(),
                           "folder for the data of local-path volumes (default: DATA-volumes)");
   add_ingress_flags(flags);
+  add_address_flags(flags);
 }
 
 // Flags of the API server, for users of kube-apiserver and for test environments.
@@ -503,6 +504,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   fill_defaults(o);
   if (has_volumes_in_data_dir(o)) return wrong("volumes-dir", "must be outside the data directory");
   SHOAL_TRY(set_kubelet_endpoint(given, o));
+  SHOAL_TRY(set_address_options(given, o));
   SHOAL_TRY(check(o));
   SHOAL_TRY(note_replica_flags(given, o));
   return o;

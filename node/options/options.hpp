@@ -139,6 +139,10 @@ struct Options {
   std::string ingress_access_log;                // empty: in data_dir; "none": none
   std::vector<std::string> ingress_proxies;      // clients that send the PROXY protocol
   bool serves_ingress() const { return listen_http.port != 0 || listen_https.port != 0; }
+  std::optional<uint32_t> external_address;  // as it was given
+  bool detect_external_address = false;      // look for one on the network cards instead
+  std::string api_address_command;           // a path; empty: the API address moves by ARP
+  Duration api_address_timeout = std::chrono::minutes(1);  // of one run of that command
   std::vector<uint16_t> own_ports() const;  // the TCP ports that shoald listens on
   std::string volumes_dir;                  // contains local-path volumes; empty: DATA-volumes
   std::string volumes_path() const;

@@ -42,6 +42,7 @@ constexpr ReplicaFlag flags_of_replicas[] = {
     {"ingress-proxy-protocol", no_ingress},
     {"listen-http", no_ingress},
     {"listen-https", no_ingress},
+    {"api-address-command", "a worker never has the API address"},
 };
 
 }  // namespace

@@ -135,7 +135,7 @@ class StatusWriter {
       require(status, "Accepted", gateway.rejected);
     else
       set(status, "Accepted", accepted > 0, {"ListenersNotValid", hint});
-    std::vector<std::string> ips = nodes->addresses;
+    std::vector<std::string> ips = nodes->published;
     Problem idle =
         served ? Problem() : Problem{ips.empty() ? "AddressNotAssigned" : "Invalid", hint};
     if (accepted && !gateway.service.empty())

@@ -52,7 +52,7 @@ IngressController::Observed IngressController::observe(const objects::View& view
   const auto hosts = routing::Hosts::of(view);
   const auto served = hosts->ingresses.find(object.path());
   if (served == hosts->ingresses.end()) return {};
-  Observed observed{view.get<networking::Ingress>(object.namespace_, object.name), nodes->addresses,
+  Observed observed{view.get<networking::Ingress>(object.namespace_, object.name), nodes->published,
                     served->second};
   const auto report = routing::Table::of(view)->ingress_report(object.path());
   observed.problems.insert(observed.problems.end(), report.ignored.begin(), report.ignored.end());

@@ -5,6 +5,7 @@
 #include "actors/api/writes/api_settings/api_settings.hpp"
 #include "actors/cluster/feed/receiver.hpp"
 #include "actors/cluster/rules/join_token.hpp"
+#include "actors/cluster/rules/node_addresses.hpp"
 #include "actors/cluster/rules/node_annotations.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
 #include "actors/controllers/load_balancer/load_balancer.hpp"
@@ -70,6 +71,9 @@ ObjectPtr share_node(const View& view, const ObjectPtr& object) {
   for (const char* name : {cluster::networks_annotation, cluster::probe_annotation})
     if (const auto* text = whole->metadata.annotations.get(name))
       if (text->size() <= shared_annotation_bytes_max) reduced.metadata.annotations[name] = *text;
+  // Each node protects these from the external IPs of Services.
+  if (const auto external = cluster::addresses_of(*whole).external; !external.empty())
+    reduced.status.addresses = {{"ExternalIP", external}};
   const auto& conditions = whole->status.conditions;
   const auto found = std::ranges::find(conditions, "Ready", &core::NodeCondition::type);
   if (found != conditions.end() && found->status == "True") {

@@ -58,6 +58,17 @@ void set_condition(core::NodeStatus& status, const std::string& type, bool value
   at->message = message;
 }
 
+// A cloud controller may have written further addresses. Clients use the first one of a type.
+void set_addresses(const AgentSetup& setup, core::NodeStatus& status) {
+  const NodeFacts& facts = setup.facts;
+  auto& all = status.addresses;
+  const core::NodeAddress own{"InternalIP", facts.internal_ip};
+  std::erase(all, own);
+  all.insert(all.begin(), own);
+  if (std::ranges::count(all, "Hostname", &core::NodeAddress::type) == 0)
+    all.push_back({"Hostname", facts.hostname.empty() ? setup.node : facts.hostname});
+}
+
 void set_features(const runtime::Features& features, core::NodeStatus& status) {
   status.runtimeHandlers.clear();
   for (const auto& [name, recursive_read_only, user_namespaces] : features.handlers) {
@@ -151,8 +162,7 @@ core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilitie
                                                  : runtime.problem;
   set_condition(status, "Ready", ready, ready ? "KubeletReady" : "KubeletNotReady",
                 ready ? "kubelet is posting ready status" : problem, now);
-  status.addresses = {{"InternalIP", facts.internal_ip},
-                      {"Hostname", facts.hostname.empty() ? setup.node : facts.hostname}};
+  set_addresses(setup, status);
   status.daemonEndpoints.kubeletEndpoint.Port = facts.kubelet_port;
   if (runtime.features) set_features(*runtime.features, status);
   auto& info = status.nodeInfo;
@@ -167,6 +177,13 @@ core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilitie
   info.operatingSystem = "linux";
   info.architecture = facts.architecture;
   return status;
+}
+
+void remove_former_address(const AgentSetup& setup, core::NodeStatus& status) {
+  auto& all = status.addresses;
+  const core::NodeAddress own{"InternalIP", setup.facts.internal_ip};
+  if (!all.empty() && all.front().type == own.type && std::ranges::count(all, own) == 0)
+    all.erase(all.begin());
 }
 
 bool is_ready(const core::Node& node) {

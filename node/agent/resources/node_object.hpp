@@ -24,6 +24,9 @@ void set_resources(const AgentSetup& setup, core::NodeStatus& status);
 core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilities& runtime,
                              const core::NodeStatus& stored, const NodeReport& report, bool ready,
                              WallTime now);
+// Removes the address that the node had before it moved. Call this only after a start: later, an
+// unknown address in its place comes from a cloud controller.
+void remove_former_address(const AgentSetup& setup, core::NodeStatus& status);
 bool is_ready(const core::Node& node);
 NodeReport report_in(const core::NodeStatus& status);
 // Returns the 50 largest images with up to 5 names each, in a stable order.

@@ -7,6 +7,7 @@
 #include "node/agent/volumes/claims/volume_folders.hpp"
 #include "node/network/child/child.hpp"
 #include "node/network/dns/sync/dns_sync.hpp"
+#include "node/network/external_address_sync.hpp"
 #include "node/network/ingress/acme/issuer.hpp"
 #include "node/network/ingress/ingress_metrics.hpp"
 #include "node/network/ingress/ingress_sync.hpp"
@@ -162,6 +163,9 @@ Result<std::unique_ptr<node::Syncs>> open_syncs(
     network::remove_child(options.data_dir, "dns");
     const dns::DnsMetrics unused(*setup.metrics);  // every node lists the same metrics
   }
+  specs.push_back(
+      network::external_address_sync({writer, parse_ipv4(options.advertise).value_or(0),
+                                      options.external_address, options.detect_external_address}));
   // By this clock, a good certificate does not look expired when the machine's clock is wrong.
   const Clock* agreed_clock = api_address->comparison.get();
   if (!state.self().worker)

@@ -8,6 +8,7 @@
 
 #include "schema/base/escaping.hpp"
 #include "schema/base/json/lookup.hpp"
+#include "schema/base/public_address.hpp"
 #include "tools/machines/install/creation_steps.hpp"
 #include "tools/machines/install/doctor_report.hpp"
 #include "tools/machines/install/rules/machine_checks.hpp"
@@ -238,12 +239,26 @@ class Creation {
                        "only a kubeconfig, name one node and no options");
   }
 
+  // Behind 1:1 NAT, a machine cannot see the public address at which ssh has reached it.
+  void add_external_address(size_t i, Settings& settings) {
+    if (!value_of(settings, "external-address").empty() || is_witness(settings)) return;
+    const auto ip = machines_[i]->direct_address();
+    if (!ip || !is_public_address(*ip) || ip == parse_ipv4(request_.api_host) ||
+        std::ranges::count(facts_[i].addresses, *ip, &InterfaceAddress::ip) > 0)
+      return;
+    // A machine that joins an older cluster gets its version.
+    if (!machines_[i]->run("shoald --help | grep -q -e --external-address").ok()) return;
+    say_(about(i, "it is behind NAT, so its external address is " + print_ipv4(*ip)));
+    settings.push_back({"external-address", print_ipv4(*ip)});
+  }
+
   // Runs `shoal init` or `shoal join`, and returns its JSON.
   Result<json::Value> start_node(size_t i, std::vector<std::string> words, Settings settings,
                                  const std::string& input) {
     if (!is_configured(i)) {
       settings.push_back({"advertise", addresses_[i]});
       settings.insert(settings.end(), request_.node_settings.begin(), request_.node_settings.end());
+      add_external_address(i, settings);
     }
     for (const auto& setting : settings) words.push_back("--set=" + setting.to_string());
     if (request_.skip_checks) words.push_back("--skip-checks");

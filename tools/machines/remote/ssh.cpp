@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <netdb.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -185,12 +186,29 @@ Result<std::unique_ptr<Machine>> Machine::connect(const std::string& destination
   return machine;
 }
 
+bool Machine::is_direct() const {
+  const auto port = ssh_setting("port");
+  return port.ok() && *port == "22" && !ssh_setting("proxyjump").ok() &&
+         !ssh_setting("proxycommand").ok();
+}
+
+std::optional<uint32_t> Machine::direct_address() const {
+  const auto name = host();
+  const addrinfo hints{.ai_family = AF_INET, .ai_socktype = SOCK_STREAM};
+  addrinfo* found = nullptr;
+  if (!name.ok() || !is_direct() || getaddrinfo(name->c_str(), nullptr, &hints, &found) != 0)
+    return std::nullopt;
+  const uint32_t ip = ntohl(reinterpret_cast<const sockaddr_in*>(found->ai_addr)->sin_addr.s_addr);
+  const bool is_only = !found->ai_next;
+  freeaddrinfo(found);
+  return is_only ? std::optional(ip) : std::nullopt;
+}
+
 // Behind a proxy or another port, an address of this machine can belong to another one.
 bool Machine::leads_here() {
   const auto port = ssh_setting("port"), name = host();
   if (!port.ok() || !name.ok()) return is_localhost(destination_);  // ssh may be missing
-  if (*port != "22" || ssh_setting("proxyjump").ok() || ssh_setting("proxycommand").ok())
-    return false;
+  if (!is_direct()) return false;
   const auto own = output_of({"sh", "-ec", std::string(own_address_script), *name});
   if (own.ok()) address_ = *own;
   return own.ok() || is_localhost(*name);

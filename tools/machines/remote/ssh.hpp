@@ -34,6 +34,9 @@ class Machine {
   const std::string& address() const { return address_; }
   // Returns the name or address to which ssh connects, after its configuration is applied.
   Result<std::string> host() const;
+  // Returns the IPv4 address of host(). Returns nothing if the host has several, or if ssh uses a
+  // proxy or another port than 22, because the address may then belong to another machine.
+  std::optional<uint32_t> direct_address() const;
 
   // Runs `script` with `sh -e`. Other users of both machines can see it, so pass secrets as input.
   // Errors: unavailable if the connection is lost, and timeout. The script may then still run.
@@ -46,6 +49,7 @@ class Machine {
   Machine() = default;
   std::vector<std::string> ssh_command(std::vector<std::string> flags) const;
   Result<std::string> ssh_setting(const std::string& name) const;
+  bool is_direct() const;
   bool leads_here();  // if so, it also sets address_
   Status check_root();
   Status open_connection();

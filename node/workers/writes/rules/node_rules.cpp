@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/dead_node.hpp"
+#include "actors/cluster/rules/node_addresses.hpp"
 #include "actors/cluster/rules/node_annotations.hpp"
 #include "actors/routing/node_label.hpp"
 #include "node/workers/writes/rules/kind_rules.hpp"
+#include "schema/base/public_address.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
@@ -14,9 +16,11 @@
 namespace shoal::workers {
 namespace {
 
-// The doctor writes these.
+// The Syncs of the network write these.
 constexpr std::string_view own_annotations[] = {cluster::networks_annotation,
-                                                cluster::probe_annotation};
+                                                cluster::probe_annotation, cluster::external_address_annotation, cluster::used_ports_annotation};
+// A cloud controller may add one of each family, or one for each card.
+constexpr ptrdiff_t external_addresses_max = 4;
 constexpr uint8_t simulated_range_bits_min = 16;
 
 struct OwnedAddresses {
@@ -78,14 +82,28 @@ Reason check_pod_range(const Requester& by, const core::NodeSpec& spec) {
   return other_owner(by, *range, false);
 }
 
+// Nobody can verify an external address, so no node sends packets there, and only Services with a
+// pod on the worker publish it. It must not name a machine of a private network or of the cluster.
+bool may_be_external_address(const Requester& by, const core::NodeAddress& address,
+                             const core::NodeStatus& status) {
+  const auto ip = parse_ipv4(address.address);
+  return address.type == "ExternalIP" && ip && is_public_address(*ip) &&
+         other_owner(by, {*ip, 32}, true).empty() &&
+         !by.view.get<networking::IPAddress>("", address.address) &&
+         std::ranges::count(status.addresses, address.type, &core::NodeAddress::type) <=
+             external_addresses_max;
+}
+
 Reason check_node_addresses(const Requester& by, const core::NodeStatus& next,
                             const core::NodeStatus& old) {
   for (const auto& each : next.addresses) {
     const bool is_own = each.type == "Hostname"
                             ? each.address == by.node
                             : each.type == "InternalIP" && each.address == by.worker.host;
-    if (!is_own && std::ranges::count(old.addresses, each) == 0)
-      return "can report only its name and the address " + by.worker.host;
+    if (!is_own && std::ranges::count(old.addresses, each) == 0 &&
+        !may_be_external_address(by, each, next))
+      return "can report only its name, a public external address and the address " +
+             by.worker.host;
   }
   return "";
 }

@@ -1,0 +1,19 @@
+#pragma once
+// Tells the IPv4 addresses that the internet can route from those that only one site uses. Pure.
+
+#include <algorithm>
+
+#include "schema/base/ipv4.hpp"
+
+namespace shoal {
+
+// The ranges for documentation count as public, because examples and tests use them in that role.
+inline bool is_public_address(uint32_t ip) {
+  constexpr const char* others[] = {"0.0.0.0/8",      "10.0.0.0/8",     "100.64.0.0/10",
+                                    "127.0.0.0/8",    "169.254.0.0/16", "172.16.0.0/12",
+                                    "192.168.0.0/16", "198.18.0.0/15",  "224.0.0.0/3"};
+  return std::ranges::none_of(
+      others, [&](const char* range) { return parse_ipv4_range(range)->overlaps({ip, 32}); });
+}
+
+}  // namespace shoal
