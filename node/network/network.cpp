@@ -10,6 +10,7 @@
 #include "node/network/health_ports.hpp"
 #include "node/network/kernel/arp.hpp"
 #include "node/network/kernel/kernel.hpp"
+#include "node/network/machine_ports.hpp"
 #include "node/network/rules/announcements.hpp"
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_rules.hpp"
@@ -66,6 +67,18 @@ class RouteSync final : public node::Sync {
   const std::shared_ptr<MeasuredPaths> paths_;
 };
 
+struct ExternalAddresses {
+  static constexpr std::string_view sources[] = {cluster::members_prefix, "/nodes/"};
+  static ExternalAddresses derive(const objects::View& view) {
+    ExternalAddresses found;
+    for (const auto& [name, member] : cluster::members_of(view.snapshot()))
+      if (const auto node = view.get<core::Node>("", name))
+        if (const auto ip = parse_ipv4(cluster::addresses_of(*node).external)) found.ips.insert(*ip);
+    return found;
+  }
+  std::set<uint32_t> ips;
+};
+
 class ServiceSync final : public node::Sync {
  public:
   explicit ServiceSync(const NetworkSetup& setup)
@@ -77,8 +90,12 @@ class ServiceSync final : public node::Sync {
       rules_.set_ranges(*ranges);
     }
     rules_.set_api_address(api::api_settings_of(view).address);
+    rules_.set_external_addresses(view.derived<ExternalAddresses>()->ips);
     for (const auto& problem : rules_.update(view, *setup_.window))
       report_problem(setup_, writer_, view, problem);
+    // Only the first update tells which ports to check.
+    rules_.set_open_ports(machine_ports_.update(view, rules_.wanted_ports(), verify, writer_));
+    (void)rules_.update(view, *setup_.window);
     SHOAL_TRY(apply_table(rules_.table(), verify));
     health_ports_.update(rules_.health_checks());
     const UdpTargets changed = rules_.changed_udp();
@@ -96,6 +113,7 @@ class ServiceSync final : public node::Sync {
   node::Writer writer_{"network", setup_.writer};
   ServiceRules rules_;
   HealthPorts health_ports_;
+  MachinePorts machine_ports_{setup_.node, *setup_.writer.clock};
   std::shared_ptr<const CurrentRanges> ranges_;
 };
 
@@ -273,7 +291,7 @@ std::vector<node::SyncSpec> network_syncs(const NetworkSetup& setup) {
        .make = [=] { return std::make_unique<RouteSync>(setup); },
        .wake = setup.paths->on_change},
       {"services",
-       {services_prefix, slices_prefix, cluster::members_prefix, service_ranges_prefix,
+       {services_prefix, slices_prefix, cluster::members_prefix, service_ranges_prefix, "/nodes/",
         controllers::LoadBalancerAddresses::sources[0]},
        [=] { return std::make_unique<ServiceSync>(setup); }},
       {"policies",

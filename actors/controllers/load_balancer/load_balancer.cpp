@@ -32,11 +32,6 @@ const networking::ParentReference* holder_of(const IPAddress& address) {
   return label && *label == manager && address.spec.parentRef ? &*address.spec.parentRef : nullptr;
 }
 
-bool needs_address(const core::Service& service) {
-  return service.spec.type == "LoadBalancer" &&
-         service.spec.loadBalancerClass.value_or(own_class) == own_class;
-}
-
 // Returns the names of the Services that have the address. All are in the namespace of the holder.
 // The holder cannot be changed, so it may have left.
 std::vector<std::string> users_of(const IPAddress& address) {
@@ -90,6 +85,12 @@ std::vector<uint32_t> sharable_addresses(const View& view, const core::Service& 
   return found;
 }
 
+// The value `none` leaves the Services without a class to another controller.
+bool has_pool(const objects::Typed<core::ConfigMap>& config) {
+  const auto* addresses = config ? config->data.get("addresses") : nullptr;
+  return config && !(addresses && trim(*addresses) == "none");
+}
+
 Result<std::vector<uint32_t>> read_pool(const core::ConfigMap& config) {
   const auto wrong = [](const std::string& why) {
     return Status(Code::invalid,
@@ -117,7 +118,7 @@ Result<std::vector<uint32_t>> read_pool(const core::ConfigMap& config) {
 Result<std::string> choose_address(const View& view, const core::Service& service,
                                    const std::string& assigned) {
   const auto config = view.get<core::ConfigMap>("kube-system", config_name);
-  if (!config || !needs_address(service)) return std::string();
+  if (!has_pool(config) || !needs_address(service)) return std::string();
   SHOAL_ASSIGN(auto pool, read_pool(*config));
   std::erase(pool, api::api_settings_of(view).address);
   SHOAL_ASSIGN(const auto asked, requested_address(service));
@@ -192,7 +193,44 @@ void plan_move(const LoadBalancerController::Observed& observed, const std::stri
   unit.reports.push_back({false, "AddressAssigned", "Assigned the address " + wanted});
 }
 
+objects::Plan plan_from_pool(const LoadBalancerController::Observed& observed) {
+  const auto& service = observed.service;
+  const auto& assigned = observed.assigned;
+  objects::Plan plan;
+  if (!observed.wanted.ok())
+    plan.reports = {{true, "AllocationFailed", observed.wanted.status().message()}};
+  const std::string wanted = observed.wanted.ok() ? *observed.wanted : "";
+  // Otherwise, another controller may own the status.
+  const bool has_address =
+      observed.must_leave || (observed.wanted.ok() && (assigned || !wanted.empty()));
+  if (!has_address && observed.shows_lost_address) {
+    auto next = *service;
+    next.status.loadBalancer.ingress.clear();
+    plan.units.push_back({.why = "remove the address of another Service"});
+    plan.units.back().operations.push_back(objects::update_status_of(std::move(next)));
+  }
+  if (!has_address) return plan;
+  if (!wanted.empty() && asks_to_share_across_namespaces(*service))
+    plan.reports = {{true, "SharingLimited", "Services share an address only in one namespace"}};
+  objects::Unit unit{.why = wanted.empty() ? "release the address" : "assign " + wanted};
+  if (!assigned || assigned->metadata.name != wanted) plan_move(observed, wanted, unit);
+  if (service) {
+    auto next = *service;
+    next.status.loadBalancer.ingress.clear();
+    if (!wanted.empty()) next.status.loadBalancer.ingress.push_back({wanted, "", "VIP"});
+    if (next.status != service->status)
+      unit.operations.push_back(objects::update_status_of(std::move(next)));
+  }
+  if (!unit.operations.empty()) plan.units.push_back(std::move(unit));
+  return plan;
+}
+
 }  // namespace
+
+bool needs_address(const core::Service& service) {
+  return service.spec.type == "LoadBalancer" &&
+         service.spec.loadBalancerClass.value_or(own_class) == own_class;
+}
 
 bool is_load_balancer_address(const IPAddress& address) {
   return holder_of(address) != nullptr;
@@ -241,43 +279,22 @@ LoadBalancerController::Observed LoadBalancerController::observe(const View& vie
   for (const auto& shown : observed.service->status.loadBalancer.ingress)
     if (const auto address = view.get<IPAddress>("", shown.ip))
       observed.shows_lost_address |= shown.ip != ip && is_load_balancer_address(*address);
+  const auto config = view.get<core::ConfigMap>("kube-system", config_name);
+  // A Service stays at the nodes until a new pool has an address for it.
+  if (!has_pool(config) || !granted_ports(*observed.service).empty())
+    observed.at_nodes = observe_at_nodes(view, *observed.service, config && !has_pool(config));
   return observed;
 }
 
-objects::Plan LoadBalancerController::reconcile(const Observed& observed, const Inputs&) {
-  const auto& service = observed.service;
-  const auto& assigned = observed.assigned;
-  objects::Plan plan;
-  if (!observed.wanted.ok())
-    plan.reports = {{true, "AllocationFailed", observed.wanted.status().message()}};
-  const std::string wanted = observed.wanted.ok() ? *observed.wanted : "";
-  // Otherwise, another controller may own the status.
-  const bool has_address =
-      observed.must_leave || (observed.wanted.ok() && (assigned || !wanted.empty()));
-  if (!has_address && observed.shows_lost_address) {
-    auto next = *service;
-    next.status.loadBalancer.ingress.clear();
-    plan.units.push_back({.why = "remove the address of another Service"});
-    plan.units.back().operations.push_back(objects::update_status_of(std::move(next)));
-  }
-  if (!has_address) return plan;
-  if (!wanted.empty() && asks_to_share_across_namespaces(*service))
-    plan.reports = {{true, "SharingLimited", "Services share an address only in one namespace"}};
-  objects::Unit unit{.why = wanted.empty() ? "release the address" : "assign " + wanted};
-  if (!assigned || assigned->metadata.name != wanted) plan_move(observed, wanted, unit);
-  if (service) {
-    auto next = *service;
-    next.status.loadBalancer.ingress.clear();
-    if (!wanted.empty()) next.status.loadBalancer.ingress.push_back({wanted, "", "VIP"});
-    if (next.status != service->status)
-      unit.operations.push_back(objects::update_status_of(std::move(next)));
-  }
-  if (!unit.operations.empty()) plan.units.push_back(std::move(unit));
+objects::Plan LoadBalancerController::reconcile(const Observed& observed, const Inputs& inputs) {
+  objects::Plan plan = plan_from_pool(observed);
+  if (observed.service && plan.units.empty())
+    plan_at_nodes(*observed.service, observed.at_nodes, inputs.now, plan);
   return plan;
 }
 
 std::vector<Watch> LoadBalancerController::watches() {
-  return {
+  std::vector<Watch> all{
       watch<core::ConfigMap>([](const ObjectChange& seen, const View& view, auto& out) {
         const auto& metadata = seen.metadata();
         if (metadata.namespace_ == "kube-system" &&
@@ -290,6 +307,8 @@ std::vector<Watch> LoadBalancerController::watches() {
           enqueue_all(view, out);
       }),
       watch<core::Service>(enqueue_sharing)};
+  std::ranges::copy(watches_at_nodes(), std::back_inserter(all));
+  return all;
 }
 
 }  // namespace shoal::controllers

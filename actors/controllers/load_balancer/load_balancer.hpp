@@ -3,16 +3,20 @@
 // kube-system/shoal-load-balancers. An IPAddress object records each assignment. Its name is the
 // address, so two Services get the same one only if they ask to share it (annotations.cpp). The
 // annotation shoal.dev/services of the IPAddress then lists them in the order of their arrival.
-// Pure.
+// Without a pool, the nodes serve them at their own addresses (at_nodes.hpp). Pure.
 
 #include <map>
 
 #include "actors/controllers/framework/controller.hpp"
+#include "actors/controllers/load_balancer/at_nodes.hpp"
 #include "schema/base/result.hpp"
 #include "schema/kinds/core/service.hpp"
 #include "schema/kinds/networking/networking.hpp"
 
 namespace shoal::controllers {
+
+// Whether the Service has the type LoadBalancer, and no class of another controller.
+bool needs_address(const core::Service& service);
 
 // Whether the object records the address of a load balancer.
 bool is_load_balancer_address(const networking::IPAddress& address);
@@ -38,6 +42,7 @@ struct LoadBalancerController {
     // The Service can no longer share `assigned` with those that had it earlier.
     bool must_leave = false;
     objects::Typed<networking::IPAddress> shared;  // `wanted`, if other Services have it
+    AtNodes at_nodes;
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);

@@ -211,14 +211,15 @@ bool has_frontends(const IndexedService& entry) {
          !entry.service->metadata.labels.contains("service.kubernetes.io/service-proxy-name");
 }
 
-std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node) {
+std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node, const OpenPorts& open) {
   if (!has_frontends(entry)) return {};
   if (entry.service->metadata.labels.contains(routing::gateway_service_label))
     return gateway_frontends(*entry.service, node);
-  if (is_too_large(entry)) return frontends_of(with_fewer_endpoints(entry, node), node);
+  if (is_too_large(entry)) return frontends_of(with_fewer_endpoints(entry, node), node, open);
   const auto& spec = entry.service->spec;
   const auto cluster_ip = parse_ipv4(spec.clusterIP);
   const auto sources = allowed_sources_of(*entry.service);
+  const auto granted = controllers::granted_ports(*entry.service);
   std::vector<Frontend> out;
   for (const auto& port : spec.ports) {
     const Candidates candidates(entry, port, node);
@@ -241,7 +242,15 @@ std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode&
     // A port outside of the range could be one of the machine's own.
     if (port.nodePort >= node_port_first && port.nodePort <= node_port_last)
       out.push_back(frontend);
-    add_external(*entry.service, sources, std::move(frontend), out);
+    add_external(*entry.service, sources, frontend, out);
+    const std::string name = controllers::port_name(port.port, port.protocol);
+    if (!granted.contains(name) || !open.ports.contains(name)) continue;
+    frontend.origin = Frontend::load_balancer;
+    frontend.allowed_sources = sources;
+    for (const uint32_t ip : open.ips) {
+      frontend.address = {ip, frontend.cluster_address.port};
+      out.push_back(frontend);
+    }
   }
   return out;
 }

@@ -2,6 +2,7 @@
 // Decides at which addresses a node accepts connections for a Service, and which endpoints get
 // them. Pure.
 
+#include "actors/controllers/load_balancer/at_nodes.hpp"
 #include "node/network/rules/service_index.hpp"
 
 namespace shoal::network {
@@ -23,13 +24,20 @@ struct Frontend {
   int32_t affinity_s = 0;                                 // 0: no session affinity
 };
 
+// Where this node serves the load balancers that have no address of their own.
+struct OpenPorts {
+  std::set<uint32_t> ips;      // of this node
+  controllers::PortSet ports;  // that the machine was seen not to use
+  bool operator==(const OpenPorts&) const = default;
+};
+
 // Whether the rules of the Service would take too much memory. It then gets fewer endpoints.
 bool is_too_large(const IndexedService& entry);
 
 // False for headless Services, for ExternalName, for Services of another proxy, and for those that
 // have no room for any endpoint.
 bool has_frontends(const IndexedService& entry);
-std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node);
+std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node, const OpenPorts& open = {});
 
 // Whether backends_of() would take too long for all ports. Also applies to headless Services.
 bool has_too_many_backends(const IndexedService& entry);

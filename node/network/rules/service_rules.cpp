@@ -269,6 +269,23 @@ void ServiceRules::set_api_address(std::optional<uint32_t> address) {
   api_address_ = address;
 }
 
+void ServiceRules::set_external_addresses(const std::set<uint32_t>& of_nodes) {
+  if (external_addresses_ == of_nodes) return;
+  external_addresses_ = of_nodes;
+  ranges_changed_ = true;
+}
+
+void ServiceRules::set_open_ports(const OpenPorts& open) {
+  open_changed_ |= open_ != open;
+  open_ = open;
+}
+
+controllers::PortSet ServiceRules::wanted_ports() const {
+  controllers::PortSet all;
+  for (const auto& [id, ports] : wanted_ports_) all.insert(ports.begin(), ports.end());
+  return all;
+}
+
 // Any user who may write a Service chooses its external IPs. The address of a load balancer comes
 // from a controller, which may use the addresses of nodes.
 std::optional<uint32_t> ServiceRules::drop_protected(const std::string& id,
@@ -278,6 +295,7 @@ std::optional<uint32_t> ServiceRules::drop_protected(const std::string& id,
     const bool is_own = assigned.contains(id) && assigned.at(id) == ip;
     if (!is_own && std::ranges::any_of(assigned, [&](auto& each) { return each.second == ip; }))
       return true;
+    if (origin == Frontend::external && external_addresses_.contains(ip)) return true;
     const auto owns = [&](const ClusterRanges::Node& node) {
       return (node.pods && contains(*node.pods, ip)) ||
              (node.ip == ip && origin == Frontend::external);
@@ -309,10 +327,14 @@ std::vector<ServiceProblem> ServiceRules::update(const objects::View& view,
     ranges_changed_ = false;
     changed.merge(with_chosen_addresses_);
   }
+  if (open_changed_)
+    for (const auto& [id, ports] : wanted_ports_) changed.insert(id);
+  open_changed_ = false;
   for (const auto& id : changed) {
     const WorkMark mark = index_.mark(id);
     const auto* entry = index_.find(id);
-    auto frontends = entry ? frontends_of(*entry, node_) : std::vector<Frontend>();
+    auto frontends = entry ? frontends_of(*entry, node_, open_) : std::vector<Frontend>();
+    note_wanted_ports(id, entry);
     if (entry && is_too_large(*entry))
       problems.push_back(
           {entry->service, "LimitExceeded",
@@ -338,6 +360,13 @@ std::vector<ServiceProblem> ServiceRules::update(const objects::View& view,
       health_checks_[id] = health_check_of(*entry, node_);
   }
   return problems;
+}
+
+void ServiceRules::note_wanted_ports(const std::string& id, const IndexedService* entry) {
+  wanted_ports_.erase(id);
+  if (!entry) return;
+  if (auto ports = controllers::wanted_ports(*entry->service); !ports.empty())
+    wanted_ports_[id] = std::move(ports);
 }
 
 void ServiceRules::note_udp(const std::string& id, const std::vector<Frontend>& frontends) {

@@ -43,6 +43,11 @@ class ServiceRules {
 
   void set_ranges(const ClusterRanges& ranges);
   void set_api_address(std::optional<uint32_t> address);
+  // The next update() applies these two.
+  void set_external_addresses(const std::set<uint32_t>& of_nodes);
+  void set_open_ports(const OpenPorts& open);
+  // Returns the ports that load balancers have or want at the addresses of nodes.
+  controllers::PortSet wanted_ports() const;
   // Returns the problems of the Services that have changed.
   std::vector<ServiceProblem> update(const objects::View& view, const store::WatchWindow& window);
 
@@ -58,6 +63,7 @@ class ServiceRules {
   // Removes the frontends at addresses of the cluster, and returns one of these addresses.
   std::optional<uint32_t> drop_protected(const std::string& id,
                                          std::vector<Frontend>& frontends) const;
+  void note_wanted_ports(const std::string& id, const IndexedService* entry);
   void note_udp(const std::string& id, const std::vector<Frontend>& frontends);
 
   LocalNode node_;
@@ -66,6 +72,10 @@ class ServiceRules {
   std::shared_ptr<const controllers::LoadBalancerAddresses> assigned_;
   bool ranges_changed_ = false;
   std::set<std::string> with_chosen_addresses_;  // Services whose rules depend on ranges_
+  std::set<uint32_t> external_addresses_;  // of all nodes
+  OpenPorts open_;
+  bool open_changed_ = false;
+  std::map<std::string, controllers::PortSet> wanted_ports_;  // by Service; none is empty
   ServiceIndex index_;
   Table table_{"shoal"};
   using UdpFrontends = std::map<std::pair<Address, Frontend::Origin>, std::vector<Address>>;

@@ -15,10 +15,14 @@ inline constexpr size_t service_combinations_max = 50'000;
 // one more endpoint.
 inline size_t combinations_per_endpoint(const Service& service) {
   const auto& spec = service.spec;
+  const auto& entries = service.status.loadBalancer.ingress;
+  // For entries with the mode Proxy, a node has rules only at its own addresses.
+  const auto proxies = size_t(std::ranges::count(entries, "Proxy", &LoadBalancerIngress::ipMode));
+  const size_t balanced = entries.size() - proxies + std::min<size_t>(proxies, 3);
   const size_t addresses =
       (spec.type == "ClusterIP" ? 1 : 2) +  // the cluster IP, and the address for node ports
       spec.externalIPs.size() +
-      std::max<size_t>(service.status.loadBalancer.ingress.size(), spec.type == "LoadBalancer");
+      std::max<size_t>(balanced, spec.type == "LoadBalancer");
   // With session affinity, each needs a set and two rules instead of an element of a map.
   return spec.ports.size() * addresses * (spec.sessionAffinity == "ClientIP" ? 10 : 1);
 }
