@@ -185,6 +185,8 @@ Status add_machine(Parts& node) {
                                       address, std::move(others)));
   if (node.options.manage_network)
     node.state->on_object_changed(api::api_settings_key, address->wake);
+  if (!node.options.api_address_command.empty())
+    node.state->on_object_changed(network::api_address_lease_key, address->wake);
   node.metrics.gauge_read("shoal_api_address_owned", "Whether this node has the API address",
                           [address] { return address->owns ? 1.0 : 0.0; });
   std::vector<ActorSpec> machine = node.syncs->actors();

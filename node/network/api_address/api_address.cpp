@@ -7,6 +7,7 @@
 #include "actors/cluster/context/peer_comparison.hpp"
 #include "actors/cluster/rules/placement.hpp"
 #include "node/network/api_address/keeper.hpp"
+#include "node/network/api_address/mover.hpp"
 #include "node/network/api_address/rules/translation.hpp"
 #include "node/network/kernel/scripts.hpp"
 
@@ -25,7 +26,9 @@ class ApiAddressSync final : public node::Sync {
     if (address_ != address) {
       address_ = address;
       keeper_.reset();
+      mover_.reset();
     }
+    if (!address && !setup_.command.empty()) warn_of_idle_command();
     if (!address) return delete_table();
     // With a wrong clock, this node would issue no credentials to its local clients.
     const bool serves = setup_.shared->serves && setup_.shared->comparison->check_clock().ok();
@@ -33,6 +36,13 @@ class ApiAddressSync final : public node::Sync {
     may_have_table_ = true;
     SHOAL_TRY(apply_table(table_, verify));
     setup_.shared->keeps_local_clients = serves;
+    if (const auto ip = parse_ipv4(setup_.api_host); ip && *ip != 0 && *ip != setup_.node.ip)
+      return {Code::conflict, "this node cannot serve the API address, which leads to " +
+                                  print_ipv4(setup_.node.ip) + "; change --listen-api"};
+    if (!setup_.command.empty()) {
+      if (!mover_) mover_ = AddressMover::make(setup_, *address);
+      return mover_->run(view, context());
+    }
     const Status status = join_election(cluster::members_of(view.snapshot()), verify);
     if (!status.ok()) keeper_.reset();
     return status;
@@ -46,9 +56,6 @@ class ApiAddressSync final : public node::Sync {
       keeper_.reset();
       return {};
     }
-    if (const auto ip = parse_ipv4(setup_.api_host); ip && *ip != 0 && *ip != setup_.node.ip)
-      return {Code::conflict, "this node cannot serve the API address, which leads to " +
-                                  print_ipv4(setup_.node.ip) + "; change --listen-api"};
     if (verify || !keeper_) {
       SHOAL_ASSIGN(const auto ethernet, ethernet_for(*address_));
       if (ethernet_ != ethernet) {
@@ -63,6 +70,14 @@ class ApiAddressSync final : public node::Sync {
     keeper_->set_rank(std::ranges::find(candidates, self->first) - candidates.begin(),
                       cluster::count_replicas(members) == 1);
     return {};
+  }
+
+  void warn_of_idle_command() const {
+    setup_.health->report({cluster::Area::address, cluster::CheckState::warning,
+                           address_command_part,
+                           "--api-address-command has no effect. Set the key address of the "
+                           "ConfigMap kube-system/shoal-api."},
+                          setup_.writer.clock->mono());
   }
 
   // An earlier process may have left the table.
@@ -80,7 +95,8 @@ class ApiAddressSync final : public node::Sync {
   bool may_have_table_ = true;
   std::optional<uint32_t> address_;
   SharedEthernet ethernet_;
-  std::unique_ptr<AddressKeeper> keeper_;
+  std::unique_ptr<AddressKeeper> keeper_;  // without a command
+  std::unique_ptr<AddressMover> mover_;  // with one
 };
 
 }  // namespace

@@ -7,6 +7,7 @@
 
 #include "actors/net/http/client/client.hpp"
 #include "node/base/sync/sync.hpp"
+#include "node/base/sync/writer.hpp"
 #include "node/network/rules/addresses.hpp"
 #include "storage/replica/leadership.hpp"
 
@@ -43,9 +44,18 @@ struct ApiAddressSetup {
   const replica::Leadership* leadership = nullptr;
   replica::CatchUp catch_up;
   std::shared_ptr<ApiAddress> shared;
+  std::string command;  // of --api-address-command; empty: the address moves by ARP
+  Duration command_timeout{};
+  node::WriterSetup writer;
+  std::shared_ptr<node::HealthBoard> health;
 };
 
-// Call `shared->wake` when the ConfigMap changes.
+// With a command, the holder of this Lease in kube-system owns the address.
+inline constexpr const char* api_address_lease = "shoal-api-address";
+inline constexpr std::string_view api_address_lease_key =
+    "coordination.k8s.io/leases/kube-system/shoal-api-address";
+
+// Call `shared->wake` when the ConfigMap or the Lease changes.
 node::SyncSpec api_address_sync(const ApiAddressSetup& setup);
 
 // The Sync `port-tests` uses the API and the `ingress_ports` of the other candidates as a client

@@ -200,7 +200,7 @@ Status OwnMachine::set_up_node(const NodeSetup& setup, const std::function<Statu
   if (cluster().empty()) SHOAL_TRY(systemctl({"disable", "--now", "shoal"}));
   SHOAL_ASSIGN(const auto facts, gather_own_facts(setup));
   SHOAL_TRY(check_own_machine(facts));
-  if (setup.api_address && !setup.skip_checks)
+  if (setup.api_address && !setup.skip_checks && moves_address_by_arp(setup.settings))
     SHOAL_TRY(check_api_address({&facts, 1}, *setup.api_address));
   const bool is_new = cluster().empty();
   SHOAL_ASSIGN(auto added,

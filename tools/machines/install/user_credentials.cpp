@@ -46,7 +46,7 @@ Result<std::string> working_kubeconfig(remote::Machine& first, const CreateReque
               address_fails ? health::CheckState::failed : health::CheckState::unknown,
               access.host +
                   " does not serve the machine on which `shoal create` runs. Check DNS, routes and "
-                  "firewalls. Clouds do not let nodes move an address.");
+                  "firewalls. In a cloud, an address needs --api-address-command.");
   return usual;
 }
 

@@ -75,6 +75,10 @@ bool is_witness(const Settings& settings) {
   return value_of(settings, "witness") == "true";
 }
 
+bool moves_address_by_arp(const Settings& settings) {
+  return value_of(settings, "api-address-command").empty();
+}
+
 Settings shared_settings(const Settings& settings) {
   Settings shared;
   for (const auto& setting : settings)

@@ -22,6 +22,8 @@ Settings settings_in(std::string_view file);
 std::string value_of(const Settings& settings, std::string_view name,
                      std::string_view otherwise = "");
 bool is_witness(const Settings& settings);
+// Otherwise a command moves the API address, which then need not be in a subnet of the nodes.
+bool moves_address_by_arp(const Settings& settings);
 // Returns the settings that all nodes of a cluster must have in common.
 Settings shared_settings(const Settings& settings);
 
