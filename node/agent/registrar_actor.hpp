@@ -35,7 +35,7 @@ class RegistrarActor final : public Actor<RegistrarActor, RegistrarMail> {
   std::optional<NodeEpoch> ready_;  // the epoch with which the node has become ready
   runtime::Capabilities runtime_ = setup().runtime.capabilities;  // the last known ones
   bool writing_ = false;                                          // or waiting for the runtime
-  bool again_ = false;  // something has changed during the write
+  bool again_ = false;       // something has changed during the write
   bool registered_ = false;  // it has seen the present address of the node in the Node
   std::optional<TimerId> timer_;
 };

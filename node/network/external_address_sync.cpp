@@ -42,9 +42,9 @@ class ExternalAddressSync final : public node::Sync {
 }  // namespace
 
 node::SyncSpec external_address_sync(const ExternalAddressSetup& setup) {
-  return {.name = "external-address",
-          .sources = {"/nodes/"},
-          .make = [=] { return std::make_unique<ExternalAddressSync>(setup); }};
+  return {.name = "external-address", .sources = {"/nodes/"}, .make = [=] {
+            return std::make_unique<ExternalAddressSync>(setup);
+          }};
 }
 
 }  // namespace shoal::network

@@ -14,7 +14,7 @@
 namespace shoal::network {
 namespace {
 
-using controllers::port_name;
+using controllers::port_text;
 using controllers::PortSet;
 
 // A program that restarts must not lose its clients to a Service that waits for its port.
@@ -47,7 +47,7 @@ void add_listeners(const std::string& file, const std::set<uint32_t>& ips, PortS
     if (colon == local.npos || colon < ip_digits || (!is_tcp && state != "07")) continue;
     const uint32_t ip = ntohl(uint32_t(std::strtoul(&local[colon - ip_digits], nullptr, 16)));
     const auto port = int32_t(std::strtoul(&local[colon + 1], nullptr, 16));
-    if (ip == 0 || ips.contains(ip)) ports.insert(port_name(port, is_tcp ? "TCP" : "UDP"));
+    if (ip == 0 || ips.contains(ip)) ports.insert(port_text(port, is_tcp ? "TCP" : "UDP"));
   }
 }
 
@@ -56,13 +56,13 @@ void add_host_ports(const core::Pod& pod, PortSet& ports) {
   for (const auto* containers : {&pod.spec.initContainers, &pod.spec.containers})
     for (const auto& container : *containers)
       for (const auto& port : container.ports)
-        if (port.hostPort > 0) ports.insert(port_name(port.hostPort, port.protocol));
+        if (port.hostPort > 0) ports.insert(port_text(port.hostPort, port.protocol));
 }
 
 PortSet ports_in_use(const objects::View& view, const LocalNode& node,
                      const std::set<uint32_t>& ips) {
   PortSet ports;
-  for (const uint16_t port : node.own_ports) ports.insert(port_name(port, "TCP"));
+  for (const uint16_t port : node.own_ports) ports.insert(port_text(port, "TCP"));
   for (const char* file : {"tcp", "tcp6", "udp", "udp6"}) add_listeners(file, ips, ports);
   for (const auto& pod : view.by_index<core::Pod>("node", node.name)) add_host_ports(*pod, ports);
   return ports;

@@ -73,7 +73,8 @@ struct ExternalAddresses {
     ExternalAddresses found;
     for (const auto& [name, member] : cluster::members_of(view.snapshot()))
       if (const auto node = view.get<core::Node>("", name))
-        if (const auto ip = parse_ipv4(cluster::addresses_of(*node).external)) found.ips.insert(*ip);
+        if (const auto ip = parse_ipv4(cluster::addresses_of(*node).external))
+          found.ips.insert(*ip);
     return found;
   }
   std::set<uint32_t> ips;

@@ -143,8 +143,8 @@ struct Options {
   bool detect_external_address = false;      // look for one on the network cards instead
   std::string api_address_command;           // a path; empty: the API address moves by ARP
   Duration api_address_timeout = std::chrono::minutes(1);  // of one run of that command
-  std::vector<uint16_t> own_ports() const;  // the TCP ports that shoald listens on
-  std::string volumes_dir;                  // contains local-path volumes; empty: DATA-volumes
+  std::vector<uint16_t> own_ports() const;                 // the TCP ports that shoald listens on
+  std::string volumes_dir;  // contains local-path volumes; empty: DATA-volumes
   std::string volumes_path() const;
   // The priority levels share as many seats as the sum of these two, as in kube-apiserver.
   uint32_t max_requests_inflight = 400;

@@ -28,6 +28,18 @@ TEST(Options, further_names_of_the_certificate_are_checked) {
     EXPECT_TRUE(refused({"--name=a", "--tls-san=a", flag}).starts_with("--tls-san: ")) << flag;
 }
 
+TEST(Options, an_external_address_is_detected_unless_the_ingress_would_not_serve_it) {
+  const auto detects = [](const char* flag) {
+    return parse({"--name=a", "--advertise=10.0.0.1", flag})->options.detect_external_address;
+  };
+  EXPECT_TRUE(detects("--manage-network"));
+  EXPECT_FALSE(detects("--listen-http=10.0.0.1:80"));
+  EXPECT_FALSE(detects("--external-address=none"));
+  for (const std::string flag : {"--external-address=a.test", "--external-address=127.0.0.1",
+                                 "--api-address-command=move", "--api-address-timeout-seconds=9"})
+    EXPECT_TRUE(refused({"--name=a", "--manage-network", flag}).starts_with(flag.substr(0, flag.find('=')))) << flag;
+}
+
 TEST(Options, a_worker_can_simulate_nodes) {
   const auto run = parse({"--name=a", "--worker", "--worker-simulated-nodes-max=7"});
   ASSERT_TRUE(run.ok());

@@ -113,7 +113,7 @@ Status refusal(const std::string& why) {
 }
 
 Status check_port(const core::ServicePort& port, const AtNodes& observed) {
-  const std::string name = port_name(port.port, port.protocol);
+  const std::string name = port_text(port.port, port.protocol);
   for (const auto& [protocol, first, last, user] : reserved_ports)
     if ((protocol.empty() || protocol == port.protocol) && port.port >= first && port.port <= last)
       return refusal(fmt::format("The nodes reserve port {} for {}", name, user));
@@ -145,7 +145,7 @@ Result<Entries> entries_for(const core::Service& service, const PortSet& ports,
                   "--manage-network, or with externalTrafficPolicy Local, such a node with a pod");
   core::LoadBalancerIngress entry{.ipMode = "Proxy"};
   for (const auto& port : service.spec.ports) {
-    const std::string name = port_name(port.port, port.protocol), first = nodes.front().name;
+    const std::string name = port_text(port.port, port.protocol), first = nodes.front().name;
     if (!ports.contains(name)) continue;
     SHOAL_TRY(check_port(port, observed));
     std::erase_if(nodes, [&](const BalancingNode& node) { return node.used.contains(name); });
@@ -215,7 +215,7 @@ void enqueue_for_slice(const ObjectChange& seen, const View& view, std::vector<O
 
 }  // namespace
 
-std::string port_name(int32_t number, std::string_view protocol) {
+std::string port_text(int32_t number, std::string_view protocol) {
   return fmt::format("{}/{}", number, protocol.empty() ? "TCP" : protocol);
 }
 
@@ -223,7 +223,7 @@ PortSet granted_ports(const core::Service& service) {
   PortSet ports;
   const auto& entries = service.status.loadBalancer.ingress;
   if (entries.empty() || !has_own_entries(service)) return ports;
-  for (const auto& port : entries.front().ports) ports.insert(port_name(port.port, port.protocol));
+  for (const auto& port : entries.front().ports) ports.insert(port_text(port.port, port.protocol));
   return ports;
 }
 
@@ -232,7 +232,7 @@ PortSet wanted_ports(const core::Service& service) {
   if (!needs_address(service) ||
       (!service.status.loadBalancer.ingress.empty() && !has_own_entries(service)))
     return ports;
-  for (const auto& port : service.spec.ports) ports.insert(port_name(port.port, port.protocol));
+  for (const auto& port : service.spec.ports) ports.insert(port_text(port.port, port.protocol));
   return ports;
 }
 
@@ -261,7 +261,8 @@ AtNodes observe_at_nodes(const View& view, const core::Service& service, bool ha
   const auto holders = view.derived<PortHolders>();
   const std::string id = service.metadata.namespace_ + "/" + service.metadata.name;
   for (const auto& port : ports)
-    if (const auto at = holders->by_port.find(port); at != holders->by_port.end() && at->second != id)
+    if (const auto at = holders->by_port.find(port);
+        at != holders->by_port.end() && at->second != id)
       observed.taken.insert(*at);
   return observed;
 }
@@ -285,8 +286,8 @@ void plan_at_nodes(const core::Service& service, const AtNodes& observed, WallTi
     condition.type = served_condition;
     condition.status = status;
     condition.reason = all.ok() ? "PortsAssigned" : "AllocationFailed";
-    condition.message = all.ok() ? "The nodes serve the Service at their own addresses"
-                                 : all.status().message();
+    condition.message =
+        all.ok() ? "The nodes serve the Service at their own addresses" : all.status().message();
     if (!before || !(condition == *before))
       unit.reports.push_back({!all.ok(), condition.reason, condition.message});
   } else {

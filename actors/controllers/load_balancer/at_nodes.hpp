@@ -17,7 +17,7 @@ namespace shoal::controllers {
 
 // Each port has the form "80/TCP".
 using PortSet = std::set<std::string>;
-std::string port_name(int32_t number, std::string_view protocol);
+std::string port_text(int32_t number, std::string_view protocol);
 
 // Returns the ports that the nodes open for the Service.
 PortSet granted_ports(const core::Service& service);

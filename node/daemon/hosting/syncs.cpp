@@ -150,9 +150,18 @@ Result<std::unique_ptr<node::Syncs>> open_syncs(
                             setup.catch_up, own.policy_gate, api_address->partly_cut_off},
                            options, of_ingress, of_ports, setup.health);
     if (!state.self().worker) {
-      const network::ApiAddressSetup address{
-          node,           options.listen_api.host, options.listen_api.port, public_ports(options),
-          state.member(), &state.leadership(),     setup.catch_up, api_address, options.api_address_command, options.api_address_timeout, writer, setup.health};
+      const network::ApiAddressSetup address{node,
+                                             options.listen_api.host,
+                                             options.listen_api.port,
+                                             public_ports(options),
+                                             state.member(),
+                                             &state.leadership(),
+                                             setup.catch_up,
+                                             api_address,
+                                             options.api_address_command,
+                                             options.api_address_timeout,
+                                             writer,
+                                             setup.health};
       specs.push_back(network::api_address_sync(address));
       specs.push_back(port_tests(address, options, of_ports));
     }

@@ -73,11 +73,11 @@ class ApiAddressSync final : public node::Sync {
   }
 
   void warn_of_idle_command() const {
-    setup_.health->report({cluster::Area::address, cluster::CheckState::warning,
-                           address_command_part,
-                           "--api-address-command has no effect. Set the key address of the "
-                           "ConfigMap kube-system/shoal-api."},
-                          setup_.writer.clock->mono());
+    setup_.health->report(
+        {cluster::Area::address, cluster::CheckState::warning, address_command_part,
+         "--api-address-command has no effect. Set the key address of the "
+         "ConfigMap kube-system/shoal-api."},
+        setup_.writer.clock->mono());
   }
 
   // An earlier process may have left the table.
@@ -96,7 +96,7 @@ class ApiAddressSync final : public node::Sync {
   std::optional<uint32_t> address_;
   SharedEthernet ethernet_;
   std::unique_ptr<AddressKeeper> keeper_;  // without a command
-  std::unique_ptr<AddressMover> mover_;  // with one
+  std::unique_ptr<AddressMover> mover_;    // with one
 };
 
 }  // namespace

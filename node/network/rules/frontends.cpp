@@ -211,7 +211,8 @@ bool has_frontends(const IndexedService& entry) {
          !entry.service->metadata.labels.contains("service.kubernetes.io/service-proxy-name");
 }
 
-std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node, const OpenPorts& open) {
+std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node,
+                                   const OpenPorts& open) {
   if (!has_frontends(entry)) return {};
   if (entry.service->metadata.labels.contains(routing::gateway_service_label))
     return gateway_frontends(*entry.service, node);
@@ -243,7 +244,7 @@ std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode&
     if (port.nodePort >= node_port_first && port.nodePort <= node_port_last)
       out.push_back(frontend);
     add_external(*entry.service, sources, frontend, out);
-    const std::string name = controllers::port_name(port.port, port.protocol);
+    const std::string name = controllers::port_text(port.port, port.protocol);
     if (!granted.contains(name) || !open.ports.contains(name)) continue;
     frontend.origin = Frontend::load_balancer;
     frontend.allowed_sources = sources;

@@ -37,7 +37,8 @@ bool is_too_large(const IndexedService& entry);
 // False for headless Services, for ExternalName, for Services of another proxy, and for those that
 // have no room for any endpoint.
 bool has_frontends(const IndexedService& entry);
-std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node, const OpenPorts& open = {});
+std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node,
+                                   const OpenPorts& open = {});
 
 // Whether backends_of() would take too long for all ports. Also applies to headless Services.
 bool has_too_many_backends(const IndexedService& entry);

@@ -72,7 +72,7 @@ class ServiceRules {
   std::shared_ptr<const controllers::LoadBalancerAddresses> assigned_;
   bool ranges_changed_ = false;
   std::set<std::string> with_chosen_addresses_;  // Services whose rules depend on ranges_
-  std::set<uint32_t> external_addresses_;  // of all nodes
+  std::set<uint32_t> external_addresses_;        // of all nodes
   OpenPorts open_;
   bool open_changed_ = false;
   std::map<std::string, controllers::PortSet> wanted_ports_;  // by Service; none is empty

@@ -172,6 +172,20 @@ TEST_F(HostileWorker, cannot_improve_its_node) {
   EXPECT_EQ(report<Node>("w1", "addresses: [{type: InternalIP, address: 192.168.0.1}]"), Code::ok);
 }
 
+TEST_F(HostileWorker, can_claim_only_a_few_public_addresses_as_external) {
+  for (const char* address : {"10.9.9.9", "169.254.169.254", "127.0.0.1", "::1", "bank.example"})
+    EXPECT_EQ(report<core::Node>(
+                  "w1", "addresses: [{type: ExternalIP, address: '" + std::string(address) + "'}]"),
+              Code::forbidden)
+        << address;
+  std::string list;
+  for (const char digit : std::string("12345")) {
+    list += (list.empty() ? "" : ",") + std::string("{type: ExternalIP, address: 5.0.0.") + digit + "}";
+    EXPECT_EQ(report<core::Node>("w1", "addresses: [" + list + "]"),
+              digit < '5' ? Code::ok : Code::forbidden);
+  }
+}
+
 TEST_F(HostileWorker, cannot_give_a_pod_the_address_of_others) {
   for (const char* status :
        {"podIP: 192.168.0.2", "podIP: 10.244.2.7", "podIP: '::ffff:10.244.2.7'", "podIP: 127.0.0.1",

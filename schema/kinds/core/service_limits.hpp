@@ -21,8 +21,7 @@ inline size_t combinations_per_endpoint(const Service& service) {
   const size_t balanced = entries.size() - proxies + std::min<size_t>(proxies, 3);
   const size_t addresses =
       (spec.type == "ClusterIP" ? 1 : 2) +  // the cluster IP, and the address for node ports
-      spec.externalIPs.size() +
-      std::max<size_t>(balanced, spec.type == "LoadBalancer");
+      spec.externalIPs.size() + std::max<size_t>(balanced, spec.type == "LoadBalancer");
   // With session affinity, each needs a set and two rules instead of an element of a map.
   return spec.ports.size() * addresses * (spec.sessionAffinity == "ClientIP" ? 10 : 1);
 }

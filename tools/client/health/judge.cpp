@@ -86,7 +86,8 @@ void judge_api_address(const Reachability& seen, const std::vector<client::Peer>
   if (!seen.api_answer.ok())
     return add(seen.open.empty() ? unknown : failed,
                "does not serve this machine: " + seen.api_answer.message() +
-                   ". Check DNS, routes and firewalls. In a cloud, an address needs --api-address-command.");
+                   ". Check DNS, routes and firewalls. In a cloud, an address needs "
+                   "--api-address-command.");
   if (!seen.api_host_moves) return add(ok, "answers this machine.");
   // Every node answers its own requests to the address, even if no node owns it.
   for (const client::Peer& peer : peers)

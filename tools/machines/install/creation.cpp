@@ -154,7 +154,8 @@ class Creation {
 
   Status plan_network() {
     const auto api_address = parse_ipv4(request_.api_host);
-    if (api_address && !request_.skip_checks && moves_address_by_arp(request_.node_settings)) SHOAL_TRY(check_api_address(facts_, *api_address));
+    if (api_address && !request_.skip_checks && moves_address_by_arp(request_.node_settings))
+      SHOAL_TRY(check_api_address(facts_, *api_address));
     SHOAL_ASSIGN(const auto chosen, choose_addresses(facts_, {request_.network, api_address}));
     for (const uint32_t address : chosen) addresses_.push_back(print_ipv4(address));
     return {};

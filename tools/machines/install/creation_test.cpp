@@ -29,6 +29,8 @@ case $last in
   *--control-list*) cat $host.deb ;;
   *'shoal doctor'*) echo '{"findings":[]}' ;;
   *--check-only*) ! grep shoal: refusal >&2 ;;
+  *'shoald --help'*) test ! -e old ;;
+  *'shoal init'*external-address=203.0.113.9*) printf 'nat ' >> steps; exit 1 ;;
   *'shoal init'*) echo '{"join":"10.0.0.97:7443","token":"node","tokenId":"1"}' ;;
   *'shoal status'*) cat status ;;
   *'token create --role worker'*) echo '{"token":"worker","id":"2"}' ;;
@@ -45,7 +47,7 @@ case $last in
   *'token revoke'*) printf 'revoke ' >> steps ;;
   *'shoal join'*) printf '%s ' "$host=$(cat)" >> steps; echo '{"worker":true}' ;;
   *'shoal kubeconfig'*) printf done >> steps; exit 1 ;;
-  ?) printf 'hostname 10.0.0.%d\n' "'$last" ;;
+  ?) cat config 2> /dev/null; printf 'hostname 10.0.0.%d\n' "'$last" ;;
 esac
 )sh";
 
@@ -322,6 +324,18 @@ TEST_F(CreationTest, members_that_the_facts_omit_also_need_add) {
   EXPECT_TRUE(error_has("also has the node c")) << error;
   request.add = true;
   EXPECT_EQ(create("ab"), "b=node revoke done") << error;
+}
+
+TEST_F(CreationTest, a_machine_behind_nat_is_told_the_public_address_of_ssh) {
+  const auto is_told = [&](const std::string& config) {
+    write("config", "hostname 203.0.113.9\n" + config);
+    return create("a").find("nat") != std::string::npos;
+  };
+  EXPECT_TRUE(is_told("port 22\n")) << error;
+  EXPECT_FALSE(is_told("port 2222\n"));
+  EXPECT_FALSE(is_told("port 22\nproxyjump gate\n"));
+  write("old", "");
+  EXPECT_FALSE(is_told("port 22\n"));
 }
 
 TEST_F(CreationTest, other_settings_of_the_cluster_are_refused_before_any_change) {

@@ -17,8 +17,9 @@ namespace shoal::workers {
 namespace {
 
 // The Syncs of the network write these.
-constexpr std::string_view own_annotations[] = {cluster::networks_annotation,
-                                                cluster::probe_annotation, cluster::external_address_annotation, cluster::used_ports_annotation};
+constexpr std::string_view own_annotations[] = {
+    cluster::networks_annotation, cluster::probe_annotation, cluster::external_address_annotation,
+    cluster::used_ports_annotation};
 // A cloud controller may add one of each family, or one for each card.
 constexpr ptrdiff_t external_addresses_max = 4;
 constexpr uint8_t simulated_range_bits_min = 16;

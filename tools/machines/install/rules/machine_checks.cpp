@@ -290,9 +290,11 @@ Status check_api_address(FactsList machines, uint32_t address) {
       problems.push_back(about(
           machine, "the API address " + text + " is its own; choose one that no machine has"));
     else if (std::ranges::none_of(machine.addresses, is_near))
-      problems.push_back(about(machine, "the API address " + text +
-                                            " is in none of its subnets. Without a shared "
-                                            "Ethernet, use a DNS name that leads to all nodes, or move a floating IP with --set api-address-command=PATH"));
+      problems.push_back(
+          about(machine, "the API address " + text +
+                             " is in none of its subnets. Without a shared "
+                             "Ethernet, use a DNS name that leads to all nodes, or move a floating "
+                             "IP with --set api-address-command=PATH"));
   }
   const MachineFacts& first = machines.front();
   if (problems.empty() && first.probed_address_answers && first.api_host != text)
