@@ -61,19 +61,6 @@ inline bool contains(const Ipv4Range& range, uint32_t ip) {
   return ip - range.base < range.size();
 }
 
-// Those of RFC 1918, that of carriers and VPNs (RFC 6598), and loopback.
-inline constexpr Ipv4Range private_ipv4_ranges[] = {{10u << 24, 8},
-                                                    {172u << 24 | 16u << 16, 12},
-                                                    {192u << 24 | 168u << 16, 16},
-                                                    {100u << 24 | 64u << 16, 10},
-                                                    {127u << 24, 8}};
-
-inline bool is_private_ipv4(uint32_t ip) {
-  for (const Ipv4Range& range : private_ipv4_ranges)
-    if (contains(range, ip)) return true;
-  return false;
-}
-
 // Returns the name that nftables and DNS use for a protocol of the API. The default is TCP.
 inline std::string_view protocol_name(std::string_view protocol) {
   return protocol == "UDP" ? "udp" : protocol == "SCTP" ? "sctp" : "tcp";

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "schema/base/public_address.hpp"
+
 namespace shoal::network {
 namespace {
 
@@ -35,7 +37,7 @@ Sets sets_of(const LocalNode& node, const ClusterRanges& ranges) {
   std::set<std::string> inner = pods;
   for (const auto& range : ranges.services) inner.insert(range.to_string());
   std::set<std::string> trusted{node.pod_range.to_string()};
-  for (const auto& range : private_ipv4_ranges) trusted.insert(range.to_string());
+  trusted.insert(std::begin(private_ipv4_ranges), std::end(private_ipv4_ranges));
 
   const BypassPorts bypass = bypass_ports(node, ranges);
   std::set<uint16_t> open = bypass.own;

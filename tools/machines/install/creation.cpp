@@ -8,6 +8,7 @@
 
 #include "schema/base/escaping.hpp"
 #include "schema/base/json/lookup.hpp"
+#include "schema/base/public_address.hpp"
 #include "tools/machines/install/creation_steps.hpp"
 #include "tools/machines/install/doctor_report.hpp"
 #include "tools/machines/install/rules/network_plan.hpp"
@@ -142,7 +143,7 @@ class Creation {
       facts_[i] = parse_facts(text);
       facts_[i].destination = request_.destinations[i];
       facts_[i].ssh_address = parse_ipv4(machines_[i]->address()).value_or(0);
-      facts_[i].dialed_address = dialed_address(*machines_[i]);
+      facts_[i].dialed_address = machines_[i]->dialed_address().value_or(0);
       return {};
     });
   }
@@ -156,7 +157,8 @@ class Creation {
 
   Status choose_network(bool apart) {
     const auto api_address = parse_ipv4(request_.api_host);
-    if (api_address && !request_.skip_checks) SHOAL_TRY(check_api_address(facts_, *api_address));
+    if (api_address && !request_.skip_checks && moves_address_by_arp(request_.node_settings))
+      SHOAL_TRY(check_api_address(facts_, *api_address));
     SHOAL_ASSIGN(plan_,
                  plan_network(facts_, {request_.network, api_address, apart, request_.workers}));
 
@@ -283,12 +285,26 @@ class Creation {
     return change_settings(*machines_[i], settings);
   }
 
+  // Behind 1:1 NAT, a machine cannot see the public address at which ssh has reached it.
+  void add_external_address(size_t i, Settings& settings) {
+    if (!value_of(settings, "external-address").empty() || is_witness(settings)) return;
+    const uint32_t ip = facts_[i].dialed_address;
+    const bool sees_it = std::ranges::count(facts_[i].addresses, ip, &InterfaceAddress::ip) > 0;
+    if (sees_it || !is_public_address(ip) || ip == parse_ipv4(request_.api_host)) return;
+    if (plan_.nat_addresses[i] != 0 || !machines_[i]->is_direct()) return;
+    // A machine that joins an older cluster gets its version.
+    if (!machines_[i]->run("shoald --help | grep -q -e --external-address").ok()) return;
+    say_(about(i, "it is behind NAT, so its external address is " + print_ipv4(ip)));
+    settings.push_back({"external-address", print_ipv4(ip)});
+  }
+
   // Runs `shoal init` or `shoal join`, and returns its JSON.
   Result<json::Value> start_node(size_t i, std::vector<std::string> words, Settings settings,
                                  const std::string& input) {
     if (!is_configured(i)) {
       std::ranges::copy(network_settings(plan_, i), std::back_inserter(settings));
       settings.insert(settings.end(), request_.node_settings.begin(), request_.node_settings.end());
+      add_external_address(i, settings);
     } else {
       SHOAL_TRY(begin_to_encrypt(i));
     }

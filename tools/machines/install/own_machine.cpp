@@ -8,12 +8,12 @@
 #include <filesystem>
 
 #include "node/network/firewall/firewall.hpp"
-#include "node/network/rules/addresses.hpp"
 #include "schema/base/files.hpp"
 #include "tools/machines/install/doctor_report.hpp"
 #include "tools/machines/install/own_services.hpp"
 #include "tools/machines/install/rules/machine_checks.hpp"
 #include "tools/machines/local/record.hpp"
+#include "schema/base/public_address.hpp"
 
 namespace shoal::install {
 namespace {
@@ -137,7 +137,7 @@ Result<Settings> OwnMachine::settings_of_new_node(const NodeSetup& setup,
   const bool founds = setup.join_address.empty();
   // The nodes that join later would send the traffic of pods over a public network.
   if (founds && value_of(added, "encrypt").empty() &&
-      !network::is_private_ipv4(parse_ipv4(value_of(added, "advertise")).value_or(0)))
+      is_public_address(parse_ipv4(value_of(added, "advertise")).value_or(0)))
     added.push_back({"encrypt", "true"});
   Settings all = settings_in(with_settings(read_file(config_file), added));
   if (!exists(setup_folder)) SHOAL_TRY(check_own_folders(all));
@@ -205,7 +205,7 @@ Status OwnMachine::set_up_node(const NodeSetup& setup, const std::function<Statu
   if (cluster().empty()) SHOAL_TRY(systemctl({"disable", "--now", "shoal"}));
   SHOAL_ASSIGN(const auto facts, gather_own_facts(setup));
   SHOAL_TRY(check_own_machine(facts));
-  if (setup.api_address && !setup.skip_checks)
+  if (setup.api_address && !setup.skip_checks && moves_address_by_arp(setup.settings))
     SHOAL_TRY(check_api_address({&facts, 1}, *setup.api_address));
   const bool is_new = cluster().empty();
   SHOAL_ASSIGN(auto added,

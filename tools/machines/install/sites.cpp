@@ -1,21 +1,11 @@
 // The steps of create_cluster() for machines at several sites.
 
 #include <fmt/format.h>
-#include <netdb.h>
 
 #include "tools/machines/install/creation_steps.hpp"
 #include "tools/machines/install/own_machine.hpp"
 
 namespace shoal::install {
-
-uint32_t dialed_address(const remote::Machine& machine) {
-  const auto host = machine.host();
-  addrinfo hints{.ai_family = AF_INET}, *found = nullptr;
-  if (!host.ok() || getaddrinfo(host->c_str(), nullptr, &hints, &found) != 0) return 0;
-  const uint32_t ip = ntohl(reinterpret_cast<const sockaddr_in*>(found->ai_addr)->sin_addr.s_addr);
-  freeaddrinfo(found);
-  return ip;
-}
 
 Status check_can_encrypt(remote::Machine& first) {
   SHOAL_ASSIGN(const auto members, saved_members_of(first));

@@ -34,6 +34,10 @@ class Machine {
   const std::string& address() const { return address_; }
   // Returns the name or address to which ssh connects, after its configuration is applied.
   Result<std::string> host() const;
+  // Returns the IPv4 address of host(), or nothing if it has several.
+  std::optional<uint32_t> dialed_address() const;
+  // False if ssh uses a proxy or another port than 22. host() may then be another machine.
+  bool is_direct() const;
 
   // Runs `script` with `sh -e`. Other users of both machines can see it, so pass secrets as input.
   // Errors: unavailable if the connection is lost, and timeout. The script may then still run.

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "node/network/rules/addresses.hpp"
+#include "schema/base/public_address.hpp"
 
 namespace shoal::doctor {
 namespace {
@@ -23,7 +23,7 @@ const SiteFacts::Peer* first_peer(const SiteFacts& facts, const auto& has_proper
 Findings explain_encryption(const SiteFacts& facts) {
   if (!facts.node_encrypts) {
     const auto* exposed =
-        first_peer(facts, [](auto& each) { return !network::is_private_ipv4(each.ip); });
+        first_peer(facts, [](auto& each) { return is_public_address(each.ip); });
     if (!exposed) return {};
     return {{"encryption", Level::warning,
              fmt::format("The traffic of pods to {} is not encrypted, although {} is a public "

@@ -8,6 +8,7 @@
 #include "node/network/rules/addresses.hpp"
 #include "schema/base/text.hpp"
 #include "schema/model/walk/names.hpp"
+#include "schema/base/public_address.hpp"
 
 namespace shoal::install {
 namespace {
@@ -135,7 +136,7 @@ std::vector<Ipv4Range> subnets_of(const MachineFacts& first, std::optional<uint3
   if (first.advertise.empty())
     for (const auto& each : first.addresses) subnets.push_back(each.subnet);
   std::ranges::stable_partition(subnets, [&](const Ipv4Range& each) {
-    return network::is_private_ipv4(each.base) || contains(each, api_address.value_or(0));
+    return !is_public_address(each.base) || contains(each, api_address.value_or(0));
   });
   return subnets;
 }
@@ -287,7 +288,7 @@ Result<std::vector<uint32_t>> choose_addresses(FactsList machines,
       return addresses;
   const auto routed = each_address(machines, routed_address);
   const bool is_public =
-      constraints.apart || !std::ranges::all_of(routed, network::is_private_ipv4);
+      constraints.apart || std::ranges::any_of(routed, is_public_address);
   return checked(machines, routed, "", is_public ? constraints.workers : 0);
 }
 
@@ -300,9 +301,11 @@ Status check_api_address(FactsList machines, uint32_t address) {
       problems.push_back(about(
           machine, "the API address " + text + " is its own; choose one that no machine has"));
     else if (std::ranges::none_of(machine.addresses, is_near))
-      problems.push_back(about(machine, "the API address " + text +
-                                            " is in none of its subnets. Without a shared "
-                                            "Ethernet, use a DNS name that leads to all nodes"));
+      problems.push_back(
+          about(machine, "the API address " + text +
+                             " is in none of its subnets. Without a shared "
+                             "Ethernet, use a DNS name that leads to all nodes, or move a floating "
+                             "IP with --set api-address-command=PATH"));
   }
   const MachineFacts& first = machines.front();
   if (problems.empty() && first.probed_address_answers && first.api_host != text)
