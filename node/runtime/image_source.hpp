@@ -5,6 +5,7 @@
 #include <functional>
 #include <optional>
 
+#include "node/runtime/spec.hpp"
 #include "schema/codec/oci/loadable.hpp"
 #include "schema/codec/oci/name.hpp"
 
@@ -28,6 +29,20 @@ struct RegistryFiles {
   std::string hosts, ca;
 };
 
+// One mirror, or the registry itself. ctr sends its login to every host of its files, so each host
+// has files and pulls of its own.
+struct RegistryHost {
+  std::string name;  // for messages
+  RegistryFiles files;
+  std::vector<RegistryLogin> logins;  // those for this host, in order; empty: pull anonymously
+};
+
+struct PullPlan {
+  std::vector<RegistryHost> hosts;  // in order; empty: the cluster has no settings for the registry
+  std::vector<std::string>
+      unusable;  // the Secrets of the ImageConfig that are missing or malformed
+};
+
 class ImageSource {
  public:
   virtual ~ImageSource() = default;
@@ -37,8 +52,8 @@ class ImageSource {
   // Returns an empty string if the namespace does not exist.
   virtual std::string namespace_uid(const std::string& namespace_) const = 0;
   virtual bool has_registries() const = 0;
-  // Returns nothing if the cluster has no settings for this registry.
-  virtual std::optional<RegistryFiles> registry_files(const std::string& host) const = 0;
+  // `name` is the full name of the request's image.
+  virtual PullPlan plan_pull(const ImageRequest& request, const oci::Name& name) const = 0;
 };
 
 }  // namespace shoal::runtime

@@ -5,8 +5,13 @@
 #include <algorithm>
 #include <tuple>
 
+#include "schema/base/base64.hpp"
+#include "schema/base/json/lookup.hpp"
+
 namespace shoal::runtime {
 namespace {
+
+constexpr std::string_view legacy_secret_type = "kubernetes.io/dockercfg";
 
 Repository split_repository(std::string text) {
   if (!text.ends_with('/')) text += '/';
@@ -41,6 +46,27 @@ bool covers(Repository login, Repository image) {
          fnmatch(login.host.c_str(), image.host.c_str(), FNM_PATHNAME) == 0;
 }
 
+// As in Kubernetes, exact hosts come before wildcards, and longer paths before shorter ones.
+std::vector<RegistryLogin> matching_logins(Keyring keyring, const Repository& image) {
+  std::erase_if(keyring, [&](const ScopedLogin& each) { return !covers(each.scope, image); });
+  std::ranges::stable_sort(keyring, std::greater(), [](const ScopedLogin& each) {
+    return std::tuple(!each.fallback, each.scope.host, each.scope.path);
+  });
+  std::vector<RegistryLogin> logins;
+  for (const ScopedLogin& each : keyring)
+    if (each.fallback == keyring.front().fallback && logins.size() < registry_logins_max)
+      logins.push_back(each.login);
+  return logins;
+}
+
+RegistryLogin login_of(const json::Value& entry) {
+  const auto joined = decode_base64(json::text_at(entry, "auth"));
+  const size_t colon = joined.ok() ? joined->find(':') : std::string::npos;
+  if (colon == std::string::npos)
+    return {json::text_at(entry, "username"), json::text_at(entry, "password")};
+  return {joined->substr(0, colon), joined->substr(colon + 1)};
+}
+
 }  // namespace
 
 bool names_registry(const std::string& image) {
@@ -56,18 +82,32 @@ void add_login(Keyring& keyring, const std::string& key, const RegistryLogin& lo
     keyring.push_back({{scope.host.substr(index.size()), "", "/"}, login, true});
 }
 
-// As in Kubernetes, exact hosts come before wildcards, and longer paths before shorter ones.
+std::string_view logins_key(std::string_view secret_type) {
+  if (secret_type == legacy_secret_type) return ".dockercfg";
+  return secret_type == "kubernetes.io/dockerconfigjson" ? ".dockerconfigjson" : "";
+}
+
+bool add_logins(Keyring& keyring, std::string_view secret_type, std::string_view text,
+                size_t& bytes_left) {
+  if (text.size() > bytes_left) return false;
+  bytes_left -= text.size();
+  const json::Value parsed = json::parse_or_null(text);
+  const json::Value& logins =
+      secret_type == legacy_secret_type ? parsed : json::at(parsed, "auths");
+  if (!logins.is_object()) return false;
+  for (const auto& [key, entry] : logins.members()) add_login(keyring, key, login_of(entry));
+  return true;
+}
+
 std::vector<RegistryLogin> logins_for(Keyring keyring, const std::string& name) {
-  const Repository image = repository_of_image(name);
-  std::erase_if(keyring, [&](const ScopedLogin& each) { return !covers(each.scope, image); });
-  std::ranges::stable_sort(keyring, std::greater(), [](const ScopedLogin& each) {
-    return std::tuple(!each.fallback, each.scope.host, each.scope.path);
-  });
-  std::vector<RegistryLogin> logins;
-  for (const ScopedLogin& each : keyring)
-    if (each.fallback == keyring.front().fallback && logins.size() < registry_logins_max)
-      logins.push_back(each.login);
-  return logins;
+  return matching_logins(std::move(keyring), repository_of_image(name));
+}
+
+std::vector<RegistryLogin> logins_at(Keyring keyring, const std::string& url,
+                                     const std::string& repository) {
+  Repository there = repository_of_login(url);
+  there.path += repository + "/";
+  return matching_logins(std::move(keyring), there);
 }
 
 }  // namespace shoal::runtime

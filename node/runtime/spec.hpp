@@ -210,8 +210,8 @@ struct ImageRequest {
   std::string image;
   PullPolicy policy = PullPolicy::if_not_present;
   std::vector<RegistryLogin> logins;  // tried in order; empty: pull anonymously
-  // The runtime chooses the registry for a name without one. If the pull fails, it tries those of
-  // these logins that match the full name (logins.hpp).
+  // All logins of the pod. The runtime chooses among them for a mirror, and for the registry of a
+  // name without one (logins.hpp).
   Keyring keyring;
   std::string pod_namespace;  // selects the pushed images that the pod may use
 };

@@ -99,7 +99,7 @@ struct ImageRequest $Mail.cpp("runtime::ImageRequest") {
   image @2 :Text;  # The name of the image.
   policy @3 :PullPolicy;  # When it is pulled.
   logins @4 :List(RegistryLogin) $Mail.secret;  # Tried in order. Empty: the pull is anonymous.
-  keyring @5 :List(ScopedLogin) $Mail.secret;  # All logins, if the name contains no registry.
+  keyring @5 :List(ScopedLogin) $Mail.secret;  # All logins of the pod.
   podNamespace @6 :Text;  # Selects the pushed images that the pod may use.
 }
 

@@ -10,6 +10,7 @@
 #include "actors/feed/rules/peer_index.hpp"
 #include "actors/feed/rules/reduce.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
+#include "schema/kinds/images/image_constants.hpp"
 #include "schema/kinds/replicated/replicated.hpp"
 #include "schema/kinds/replicated/replicated_names.hpp"
 #include "schema/kinds/resource/resource.hpp"
@@ -130,6 +131,18 @@ class UsedObjects {
   bool has_refused_ = false;
 };
 
+// Adds the Secrets of the ImageConfig with which the pods of this namespace may pull.
+void grant_logins(const objects::View& view, const std::string& namespace_, Grant& grant) {
+  grant.inputs.push_back(store::object_key("shoal.dev", "imageconfigs", "", images::config_name));
+  const auto config = read_as<images::ImageConfig>(view, grant.inputs.back());
+  if (!config) return;
+  for (const images::ImageRegistry& registry : config->spec.registries)
+    for (const std::string& name : images::login_secrets(registry, namespace_))
+      if (const std::string key = store::object_key("", "secrets", images::logins_namespace, name);
+          std::ranges::count(grant.keys, key) == 0)
+        grant.keys.push_back(key);
+}
+
 std::vector<store::ObjectPtr> oldest_first(const objects::View& view, const NodeName& node,
                                            const std::string& namespace_) {
   const std::string prefix = std::string(pods_prefix) + namespace_ + "/";
@@ -234,6 +247,7 @@ Grant grant_of_pods(const objects::View& view, const objects::Quarantine& quaran
   grant.keys = {store::key_prefix("shoal.dev", "pushedimages", namespace_),
                 std::string(policies_prefix) + namespace_ + "/"};
   used.append_to(grant);
+  grant_logins(view, namespace_, grant);
   return grant;
 }
 

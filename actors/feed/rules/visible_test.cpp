@@ -57,6 +57,18 @@ TEST_F(Visible, a_worker_gets_its_pods_and_only_the_secrets_that_they_name) {
   EXPECT_EQ(*on_worker().get<core::Secret>("a", "own")->data.get("k"), "v");
 }
 
+TEST_F(Visible, a_worker_gets_a_login_of_the_cluster_only_for_a_pod_that_may_use_it) {
+  for (const char* name : {"all", "of-a", "of-b", "other"})
+    replica_.put(std::string("/secrets/kube-system/") + name);
+  replica_.put("shoal.dev/imageconfigs/cluster",
+               "spec: {registries: [{host: r, logins: [{secretName: all, namespaces: ['*']}, "
+               "{secretName: of-a, namespaces: [a]}, {secretName: of-b, namespaces: [b]}]}]}");
+  put_pod("b/m", "w", "hostNetwork: true", mirror_pod);
+  EXPECT_EQ(under("/secrets/"), "");
+  put_pod("a/p", "w", "hostNetwork: true");
+  EXPECT_EQ(under("/secrets/kube-system/"), "all of-a");
+}
+
 TEST_F(Visible, a_name_cannot_stand_for_many_objects) {
   replica_.put("/secrets/a/s");
   replica_.put("/persistentvolumeclaims/a/c", "spec: {volumeName: v}");

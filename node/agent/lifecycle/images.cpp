@@ -6,38 +6,9 @@
 
 #include "node/agent/lifecycle/containers.hpp"
 #include "node/runtime/logins.hpp"
-#include "schema/base/base64.hpp"
-#include "schema/base/json/parse.hpp"
 #include "schema/model/walk/json_decode.hpp"
 
 namespace shoal::agent {
-namespace {
-
-runtime::RegistryLogin login_of(const json::Value& entry) {
-  auto text = [&](const char* key) {
-    const json::Value* value = entry.find(key);
-    return std::string(value ? value->text_or_empty() : "");
-  };
-  const auto joined = decode_base64(text("auth"));
-  const size_t colon = joined.ok() ? joined->find(':') : std::string::npos;
-  if (colon == std::string::npos) return {text("username"), text("password")};
-  return {joined->substr(0, colon), joined->substr(colon + 1)};
-}
-
-// Returns the object that maps registries to logins, or null.
-// Subtracts the size of its text from `bytes_left`.
-json::Value logins_in(const core::Secret& secret, size_t& bytes_left) {
-  const bool legacy = secret.type == "kubernetes.io/dockercfg";
-  if (!legacy && secret.type != "kubernetes.io/dockerconfigjson") return {};
-  const auto* text = secret.data.get(legacy ? ".dockercfg" : ".dockerconfigjson");
-  if (!text || text->size() > bytes_left) return {};
-  bytes_left -= text->size();
-  const auto parsed = json::parse(*text);
-  const json::Value* logins = !parsed.ok() ? nullptr : legacy ? &*parsed : parsed->find("auths");
-  return logins ? *logins : json::Value();
-}
-
-}  // namespace
 
 runtime::ImageRequest image_request(const core::Pod& pod, const core::Container& container,
                                     const Sources& sources, std::vector<std::string>& unusable) {
@@ -45,22 +16,17 @@ runtime::ImageRequest image_request(const core::Pod& pod, const core::Container&
   request.pod_namespace = pod.metadata.namespace_;
   if (container.imagePullPolicy == "Always") request.policy = runtime::PullPolicy::always;
   if (container.imagePullPolicy == "Never") request.policy = runtime::PullPolicy::never;
-  runtime::Keyring keyring;
-  size_t bytes_left = 256 << 10;  // each container reads all secrets again
+  size_t bytes_left = runtime::login_bytes_max;  // each container reads all secrets again
   for (const auto& reference : pod.spec.imagePullSecrets) {
     if (reference.name.empty()) continue;
     const auto secret = sources.secret(reference.name);
-    const json::Value logins = secret ? logins_in(*secret, bytes_left) : json::Value();
-    if (!logins.is_object()) {
+    const std::string* text =
+        secret ? secret->data.get(runtime::logins_key(secret->type)) : nullptr;
+    if (!text || !runtime::add_logins(request.keyring, secret->type, *text, bytes_left))
       unusable.push_back(reference.name);
-      continue;
-    }
-    for (const auto& [key, entry] : logins.members()) add_login(keyring, key, login_of(entry));
   }
   if (runtime::names_registry(container.image))
-    request.logins = logins_for(keyring, container.image);
-  else
-    request.keyring = std::move(keyring);
+    request.logins = logins_for(request.keyring, container.image);
   return request;
 }
 

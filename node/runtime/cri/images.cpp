@@ -53,6 +53,13 @@ Task<Result<Image>> Images::find_for(ImageRequest request) {
   SHOAL_CO_ASSIGN(const StoredImage stored, co_await inspect(request.image));
   if (is_hidden(stored, request.image))
     co_return Status(Code::not_found, "the image is not on this node");
+  const auto& source = options_.image_source;
+  if (source && source->has_registries() && !access_.is_public(stored)) {
+    const auto name = co_await full_name(request.image);
+    const PullPlan plan = name.ok() ? source->plan_pull(request, *name) : PullPlan();
+    for (const RegistryHost& host : plan.hosts)
+      request.logins.insert(request.logins.end(), host.logins.begin(), host.logins.end());
+  }
   SHOAL_CO_TRY(co_await access_.check(stored, request));
   co_return stored.image;
 }
@@ -197,24 +204,30 @@ Task<Result<Image>> Images::pull(ImageRequest request) {
   const auto standard = co_await default_registry();
   if (!standard.ok()) co_return as_failed_pull("cannot apply the ImageConfig: ", standard.status());
   const oci::Name full = oci::full_name(*name, *standard);
-  const auto files = source->registry_files(full.registry);
-  if (!files) co_return co_await pull_by_cri(request);
+  const PullPlan plan = source->plan_pull(request, full);
+  if (plan.hosts.empty()) co_return co_await pull_by_cri(request);
   request.image = full.text();
-  if (request.logins.empty()) request.logins = logins_for(request.keyring, request.image);
-  co_return co_await pull_with(request, *files);
+  co_return co_await pull_with(request, plan);
 }
 
-Task<Result<Image>> Images::pull_with(ImageRequest request, RegistryFiles files) {
-  if (request.logins.empty()) request.logins.emplace_back();
-  Status failure;
-  for (const RegistryLogin& login : request.logins) {
-    const Pulls::Attempt attempt{request, login, files};
-    const auto image = co_await pulls_.run(attempt);
-    if (image.ok()) co_return image;
-    failure = image.status();
-    if (failure.code() == Code::timeout) break;
+Task<Result<Image>> Images::pull_with(ImageRequest request, PullPlan plan) {
+  std::string reasons;
+  for (const std::string& name : plan.unusable)
+    reasons += "; the Secret " + name + " in kube-system is missing or has no logins";
+  for (RegistryHost& host : plan.hosts) {
+    const char* how = host.logins.empty() ? " without a login: " : " with a login: ";
+    if (host.logins.empty()) host.logins.emplace_back();
+    Status failure;
+    for (const RegistryLogin& login : host.logins) {
+      const Pulls::Attempt attempt{request, login, host.files};
+      const auto image = co_await pulls_.run(attempt);
+      if (image.ok()) co_return image;
+      failure = image.status();
+      if (failure.code() == Code::timeout) break;
+    }
+    reasons += "; " + host.name + how + failure.message();
   }
-  co_return as_failed_pull("with the settings of the ImageConfig: ", failure);
+  co_return Status(Code::invalid, "with the settings of the ImageConfig: " + reasons.substr(2));
 }
 
 // Runtimes reuse each layer whose digest a registry names, and CRI cannot tell where a layer has
@@ -232,6 +245,7 @@ Task<Result<Image>> Images::pull_without_logins(ImageRequest request) {
 }
 
 Task<Result<Image>> Images::pull_by_cri(ImageRequest request) {
+  if (names_registry(request.image)) request.keyring.clear();  // `logins` has those that match
   if (!client_.is_containerd() && !(request.logins.empty() && request.keyring.empty()))
     co_return co_await pull_without_logins(request);
   std::vector<RegistryLogin> logins = request.logins;

@@ -61,7 +61,7 @@ class Images {
   Task<Result<StoredImage>> inspect(std::string name);
   Task<Result<StoredImage>> import_pause(std::string name);
   Task<Result<std::string>> default_registry();
-  Task<Result<Image>> pull_with(ImageRequest request, RegistryFiles files);
+  Task<Result<Image>> pull_with(ImageRequest request, PullPlan plan);
   Task<Result<Image>> pull_by_cri(ImageRequest request);
   Task<Result<Image>> pull_without_logins(ImageRequest request);
   Task<Result<ImageDisk>> measure();

@@ -225,11 +225,9 @@ bool ClusterImages::has_registries() const {
   return config && !config->spec.registries.empty();
 }
 
-std::optional<runtime::RegistryFiles> ClusterImages::registry_files(const std::string& host) const {
-  const auto config = setup_.view().get<images::ImageConfig>("", config_name);
-  const images::ImageRegistry* entry = config ? registry_entry(*config, host) : nullptr;
-  if (!entry) return std::nullopt;
-  return runtime::RegistryFiles{hosts_toml(*entry), entry->ca};
+runtime::PullPlan ClusterImages::plan_pull(const runtime::ImageRequest& request,
+                                           const oci::Name& name) const {
+  return images::plan_pull(setup_.view(), request, name);
 }
 
 }  // namespace shoal::images

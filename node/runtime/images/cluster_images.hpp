@@ -40,7 +40,8 @@ class ClusterImages final : public runtime::ImageSource,
                                                   const oci::Name& name) override;
   std::string namespace_uid(const std::string& namespace_) const override;
   bool has_registries() const override;
-  std::optional<runtime::RegistryFiles> registry_files(const std::string& host) const override;
+  runtime::PullPlan plan_pull(const runtime::ImageRequest& request,
+                              const oci::Name& name) const override;
 
   // Downloads the `blobs` of the image that this node lacks. Blocks. Returns timeout when `enough`
   // returns true; a later call continues. Other errors say why no node has delivered a blob, or why

@@ -17,6 +17,10 @@ inline constexpr size_t copies_wanted = 3;
 inline constexpr uint64_t blob_bytes_max = uint64_t{64} << 30;
 inline constexpr size_t chunk_bytes_max = 2 << 20;  // of a blob in one request
 
+// Returns the names of the Secrets in logins_namespace that the pods of a namespace may pull with.
+inline constexpr std::string_view logins_namespace = "kube-system";
+std::vector<std::string> login_secrets(const ImageRegistry& registry, std::string_view namespace_);
+
 uint64_t bytes_of(const PushedImage& image);
 std::string size_text(uint64_t bytes);  // such as 1.5 MiB
 

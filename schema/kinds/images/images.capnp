@@ -85,7 +85,7 @@ struct ImageConfigSpec {
   # The settings for images.
   registries @0 :List(ImageRegistry) $Api.proto(1) $Api.max(64) $Api.listMap(["host"])
       $Api.format("unique");
-  # The registries that have mirrors or a private CA. At most 64.
+  # The registries that have mirrors, a private CA or logins. At most 64.
   namespaceLimit @1 :Api.Quantity $Api.proto(2) $Api.optional;
   # How much space the pushed images of one namespace may take on a node. The default is 20Gi.
 }
@@ -105,4 +105,17 @@ struct ImageRegistry {
   # authorities of the machine.
   plainHTTP @4 :Bool $Api.proto(5);
   # If true, nodes contact the registry itself without TLS.
+  logins @5 :List(ImageLogins) $Api.proto(6) $Api.max(8);
+  # The logins with which nodes pull from this registry and its mirrors, after those of the pod. At
+  # most 8.
+}
+
+struct ImageLogins {
+  # Lets pods use the logins of a Secret without naming it.
+  secretName @0 :Text $Api.proto(1) $Api.always $Api.required;
+  # A Secret of the type kubernetes.io/dockerconfigjson in the namespace kube-system. The registry
+  # and each mirror get only the login that the Secret lists for their own host.
+  namespaces @1 :List(Text) $Api.proto(2) $Api.max(256);
+  # The namespaces whose pods may pull with these logins; an asterisk stands for all. A worker gets
+  # the Secret while it has a pod of one of them. At least one, and at most 256.
 }

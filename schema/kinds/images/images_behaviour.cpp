@@ -9,6 +9,7 @@
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/rules_of.hpp"
 #include "schema/kinds/images/image_constants.hpp"
+#include "schema/model/walk/names.hpp"
 #include "schema/model/walk/validate.hpp"
 
 namespace shoal {
@@ -83,6 +84,22 @@ void validate_image_registry(const images::ImageRegistry& registry, const std::s
         schema::invalid(path + ".ca", "", "must consist of certificates in PEM format"));
 }
 
+void validate_image_logins(const images::ImageLogins& logins, const std::string& path,
+                           FieldErrors& errors) {
+  if (!logins.secretName.empty() && !schema::check_dns1123_subdomain(logins.secretName).empty())
+    errors.push_back(schema::invalid(path + ".secretName", schema::quoted(logins.secretName),
+                                     "must be the name of a Secret in kube-system"));
+  if (logins.namespaces.empty())
+    errors.push_back(
+        schema::required(path + ".namespaces", "say who may use it; * stands for all"));
+  const auto wrong = std::ranges::find_if(logins.namespaces, [](const std::string& name) {
+    return name != "*" && !schema::check_dns1123_label(name).empty();
+  });
+  if (wrong != logins.namespaces.end())
+    errors.push_back(schema::invalid(path + ".namespaces", schema::quoted(*wrong),
+                                     "must be * or the name of a namespace"));
+}
+
 void validate_image_config(const images::ImageConfig& config, const std::string&,
                            FieldErrors& errors) {
   if (config.metadata.name != images::config_name)
@@ -99,6 +116,7 @@ constexpr schema::Rules pushed_image_rules[] = {
 
 constexpr schema::Rules image_config_rules[] = {
     rules_of<images::ImageRegistry, nullptr, validate_image_registry>(),
+    rules_of<images::ImageLogins, nullptr, validate_image_logins>(),
     rules_of<images::ImageConfig, nullptr, validate_image_config>()};
 
 void write_image_size(const schema::Box& object, const AgeFormatter&, json::Writer& out) {
@@ -112,6 +130,15 @@ constexpr Cell pushed_image_cells[] = {{"Size", write_image_size}};
 const Behaviour images::PushedImage::behaviour{.rules = pushed_image_rules,
                                                .cells = pushed_image_cells};
 const Behaviour images::ImageConfig::behaviour{.rules = image_config_rules};
+
+std::vector<std::string> images::login_secrets(const ImageRegistry& registry,
+                                               std::string_view namespace_) {
+  std::vector<std::string> names;
+  for (const ImageLogins& each : registry.logins)
+    if (std::ranges::count(each.namespaces, "*") || std::ranges::count(each.namespaces, namespace_))
+      names.push_back(each.secretName);
+  return names;
+}
 
 uint64_t images::bytes_of(const PushedImage& image) {
   uint64_t sum = 0;

@@ -1,6 +1,7 @@
 #pragma once
 // Reads the cluster's ImageConfig. Pure.
 
+#include "node/runtime/image_source.hpp"
 #include "schema/kinds/images/image_constants.hpp"
 #include "storage/objects/view.hpp"
 
@@ -9,10 +10,9 @@ namespace shoal::images {
 // Returns how many bytes the blobs of one namespace may take on a node.
 uint64_t namespace_limit(const objects::View& view);
 
-// Returns the entry for this host, or else the one with an asterisk, or null.
-const ImageRegistry* registry_entry(const ImageConfig& config, std::string_view host);
-
-// Returns containerd's file hosts.toml for a valid entry. It expects the CA in ca.crt beside it.
-std::string hosts_toml(const ImageRegistry& registry);
+// Returns the hosts that have an image with this full name, and the logins of the pod and of the
+// cluster for each of them.
+runtime::PullPlan plan_pull(const objects::View& view, const runtime::ImageRequest& request,
+                            const oci::Name& name);
 
 }  // namespace shoal::images

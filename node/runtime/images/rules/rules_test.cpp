@@ -4,6 +4,7 @@
 #include "node/runtime/images/rules/copies.hpp"
 #include "node/runtime/images/rules/registries.hpp"
 #include "node/runtime/images/rules/versions.hpp"
+#include "node/runtime/logins.hpp"
 
 namespace shoal::images {
 namespace {
@@ -33,16 +34,40 @@ std::string ask_uses(const objects::View& view, const Words& words) {
   return uses_blob(view, {words.at(0)}, words.at(1), blob) ? "yes\n" : "no\n";
 }
 
+runtime::PullPlan plan_of(const objects::View& view, const Words& words) {
+  runtime::ImageRequest request;
+  request.pod_namespace = words.at(0);
+  for (size_t i = 2; i < words.size(); ++i) add_login(request.keyring, words[i], {"pod", "x"});
+  return plan_pull(view, request, *oci::parse_name(words.at(1)));
+}
+
 // hosts REGISTRY
 std::string ask_hosts(const objects::View& view, const Words& words) {
-  const auto config = view.get<ImageConfig>("", config_name);
-  const ImageRegistry* entry = registry_entry(*config, words.at(0));
-  return entry ? hosts_toml(*entry) : "no settings\n";
+  std::string text;
+  for (const auto& host : plan_of(view, {"a", words.at(0) + "/app"}).hosts)
+    text += host.name + ":\n" + host.files.hosts;
+  return text.empty() ? "no settings\n" : text;
+}
+
+// logins NAMESPACE IMAGE [HOST FOR WHICH THE POD HAS A LOGIN ...]
+std::string ask_logins(const objects::View& view, const Words& words) {
+  const runtime::PullPlan plan = plan_of(view, words);
+  std::string text;
+  for (const auto& host : plan.hosts) {
+    text += host.name + ":";
+    for (const auto& login : host.logins) text += " " + login.username;
+    text += "\n";
+  }
+  for (const std::string& name : plan.unusable) text += "unusable: " + name + "\n";
+  return text;
 }
 
 TEST(ImageRules, stories) {
-  const controllers::testing::Questions questions = {
-      {"find", ask_find}, {"unused", ask_unused}, {"hosts", ask_hosts}, {"uses", ask_uses}};
+  const controllers::testing::Questions questions = {{"find", ask_find},
+                                                     {"unused", ask_unused},
+                                                     {"hosts", ask_hosts},
+                                                     {"uses", ask_uses},
+                                                     {"logins", ask_logins}};
   EXPECT_EQ(controllers::testing::failed_stories("testdata", {}, questions), "");
 }
 
