@@ -1,17 +1,11 @@
 #include "actors/cluster/membership/member_changes.hpp"
 
+#include "actors/cluster/rules/former_member.hpp"
 #include "storage/store/object_body.hpp"
 #include "storage/store/outcome.hpp"
 
 namespace shoal::cluster {
 namespace {
-
-// Lets all replicas delete the outcomes of the node's transactions. Late copies of these
-// transactions are refused, because the new instance closes that of the node.
-log::Record close_origin(const store::Snapshot& state, const NodeName& node) {
-  const auto origin = log::node_origin(node);
-  return log::record::OriginOpen{origin, state.origin_instance(origin) + 1};
-}
 
 // Without a witness, only the leader of two replicas votes (roles.hpp).
 bool may_be_only_voter(const ClusterContext& cluster, const Member& member) {
@@ -60,16 +54,9 @@ void remove_member(ClusterContext& cluster, const NodeName& node, Removal remova
   if (!member->dead && may_be_only_voter(cluster, *member))
     return reply.answer(pass_vote_on(cluster, *member));
   log::Transaction transaction;
-  transaction.preconditions.push_back(log::precondition::AtRevision{object->key, object->revision});
-  if (!member->pod_cidr.empty())
-    transaction.records.push_back(
-        log::record::Release{std::string(pod_cidr_pool), member->pod_cidr, node});
+  put_removal(transaction, *object, member->pod_cidr);
   // A node that removes itself still needs the outcome of this transaction.
   if (node != cluster.name()) transaction.records.push_back(close_origin(state, node));
-  log::Write write;
-  write.key = object->key;
-  write.uid = object->uid;
-  transaction.writes.push_back(std::move(write));
   cluster.propose(std::move(transaction), write_timeout, [reply](Result<store::Outcome> outcome) {
     if (!outcome.ok()) return reply.answer(outcome.status());
     auto status = store::to_status(*outcome);

@@ -2,4 +2,5 @@
 # Clients' requests and controllers' plans pass through the same functions.
 shoal_module(registry PURE
              LINKS admission base descriptor kinds custom_kinds walk json apply objects request auth authorization
-               log_format store feature_level)
+               log_format store feature_level cluster_rules
+             TEST_LINKS rest)

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "actors/api/writes/registry/scale.hpp"
+#include "actors/api/writes/registry/worker_departure.hpp"
 #include "actors/api/writes/registry/write_steps.hpp"
 #include "actors/api/writes/webhook/webhook_calls.hpp"
 #include "schema/base/time.hpp"
@@ -175,6 +176,7 @@ Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::V
     if (behaviour.grace) mark(context, kind, 0, metadata);
     drop_object(kind, object, planned.transaction);
     planned.removed = true;
+    SHOAL_TRY(plan_departure(view, object, planned));
   }
   planned.object = std::move(object);
   return planned;

@@ -8,6 +8,7 @@
 #include "actors/api/writes/registry/metadata_rules.hpp"
 #include "actors/api/writes/registry/service_ip.hpp"
 #include "actors/api/writes/registry/versions.hpp"
+#include "actors/api/writes/registry/worker_departure.hpp"
 #include "actors/api/writes/registry/write_steps.hpp"
 #include "actors/api/writes/webhook/admit.hpp"
 #include "schema/custom/schema.hpp"
@@ -331,6 +332,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
 
   add_update_warnings(context, kind, part, next, old, planned.warnings);
   add_write(view, kind, next, old, main_part_changed, planned);
+  if (planned.removed) SHOAL_TRY(plan_departure(view, next, planned));
   planned.object = custom::as_read(kind, std::move(next));
   return planned;
 }

@@ -1,0 +1,15 @@
+#pragma once
+// A worker leaves the cluster in the transaction that deletes its Node. Pure.
+
+#include "actors/api/writes/admission/write_context.hpp"
+#include "storage/objects/view.hpp"
+
+namespace shoal::api {
+
+// Call it for a write that removes an object. Does nothing unless that is the Node of a member.
+// Returns a conflict for a live worker with pods: their successors would start while they still
+// run, and their addresses would go to another node. A replica stays, and the client is warned.
+[[nodiscard]] Status plan_departure(const objects::View& view, const schema::Box& removed,
+                                    PlannedWrite& planned);
+
+}  // namespace shoal::api
