@@ -353,7 +353,8 @@ class InitJoinReset(BareMachines):
         config = self.b.run("cat /etc/shoal/*")
         self.assert_fails(self.b.attempt("shoal join a --token nonsense"), "token", code=2)
         self.assert_fails(
-            self.b.attempt(line.replace(".11:", ".13:")), "cannot connect to 10.88.0.13:7443"
+            self.b.attempt(line.replace(".11:", ".13:").strip() + " --timeout 2s"),
+            "10.88.0.13:7443: ",
         )
         self.assert_fails(self.b.attempt(line + " --node-name a"), "belongs to another node")
         revoked = json.loads(self.a.run("shoal init -o json"))

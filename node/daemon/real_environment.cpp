@@ -77,6 +77,7 @@ void RealEnvironment::set_links(cluster::ClusterSetup& setup) {
   }
   setup.data_dir = options_.data_dir;
   setup.init = options_.init;
+  setup.flags = options_.flags;
   setup.kill_process = kill_process_soon;
 }
 

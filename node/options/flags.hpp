@@ -39,6 +39,19 @@ inline Status set_seconds(const po::variables_map& given, const char* flag, Dura
   return {};
 }
 
+// Adds the flags to `given`, and those that take effect also to `texts`.
+inline void store_flags(const po::parsed_options& parsed, po::variables_map& given,
+                        decltype(Options::flags)& texts) {
+  for (const po::option& flag : parsed.options) {
+    const bool is_overridden =
+        given.count(flag.string_key) && !given[flag.string_key].defaulted() &&
+        !parsed.description->find(flag.string_key, false).semantic()->is_composing();
+    if (!is_overridden)
+      texts.emplace_back(flag.string_key, flag.value.empty() ? "true" : flag.value[0]);
+  }
+  po::store(parsed, given);
+}
+
 // ingress_flags.cpp. Options::manage_network and the other ports must be set before.
 void add_ingress_flags(po::options_description& flags);
 Status set_ingress_options(const po::variables_map& given, Options& options);

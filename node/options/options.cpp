@@ -542,13 +542,15 @@ Result<Invocation> parse(const std::vector<std::string>& arguments) {
   if (arguments.size() == 1 && arguments[0] == "--help=json")
     return Invocation{Invocation::Act::print, {}, flags_json(flags)};
   po::variables_map given;
+  decltype(Options::flags) texts;
   try {
-    po::store(po::command_line_parser(arguments).options(flags).positional({}).run(), given);
+    store_flags(po::command_line_parser(arguments).options(flags).positional({}).run(), given,
+                texts);
     if (given.count("config")) {
       const auto& path = given["config"].as<std::string>();
       std::ifstream file(path);
       if (!file) return wrong("config", "cannot read '" + path + "'");
-      po::store(po::parse_config_file(file, flags), given);
+      store_flags(po::parse_config_file(file, flags), given, texts);
     }
   } catch (const po::error& error) {
     return Status(Code::invalid, std::string(error.what()) + "; see shoald --help");
@@ -565,6 +567,7 @@ Result<Invocation> parse(const std::vector<std::string>& arguments) {
     return invocation;
   }
   SHOAL_ASSIGN(invocation.options, from_flags(given));
+  invocation.options.flags = std::move(texts);
   return invocation;
 }
 

@@ -72,6 +72,8 @@ struct Options {
   bool init = false;       // create a new cluster, unless the data directory already contains one
   Endpoint join;           // port 0: do not join
   std::string token_file;  // the join token, for `join`
+  // The names and values of the flags as they were given, on the command line or in the file.
+  std::vector<std::pair<std::string, std::string>> flags;
   std::string zone;  // nodes that can fail together, such as a rack or a site; empty: not known
   // Directory of this node's private key, separate from its data; empty: DATA/identity.
   std::string identity_dir;

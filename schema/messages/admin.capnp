@@ -27,6 +27,7 @@ struct AdminMail $Mail.mailbox {
     killProcess @10 :KillProcess;  # Make shoald kill itself.
     promoteMember @11 :PromoteMember;  # Give a worker a replica and the keys of the cluster.
     readiness @12 :GetReadiness;  # Report whether this node's own Node is Ready.
+    importToken @13 :ImportToken;  # Accept a join token that was prepared without a cluster.
   }
 }
 
@@ -86,6 +87,11 @@ struct CreatedToken {
   token @0 :Text $Mail.secret;  # The text to copy to the new machine.
   listed @1 :ListedToken;  # Its public part.
   join @2 :Text;  # The HOST:PORT at which machines can join this node.
+}
+
+struct ImportToken {
+  prepared @0 :Text $Mail.secret;  # One line of the file of `shoal token prepare`.
+  reply @1 :Mail.Reply(ListedToken);  # Answered when the token is committed.
 }
 
 struct ListTokens {

@@ -42,6 +42,13 @@ struct StoredToken $Mail.cpp("cluster::StoredToken") {
   # The hash of the join key at the time of creation. The token ends when that key changes.
   role @3 :JoinRole;  # The role that this token permits.
   pin @4 :Text;  # If set, the token admits only the key with this pin, in hexadecimal.
+  endorsement @5 :Endorsement;  # Empty unless the token was prepared without a cluster.
+}
+
+struct Endorsement $Mail.cpp("cluster::Endorsement") {
+  # The key of a prepared token vouches for the join key of the cluster that has imported the token.
+  key @0 :Data;  # The public key (DER). The token contains its hash.
+  signature @1 :Data;  # Of the cluster's id and the hash of its join key.
 }
 
 enum JoinRole $Mail.cpp("cluster::JoinRole") {
@@ -57,7 +64,8 @@ struct JoinRequest $Mail.cpp("cluster::JoinRequest") {
   epoch @3 :UInt64;
   # With `asksMembership`: the cluster epoch of the sender's state, or 0 if it has no state.
   wantsIntroduction @4 :Bool;
-  # The sender does not trust the receiver yet, and sends no secret. The answer is an Introduction.
+  # The sender does not want to join yet. The answer is an Introduction. The sender adds the secret
+  # only after the receiver has proved itself, and then gets the settings too.
   asksMembership @5 :Bool;
   # The sender does not want to join. It asks whether it is still a member.
 }
@@ -69,6 +77,10 @@ struct Introduction $Mail.cpp("cluster::Introduction") {
   signature @2 :Data;  # Of the cluster's id and `pin`, made with the join key.
   others @3 :List(Address) $Mail.max(9);
   # A witness or a worker has no join key. Instead of the fields above, it names replicas.
+  cluster @4 :Text;  # The id of the cluster, which a prepared token lacks.
+  endorsement @5 :Endorsement;  # For a prepared token, which contains the hash of its key instead.
+  tellsSettings @6 :Bool;  # The question had the secret, and the member is newer than 0.1.0.
+  settings @7 :List(Text);  # The member's flags that all nodes must share, each as NAME=VALUE.
 }
 
 struct Address $Mail.converts("PeerAddress") {

@@ -2,7 +2,7 @@
 # starts for some of them.
 shoal_module(cli
              LINKS base doctor_machine api_settings rolling_upgrade advice observe tap api_client local_cluster link archive recovery
-                   backup_overview backup_s3 support_bundle remote tls cluster_admin cluster_rules log json values yaml ui
+                   backup_overview backup_s3 support_bundle remote tls cluster cluster_admin cluster_rules log json values yaml ui
                    installer push deploy pool_overview cluster_health network_probe
              EXTERNAL options fmt)
 shoal_program(shoal SOURCES shoal_main.cpp LINKS cli)

@@ -66,6 +66,8 @@ struct ClusterSetup {
   std::string data_dir;  // join-token is written here by the founder ("": not written)
   bool init = false;     // the node runs with --init, see save_cluster_note()
   std::optional<Ipv4Range> cluster_cidr;  // the range of all pods, if this node founds the cluster
+  // The names and values of the flags that shoald was given. New nodes get the shared ones.
+  std::vector<std::pair<std::string, std::string>> flags;
   // DATA/identity, where the members are kept for a node that lost its log ("": not kept).
   std::string identity_dir;
   const Clock* clock = nullptr;

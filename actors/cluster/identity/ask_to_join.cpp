@@ -44,6 +44,21 @@ Result<MemberAddress> find_certified(Links& links, const PeerAddress& at, const 
   return found;
 }
 
+// A refusal does not end the wait for a prepared token, because the cluster may still import it.
+Result<MemberAddress> find_member_for(Links& links, const PeerAddress& at, const JoinToken& token,
+                                      const Member& self, WallTime now) {
+  if (token.prepared_until && *token.prepared_until <= now)
+    return Status(Code::forbidden,
+                  "the join token has expired, or the clock of this machine is wrong");
+  const Bytes question = encode(JoinRequest{token.id, "", self, {}, true});
+  auto found = find_certified(links, at, token, question, true);
+  if (found.ok() || !token.prepared_until || found.status().code() == Code::unavailable)
+    return found;
+  return Status(Code::unavailable, found.status().message() +
+                                       ". A prepared token works only after `shoal init --tokens` "
+                                       "or `shoal token import`");
+}
+
 // The key at an address may belong to any of several members, so all of them are tried.
 Result<Bytes> try_address(Links& links, const MemberAddress& address, const Bytes& request) {
   Status last(Code::unavailable, "the key of the node at this address is unknown");
@@ -87,6 +102,21 @@ Result<std::unique_ptr<link::RealLinks>> make_join_links(const NodeName& name,
   return link::make_links(std::move(link), std::move(callbacks));
 }
 
+Result<Welcome> ask_before_joining(const PeerAddress& at, const JoinToken& token,
+                                   const Clock& clock) {
+  SHOAL_ASSIGN(const auto key, link::make_node_key());
+  const Member self{.name = "newcomer", .id = MemberId{1}, .pin = key.pin};
+  SHOAL_ASSIGN(const auto links, make_join_links(self.name, token.cluster, key));
+  SHOAL_ASSIGN(const auto member, find_member_for(*links, at, token, self, clock.wall()));
+  // Anybody could have passed the first answer on. This one comes from the certified key.
+  const Bytes question = encode(JoinRequest{token.id, token.secret, self, {}, true});
+  SHOAL_ASSIGN(const auto answer, try_address(*links, member, question));
+  SHOAL_ASSIGN(auto told, decode_introduction(answer));
+  Welcome welcome{member.at, token.prepared_until ? told.cluster : token.cluster};
+  if (told.tells_settings) welcome.settings = std::move(told.settings);
+  return welcome;
+}
+
 Result<JoinAnswer> ask_to_join(const JoinOptions& options, const link::NodeKey& key,
                                const Clock& clock) {
   SHOAL_ASSIGN(auto links, make_join_links(options.self.name, options.token.cluster, key));
@@ -95,12 +125,12 @@ Result<JoinAnswer> ask_to_join(const JoinOptions& options, const link::NodeKey& 
   const Bytes request = encode(reported);
   if (request.size() > join_token_max)
     return Status(Code::too_large, "this node's name and addresses are too long to join with");
-  const Bytes question = encode(JoinRequest{reported.token_id, "", reported.member, {}, true});
   auto addresses = options.addresses;
   const auto attempt = [&]() -> Result<Bytes> {
     for (MemberAddress& address : addresses) {
       if (!address.pins.empty()) continue;
-      SHOAL_ASSIGN(address, find_certified(*links, address.at, options.token, question, true));
+      SHOAL_ASSIGN(address, find_member_for(*links, address.at, options.token, reported.member,
+                                            clock.wall()));
     }
     auto answer = try_addresses(*links, addresses, request);
     if (answer.status().code() != Code::forbidden) return answer;

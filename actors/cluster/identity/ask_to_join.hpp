@@ -1,6 +1,6 @@
 #pragma once
 // The joining node's side of a join. Sends its token, or only its key, to members until one of them
-// accepts it or the time is over. Blocks; used only while a node starts.
+// accepts it or the time is over. Blocks; used only before a node runs.
 
 #include <vector>
 
@@ -28,6 +28,17 @@ struct JoinOptions {
 // Otherwise returns the reason for the refusal.
 [[nodiscard]] Result<JoinAnswer> ask_to_join(const JoinOptions& options, const link::NodeKey& key,
                                              const Clock& clock);
+
+struct Welcome {
+  PeerAddress member;  // a replica that accepts the token
+  std::string cluster;
+  // The flags that all nodes must share, each as NAME=VALUE. A member of 0.1.0 does not tell them.
+  std::optional<std::vector<std::string>> settings = {};
+};
+// Asks the member at this address once, or one that it names, and changes nothing in the cluster.
+// Returns unavailable if a later attempt may succeed.
+[[nodiscard]] Result<Welcome> ask_before_joining(const PeerAddress& at, const JoinToken& token,
+                                                 const Clock& clock);
 
 // Returns temporary links for a node that is not a member yet. See LinkOptions::join_source.
 [[nodiscard]] Result<std::unique_ptr<link::RealLinks>> make_join_links(

@@ -125,5 +125,35 @@ TEST(JoinKey, only_the_key_of_the_token_certifies_a_member) {
   EXPECT_FALSE(JoinKey::of("").ok()) << "a witness has no data key";
 }
 
+TEST(JoinKey, a_prepared_token_trusts_only_the_join_key_that_its_own_half_has_endorsed) {
+  const WallTime expires = wall_from_unix_ns(1'800'000'000'000'000'000);
+  const auto [token, half] = *prepare_token(JoinRole::witness, expires);
+  EXPECT_EQ(*parse_token(print_token(token)), token);
+  EXPECT_EQ(*parse_prepared(print_prepared(half)), half);
+  EXPECT_FALSE(parse_prepared(print_token(token)).ok());
+  EXPECT_EQ(print_prepared(half).find(token.secret), std::string::npos);
+
+  const auto key = *JoinKey::of(std::string(32, 'a'));
+  const auto forger = *JoinKey::of(std::string(32, 'b'));
+  const auto introduction = [](const JoinKey& by, const std::string& cluster, Endorsement with) {
+    auto made = *by.introduce(cluster, KeyPin(pin_bytes, 'm'));
+    made.cluster = cluster;
+    made.endorsement = std::move(with);
+    return made;
+  };
+  const Endorsement genuine = *endorse(half, "cluster", key.issuer());
+  EXPECT_TRUE(is_certified(introduction(key, "cluster", genuine), token));
+  EXPECT_FALSE(is_certified(introduction(key, "cluster", {}), token));
+  EXPECT_FALSE(is_certified(introduction(key, "another", genuine), token));
+  EXPECT_FALSE(is_certified(introduction(forger, "cluster", genuine), token)) << "it is public";
+  const auto other_half = prepare_token(JoinRole::worker, expires)->second;
+  EXPECT_FALSE(is_certified(
+      introduction(forger, "cluster", *endorse(other_half, "cluster", forger.issuer())), token));
+
+  JoinToken of_former_member = token;
+  of_former_member.cluster = "another";
+  EXPECT_FALSE(is_certified(introduction(key, "cluster", genuine), of_former_member));
+}
+
 }  // namespace
 }  // namespace shoal::cluster

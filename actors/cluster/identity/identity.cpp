@@ -147,7 +147,7 @@ Status enter_by_answer(const EntryOptions& options, const Files& files, const Jo
                        const JoinAnswer& answer) {
   const auto own = answer.members.find(options.self.name);
   const bool needs_keys = own != answer.members.end() && own->second.has_replica();
-  if (answer.cluster != token.cluster || own == answer.members.end() ||
+  if ((!token.cluster.empty() && answer.cluster != token.cluster) || own == answer.members.end() ||
       (needs_keys && answer.data_key.size() != data_key_bytes))
     return {Code::bad_request,
             "the answer to the join request came from a different cluster than the token"};
@@ -257,6 +257,7 @@ Result<std::optional<JoinToken>> token_of(const EntryOptions& options,
                                           const std::optional<std::string>& cluster) {
   if (!options.join.port || options.token.empty()) return std::optional<JoinToken>();
   SHOAL_ASSIGN(auto token, parse_token(options.token));
+  if (cluster && token.prepared_until) token.cluster = *cluster;  // no other cluster will do
   if (cluster && *cluster != token.cluster)
     return Status(Code::forbidden, options.data_dir + " belongs to cluster " + *cluster +
                                        ", the join token to cluster " + token.cluster +

@@ -21,7 +21,15 @@ class JoinKey {
   tls::PrivateKey key_;
 };
 
-// Whether the join key that issued the token has certified introduction.pin.
+// Makes a token without a cluster, and the half of it that a cluster imports later.
+[[nodiscard]] Result<std::pair<JoinToken, PreparedToken>> prepare_token(JoinRole role,
+                                                                        WallTime expires);
+// `issuer` is that of the cluster's join key.
+[[nodiscard]] Result<Endorsement> endorse(const PreparedToken& token, const std::string& cluster,
+                                          const std::string& issuer);
+
+// Whether the join key that issued the token has certified introduction.pin. For a prepared token,
+// that is the join key which the token's own key has endorsed.
 bool is_certified(const Introduction& introduction, const JoinToken& token);
 
 }  // namespace shoal::cluster

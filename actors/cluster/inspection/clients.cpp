@@ -51,6 +51,7 @@ struct AdminAnswers {
   void operator()(const ReadSnapshot& m) const { read_snapshot(cluster, client, m); }
   void operator()(const SkipEntry& m) const { serve_skip(cluster, m); }
   void operator()(const CreateToken& m) const { serve_tokens(cluster, m); }
+  void operator()(const ImportToken& m) const { serve_tokens(cluster, m); }
   void operator()(const ListTokens& m) const { serve_tokens(cluster, m); }
   void operator()(const RevokeToken& m) const { serve_tokens(cluster, m); }
 

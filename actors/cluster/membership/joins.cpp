@@ -1,6 +1,7 @@
 #include "actors/cluster/membership/member_changes.hpp"
 
 #include "actors/cluster/membership/tokens.hpp"
+#include "actors/cluster/rules/shared_settings.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/sha256.hpp"
@@ -139,24 +140,34 @@ void drop_former_name(const ClusterContextPtr& cluster, const store::Snapshot& s
   cluster->propose(std::move(transaction), write_timeout, [](auto) {});
 }
 
-Result<Bytes> introduce_self(const ClusterContext& cluster) {
+Result<Introduction> introduce_self(const ClusterContext& cluster) {
   SHOAL_ASSIGN(const auto key, join_key_of(cluster));
   const Identity& identity = cluster.setup.identity;
-  SHOAL_ASSIGN(const auto introduction, key.introduce(identity.secrets.cluster, identity.key.pin));
-  return encode(introduction);
+  return key.introduce(identity.secrets.cluster, identity.key.pin);
 }
 
 // Checks the token first, so that the new node learns why an old one does not work.
-Result<Bytes> introduce_to_new_node(const ClusterContext& cluster, const std::string& token_id) {
+Result<Bytes> introduce_to_new_node(const ClusterContext& cluster, const JoinRequest& request) {
   const auto snapshot = cluster.snapshot();
   SHOAL_ASSIGN(const auto validity, token_validity(cluster));
-  SHOAL_TRY(valid_token(snapshot, token_id, validity));
-  return introduce_self(cluster);
+  SHOAL_ASSIGN(const auto token, valid_token(snapshot, request.token_id, validity));
+  SHOAL_ASSIGN(auto introduction, introduce_self(cluster));
+  if (!token.endorsement.key.empty()) introduction.cluster = cluster.setup.identity.secrets.cluster;
+  introduction.endorsement = token.endorsement;
+  if (request.secret.empty()) return encode(introduction);
+  if (sha256_hex(request.secret) != token.hash) return token_refused();
+  introduction.tells_settings = true;
+  for (const auto& [name, value] : cluster.setup.flags)
+    if (is_shared_setting(name)) introduction.settings.push_back(name + "=" + value);
+  return encode(introduction);
 }
 
 void answer_membership(const ClusterContextPtr& cluster, const JoinRequest& request,
                        JoinDone done) {
-  if (request.wants_introduction) return done(introduce_self(*cluster));
+  if (request.wants_introduction) {
+    const auto introduction = introduce_self(*cluster);
+    return done(introduction.ok() ? Result<Bytes>(encode(*introduction)) : introduction.status());
+  }
   const auto snapshot = cluster->snapshot();
   if (auto ended = judge_cluster_epoch(snapshot, request); !ended.ok()) return done(ended);
   if (judge_removal(snapshot, request).ok()) return done(Bytes());
@@ -193,7 +204,7 @@ void serve_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDo
                                        done = std::move(done)](const Result<Done>& current) {
     if (!current.ok())
       return done(Status(Code::unavailable, "no leader confirms the join; try again"));
-    if (request.wants_introduction) return done(introduce_to_new_node(*cluster, request.token_id));
+    if (request.wants_introduction) return done(introduce_to_new_node(*cluster, request));
     write_record(cluster, request, hello, sha256_hex(request.secret), claim_tries_max, done);
   }));
 }

@@ -8,20 +8,22 @@
 namespace shoal::cluster {
 namespace {
 
-constexpr size_t token_id_length = 8;
-constexpr size_t token_secret_length = 40;
-
 struct NewToken {
   JoinToken secret;
   StoredToken stored;
 };
 
-Result<NewToken> new_token(const ClusterContext& cluster, Duration lifetime, JoinRole role) {
+Result<TokenValidity> validity_of_new_token(const ClusterContext& cluster) {
   SHOAL_TRY(cluster.setup.comparison->check_clock());
   const auto state = cluster.snapshot();
   SHOAL_ASSIGN(const auto validity, token_validity(cluster));
   if (valid_tokens(state, validity).size() >= join_tokens_max)
     return Status(Code::conflict, "there are too many join tokens; use `shoal token revoke`");
+  return validity;
+}
+
+Result<NewToken> new_token(const ClusterContext& cluster, Duration lifetime, JoinRole role) {
+  SHOAL_ASSIGN(const auto validity, validity_of_new_token(cluster));
   const JoinToken token{cluster.setup.identity.secrets.cluster, tls::random_token(token_id_length),
                         tls::random_token(token_secret_length), validity.issuer,
                         role == JoinRole::witness};
@@ -48,8 +50,8 @@ void store_token(const ClusterContextPtr& cluster, const NewToken& token, T answ
   const auto log_success = [id = token.secret.id, role = token.stored.role] {
     log_info("join_token_created", {{"id", id}, {"role", join_role_name(role)}});
   };
-  commit_token(cluster, plan_token(token.secret.id, token.stored), log_success, std::move(answer),
-               std::move(reply));
+  commit_token(cluster, plan_token(cluster->snapshot(), token.secret.id, token.stored), log_success,
+               std::move(answer), std::move(reply));
 }
 
 // These return an error, or take care of the reply.
@@ -68,6 +70,21 @@ Status start_token_request(const ClusterContextPtr& cluster, const CreateToken& 
                              {token.secret.id, token.stored.role, token.stored.expires},
                              self.host + ":" + std::to_string(self.port)};
   store_token(cluster, token, created, request.reply);
+  return {};
+}
+
+// The seed is not stored, so the token ends with the join key that it has endorsed.
+Status start_token_request(const ClusterContextPtr& cluster, const ImportToken& request) {
+  SHOAL_ASSIGN(const auto prepared, parse_prepared(request.prepared));
+  SHOAL_ASSIGN(const auto validity, validity_of_new_token(*cluster));
+  if (prepared.expires <= validity.now)
+    return {Code::expired, "the token " + prepared.id + " has expired"};
+  const WallTime expires = std::min<WallTime>(prepared.expires, validity.now + join_token_life_max);
+  NewToken token{{}, {prepared.hash, expires, validity.issuer, prepared.role}};
+  token.secret.id = prepared.id;
+  SHOAL_ASSIGN(token.stored.endorsement,
+               endorse(prepared, cluster->setup.identity.secrets.cluster, validity.issuer));
+  store_token(cluster, token, ListedToken{prepared.id, prepared.role, expires}, request.reply);
   return {};
 }
 
@@ -119,6 +136,10 @@ void make_token(const ClusterContextPtr& cluster, Duration lifetime, JoinRole ro
 }
 
 void serve_tokens(const ClusterContextPtr& cluster, const CreateToken& request) {
+  serve_when_current(cluster, request);
+}
+
+void serve_tokens(const ClusterContextPtr& cluster, const ImportToken& request) {
   serve_when_current(cluster, request);
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Creates, lists and revokes join tokens. Every replica can do this. Thread safe.
+// Creates, imports, lists and revokes join tokens. Every replica can do this. Thread safe.
 // For this folder only.
 
 #include "actors/cluster/admin/admin.capnp.hpp"
@@ -18,6 +18,7 @@ void make_token(const ClusterContextPtr& cluster, Duration lifetime, JoinRole ro
 
 // These answer the requests of `shoal token`, when this replica has caught up with the leader.
 void serve_tokens(const ClusterContextPtr& cluster, const CreateToken& request);
+void serve_tokens(const ClusterContextPtr& cluster, const ImportToken& request);
 void serve_tokens(const ClusterContextPtr& cluster, const ListTokens& request);
 void serve_tokens(const ClusterContextPtr& cluster, const RevokeToken& request);
 

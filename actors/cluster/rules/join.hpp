@@ -17,7 +17,7 @@ struct JoinRequest {
   std::string secret;
   Member member;
   ClusterEpoch epoch{};             // for asks_membership; 0: the sender has no state
-  bool wants_introduction = false;  // only a question, without the secret
+  bool wants_introduction = false;  // only a question; with the secret, also for the settings
   bool asks_membership = false;     // only a question, see judge_cluster_epoch and judge_removal
 };
 Bytes encode(const JoinRequest& request);
@@ -30,6 +30,12 @@ struct Introduction {
   KeyPin pin;
   std::string signature;
   std::vector<PeerAddress> others;  // without names; at most introduced_others_max
+  // For a prepared token, which knows neither the cluster nor its join key.
+  std::string cluster = {};
+  Endorsement endorsement = {};
+  // NAME=VALUE, only for a question with the token's secret. 0.1.0 does not set `tells_settings`.
+  bool tells_settings = false;
+  std::vector<std::string> settings = {};
 };
 inline constexpr size_t introduced_others_max = 9;
 Bytes encode(const Introduction& introduction);

@@ -38,7 +38,7 @@ struct JoinedCluster {
     for (const auto role : {JoinRole::node, JoinRole::worker, JoinRole::witness}) {
       const std::string name(join_role_name(role));
       write(member_key(name), encode(machine_as(name, role)));
-      EXPECT_TRUE(apply(plan_token(name, {"hash", token_end, "issuer", role})));
+      EXPECT_TRUE(apply(plan_token(store.snapshot(), name, {"hash", token_end, "issuer", role})));
     }
   }
   bool apply(log::Transaction transaction) {
@@ -85,7 +85,8 @@ TEST(Join, a_token_with_a_pin_admits_only_that_key) {
   JoinedCluster cluster;
   Member machine = machine_as("a", JoinRole::node);
   ASSERT_TRUE(cluster.apply(
-      plan_token("bound", {"hash", token_end, "issuer", JoinRole::node, to_hex(machine.pin)})));
+      plan_token(cluster.store.snapshot(), "bound",
+                 {"hash", token_end, "issuer", JoinRole::node, to_hex(machine.pin)})));
   EXPECT_EQ(cluster.join(machine, "bound"), "node");
   machine.pin[0] ^= 1;
   EXPECT_EQ(cluster.join(machine, "bound"), "Forbidden");

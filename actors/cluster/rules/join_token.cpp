@@ -1,5 +1,7 @@
 #include "actors/cluster/rules/join_token.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "actors/cluster/rules/cluster.capnp.hpp"
@@ -10,7 +12,8 @@
 namespace shoal::cluster {
 namespace {
 
-constexpr std::string_view token_head = "shoal-join-1";
+constexpr std::string_view token_head = "shoal-join-1", prepared_token_head = "shoal-join-2";
+constexpr std::string_view prepared_head = "shoal-prepared-1";
 constexpr std::string_view witness_ending = ".witness";
 constexpr size_t issuer_digits = 64;
 constexpr std::string_view join_role_names[] = {"node", "worker", "witness"};
@@ -18,6 +21,12 @@ constexpr std::string_view join_role_names[] = {"node", "worker", "witness"};
 bool is_word(std::string_view text) {
   auto plain = [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z'); };
   return !text.empty() && text.size() <= 128 && std::all_of(text.begin(), text.end(), plain);
+}
+
+std::optional<WallTime> parse_expiry(std::string_view seconds) {
+  const auto number = parse_integer<uint32_t>(seconds);
+  if (!number) return std::nullopt;
+  return WallTime(std::chrono::seconds(*number));
 }
 
 Result<StoredToken> if_valid(const store::ObjectPtr& object, const TokenValidity& validity) {
@@ -52,8 +61,10 @@ std::optional<JoinRole> parse_join_role(std::string_view name) {
 }
 
 std::string print_token(const JoinToken& token) {
-  std::string out(token_head);
-  for (const auto& part : {token.cluster, token.id, token.secret, token.issuer}) out += "." + part;
+  const auto& until = token.prepared_until;
+  std::string out(until ? prepared_token_head : token_head);
+  const std::string first = until ? std::to_string(unix_seconds(*until)) : token.cluster;
+  for (const auto& part : {first, token.id, token.secret, token.issuer}) out += "." + part;
   if (token.for_witness) out += witness_ending;
   return out;
 }
@@ -66,11 +77,36 @@ Result<JoinToken> parse_token(std::string_view text) {
   const bool for_witness = text.ends_with(witness_ending);
   if (for_witness) text.remove_suffix(witness_ending.size());
   const auto parts = split_at(text, '.');
-  if (parts.size() != 5 || parts[0] != token_head || parts[4].size() != issuer_digits ||
+  if (parts.size() != 5 || parts[4].size() != issuer_digits ||
       !std::all_of(parts.begin() + 1, parts.end(), is_word))
     return malformed;
-  return JoinToken{std::string(parts[1]), std::string(parts[2]), std::string(parts[3]),
-                   std::string(parts[4]), for_witness};
+  const auto until = parts[0] == prepared_token_head ? parse_expiry(parts[1]) : std::nullopt;
+  if (parts[0] != token_head && !until) return malformed;
+  return JoinToken{std::string(until ? "" : parts[1]),
+                   std::string(parts[2]),
+                   std::string(parts[3]),
+                   std::string(parts[4]),
+                   for_witness,
+                   until};
+}
+
+std::string print_prepared(const PreparedToken& token) {
+  return fmt::format("{}.{}.{}.{}.{}.{}", prepared_head, unix_seconds(token.expires), token.id,
+                     token.hash, join_role_name(token.role), token.seed);
+}
+
+Result<PreparedToken> parse_prepared(std::string_view line) {
+  const Status malformed(Code::bad_request,
+                         "this is not a file of tokens; `shoal token prepare FILE` writes one");
+  const auto parts = split_at(trim(line), '.');
+  if (parts.size() != 6 || parts[0] != prepared_head ||
+      !std::all_of(parts.begin() + 1, parts.end(), is_word))
+    return malformed;
+  const auto expires = parse_expiry(parts[1]);
+  const auto role = parse_join_role(parts[4]);
+  if (!expires || !role || parts[5].size() != prepared_seed_length) return malformed;
+  return PreparedToken{*expires, std::string(parts[2]), std::string(parts[3]), *role,
+                       std::string(parts[5])};
 }
 
 std::string token_key(std::string_view id) {
@@ -107,9 +143,10 @@ std::map<std::string, StoredToken> valid_tokens(const store::Snapshot& state,
   return tokens;
 }
 
-log::Transaction plan_token(const std::string& id, const StoredToken& token) {
+log::Transaction plan_token(const store::Snapshot& state, const std::string& id,
+                            const StoredToken& token) {
   log::Transaction transaction;
-  transaction.preconditions.push_back(log::precondition::Absent{token_key(id)});
+  transaction.preconditions.push_back(require_unchanged(state, token_key(id)));
   transaction.writes.push_back({.key = token_key(id), .uid = id, .body = encode(token)});
   return transaction;
 }

@@ -15,6 +15,7 @@ inline constexpr Duration join_token_life = std::chrono::hours(24);  // the defa
 inline constexpr Duration join_token_life_max = std::chrono::hours(24 * 365);
 inline constexpr size_t join_tokens_max = 1024;   // that are valid at the same time
 inline constexpr size_t tokens_dropped_max = 64;  // in one transaction
+inline constexpr size_t token_id_length = 8, token_secret_length = 40, prepared_seed_length = 64;
 // The object that every rotation of keys changes (actors/cluster/keys).
 inline constexpr std::string_view keys_record_key = "shoal.dev/keys/cluster";
 
@@ -33,11 +34,34 @@ struct JoinToken {
   std::string issuer;
   // The text ends with ".witness", which tells `shoal join` what to set up. It grants nothing.
   bool for_witness = false;
+  // Set for a prepared token, whose text is "shoal-join-2.EXPIRES.ID.SECRET.ISSUER". It names no
+  // cluster, and its issuer is the hash of the key of its PreparedToken.
+  std::optional<WallTime> prepared_until = {};
   bool operator==(const JoinToken&) const = default;
 };
 std::string print_token(const JoinToken& token);
 // Ignores spaces at the beginning and end.
 [[nodiscard]] Result<JoinToken> parse_token(std::string_view text);
+
+// The cluster's half of a token that was made without a cluster (`shoal token prepare`). It admits
+// no machine, but its holder can pose as the cluster to the holders of that token. Never log it.
+// The text is "shoal-prepared-1.EXPIRES.ID.HASH.ROLE.SEED".
+struct PreparedToken {
+  WallTime expires{};  // in whole seconds
+  std::string id;
+  std::string hash;  // of the token's secret, hexadecimal
+  JoinRole role = JoinRole::node;
+  std::string seed;  // of the key that vouches for the cluster
+  bool operator==(const PreparedToken&) const = default;
+};
+std::string print_prepared(const PreparedToken& token);
+[[nodiscard]] Result<PreparedToken> parse_prepared(std::string_view line);
+
+// With this, the key of a prepared token vouches for the join key of a cluster. It is no secret.
+struct Endorsement {
+  std::string key;        // public, DER; empty for other tokens
+  std::string signature;  // of the cluster's id and the hash of its join key
+};
 
 // The object shoal.dev/jointokens/ID.
 struct StoredToken {
@@ -46,6 +70,7 @@ struct StoredToken {
   std::string issuer;
   JoinRole role = JoinRole::node;
   std::string pin = {};  // if set, the token admits only the key with this pin; hexadecimal
+  Endorsement endorsement = {};
 };
 std::string token_key(std::string_view id);
 Bytes encode(const StoredToken& token);
@@ -63,7 +88,9 @@ Status token_refused();
 std::map<std::string, StoredToken> valid_tokens(const store::Snapshot& state,
                                                 const TokenValidity& validity);  // by id
 
-log::Transaction plan_token(const std::string& id, const StoredToken& token);
+// Replaces a token that has the same id.
+log::Transaction plan_token(const store::Snapshot& state, const std::string& id,
+                            const StoredToken& token);
 // Returns not_found if there is no such token.
 [[nodiscard]] Result<log::Transaction> plan_revocation(const store::Snapshot& state,
                                                        std::string_view id);

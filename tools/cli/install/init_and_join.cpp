@@ -1,17 +1,19 @@
 // `shoal init` and `shoal join` make this machine a node. `shoal create` runs them through ssh.
 
 #include <fmt/format.h>
-#include <netdb.h>
 
 #include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/rules/join_token.hpp"
 #include "schema/base/escaping.hpp"
-#include "schema/base/fd.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/api_session.hpp"
+#include "tools/cli/cluster_control.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/machine_options.hpp"
+#include "tools/cli/prepared_tokens.hpp"
+#include "tools/machines/install/member_search.hpp"
 #include "tools/machines/install/own_machine.hpp"
 #include "tools/machines/install/rules/machine_checks.hpp"
 
@@ -159,6 +161,37 @@ Status print_invitation(const install::OwnMachine& machine, int64_t seconds, boo
   return {};
 }
 
+// A machine that is installed anew with its old user data would create a second cluster.
+Status check_not_expired(const std::vector<cluster::PreparedToken>& tokens) {
+  for (const auto& token : tokens)
+    if (token.expires <= system_clock().wall())
+      return {Code::expired,
+              fmt::format("the token {} has expired. If its cluster exists, run `shoal join`. "
+                          "Otherwise, prepare new tokens in a new file",
+                          token.id)};
+  return {};
+}
+
+// A repeated command must not renew the tokens that were revoked in the meantime.
+Status import_once(const install::OwnMachine& machine,
+                   const std::vector<cluster::PreparedToken>& tokens, bool as_json) {
+  const std::string mark = std::string(install::setup_folder) + "/tokens-imported";
+  if (install::exists(mark)) {
+    say("this machine has imported tokens before; to do it again, run `shoal token import`");
+  } else {
+    SHOAL_TRY(install::retry(write_patience,
+                             [&] { return import_tokens(of_own_node(), tokens).status(); }));
+    SHOAL_TRY(write_private_file(mark, ""));
+  }
+  SHOAL_ASSIGN(const auto name, own_name());
+  const json::Value all(json::Members{{"cluster", machine.cluster()}, {"node", name}});
+  print(as_json ? json::print(all) + "\n"
+                : fmt::format("the node {} is ready. Save its recovery key on another machine, "
+                              "with `shoal backup key`\n",
+                              name));
+  return {};
+}
+
 Status run_init(const Arguments& arguments) {
   if (!arguments.words().empty())
     return {Code::bad_request, "unexpected argument " + arguments.words().front()};
@@ -172,48 +205,51 @@ Status run_init(const Arguments& arguments) {
   setup.settings.insert(setup.settings.end(), cluster_options.settings.begin(),
                         cluster_options.settings.end());
   setup.api_address = parse_ipv4(arguments.get("api-address"));
+  std::vector<cluster::PreparedToken> tokens;
+  if (arguments.has("tokens")) {
+    SHOAL_ASSIGN(tokens, read_prepared_tokens(arguments.get("tokens")));
+  }
   explain_interruption();
   SHOAL_ASSIGN(auto machine, install::OwnMachine::lock(say));
+  if (machine->cluster().empty()) SHOAL_TRY(check_not_expired(tokens));
   SHOAL_TRY(set_up_node(*machine, setup, arguments, cluster_options));
+  if (!tokens.empty()) return import_once(*machine, tokens, arguments.json());
   return print_invitation(*machine, seconds, arguments.json());
 }
 
-// Returns IP:PORT, if something listens there.
-Result<std::string> reachable_member(const std::string& text) {
-  std::string host = text;
-  uint16_t port = 7443;
-  if (text.find(':') != text.npos) SHOAL_TRY(split_address(text, host, port));
-  addrinfo hints = {}, *found = nullptr;
-  hints.ai_family = AF_INET;
-  if (const int error = getaddrinfo(host.c_str(), nullptr, &hints, &found); error != 0)
-    return Status(Code::unavailable,
-                  fmt::format("cannot resolve {}: {}", host, gai_strerror(error)));
-  auto address = *reinterpret_cast<const sockaddr_in*>(found->ai_addr);
-  freeaddrinfo(found);
-  address.sin_port = htons(port);
-  const std::string member = fmt::format("{}:{}", print_ipv4(ntohl(address.sin_addr.s_addr)), port);
-  const Fd fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  const timeval timeout = {10, 0};
-  setsockopt(fd.get(), SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
-  const int error =
-      connect(fd.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) ? errno : 0;
-  if (error == 0) return member;
-  return Status(Code::unavailable,
-                fmt::format("cannot connect to {} ({}); check that a node runs there, and that no "
-                            "firewall blocks the port",
-                            member, std::strerror(error == EINPROGRESS ? ETIMEDOUT : error)));
+Result<std::vector<PeerAddress>> members_of(const Arguments& arguments) {
+  std::vector<PeerAddress> members;
+  for (const std::string& word : arguments.words()) {
+    PeerAddress& member = members.emplace_back(PeerAddress{"", word, 7443});
+    if (word.find(':') != word.npos) SHOAL_TRY(split_address(word, member.host, member.port));
+  }
+  return members;
 }
 
-Status read_join_token(const Arguments& arguments, install::NodeSetup& setup) {
+Result<cluster::JoinToken> read_join_token(const Arguments& arguments, install::NodeSetup& setup) {
   setup.token = arguments.get("token");
   if (arguments.has("token-file")) {
     SHOAL_ASSIGN(setup.token, read_file_or_input(arguments.get("token-file")));
   }
   const auto token = cluster::parse_token(setup.token);
-  if (!token.ok()) return {Code::bad_request, token.status().message()};
+  if (!token.ok()) return Status(Code::bad_request, token.status().message());
   setup.token = cluster::print_token(*token);
-  setup.cluster = token->cluster;
   if (token->for_witness) setup.settings.push_back({"witness", "true"});
+  return token;
+}
+
+Status adopt_settings(const cluster::Welcome& welcome, install::Settings& settings) {
+  if (!welcome.settings) {
+    say("warning: this member is too old to tell the settings that all nodes must share. Give them "
+        "with --set, as in the line of `shoal init`");
+    return {};
+  }
+  for (const auto& given : install::shared_settings(settings))
+    if (std::ranges::count(*welcome.settings, given.to_string()) == 0)
+      say(fmt::format("warning: all nodes must have the same {}, but {} lacks {}", given.name,
+                      welcome.member.host, given.to_string()));
+  SHOAL_ASSIGN(const auto adopted, install::settings_to_adopt(*welcome.settings, settings));
+  settings.insert(settings.end(), adopted.begin(), adopted.end());
   return {};
 }
 
@@ -222,15 +258,28 @@ Status run_join(const Arguments& arguments) {
                           "name a member, and give --token or --token-file; `shoal init` on "
                           "any node prints the whole line");
   const int tokens = arguments.has("token") + arguments.has("token-file");
-  if (arguments.words().size() != 1 || tokens > 1) return incomplete;
+  if (arguments.words().empty() || tokens > 1) return incomplete;
+  SHOAL_ASSIGN(const auto members, members_of(arguments));
+  SHOAL_ASSIGN(const Duration timeout, timeout_of(arguments, std::chrono::hours(24)));
   install::NodeSetup setup;
   SHOAL_ASSIGN(setup.settings, settings_of(arguments));
-  if (tokens == 1) SHOAL_TRY(read_join_token(arguments, setup));
+  cluster::JoinToken token;
+  if (tokens == 1) {
+    SHOAL_ASSIGN(token, read_join_token(arguments, setup));
+  }
   explain_interruption();
   SHOAL_ASSIGN(auto machine, install::OwnMachine::lock(say));
-  if (tokens == 0) setup.cluster = machine->cluster();
-  if (setup.cluster.empty()) return incomplete;
-  SHOAL_ASSIGN(setup.join_address, reachable_member(arguments.words().front()));
+  cluster::Welcome welcome{{}, token.cluster.empty() ? machine->cluster() : token.cluster};
+  if (machine->cluster().empty()) {
+    if (tokens == 0) return incomplete;
+    SHOAL_ASSIGN(welcome, install::await_member(members, token, timeout, say));
+    SHOAL_TRY(adopt_settings(welcome, setup.settings));
+  } else {  // a node knows the other members, and its token may have ended
+    SHOAL_ASSIGN(const auto addresses, install::resolve_member(members.front()));
+    welcome.member = addresses.front();
+  }
+  setup.cluster = welcome.cluster;
+  setup.join_address = fmt::format("{}:{}", welcome.member.host, welcome.member.port);
   SHOAL_ASSIGN(const bool worker, set_up_node(*machine, setup, arguments, {}));
   SHOAL_ASSIGN(const auto name, own_name());
   const bool witness = install::is_witness(machine->settings());
@@ -257,35 +306,43 @@ std::vector<Option> with_own_options(std::vector<Option> own) {
 Command init_command() {
   return {
       "init",
-      "[--api-address IP] [--acme-email ADDRESS] [-o json]",
+      "[--api-address IP] [--acme-email ADDRESS] [--tokens FILE] [-o json]",
       init_program.summary,
       "Run it as root on a machine with the package. It checks the machine, writes\n"
       "/etc/shoal/shoald.conf, starts the service, waits until the node is ready, and prints the\n"
       "`shoal join` line for other machines. `shoal create` does all this from your workstation.\n"
-      "On a machine that is a node already, it creates no cluster, and prints a new line.\n\n"
-      "  shoal init --api-address 10.0.0.100\n",
+      "On a machine that is a node already, it creates no cluster, and prints a new line.\n"
+      "With --tokens, it prints no line, and admits the machines that wait with those tokens.\n\n"
+      "  shoal init --api-address 10.0.0.100\n"
+      "  shoal init --tokens /run/shoal-tokens\n",
       with_new_cluster_options(with_own_options(
           {{"token-ttl", "DURATION", "how long the `shoal join` line works", "24h"},
+           {"tokens", "FILE", "accept the tokens of `shoal token prepare FILE`; - is stdin"},
            {"check-only", "", "only compare the API address and ACME with the running cluster"}})),
       run_init};
 }
 
 Command join_command() {
-  return {
-      "join",
-      "MEMBER[:PORT] (--token TOKEN | --token-file FILE) [-o json]",
-      join_program.summary,
-      "Run it as root on a machine with the package. `shoal init` on any node prints the whole\n"
-      "line, with the settings that all nodes must share. The command checks the machine, starts\n"
-      "the service, and waits until the node is ready. After any failure, repeat it.\n"
-      "A machine that is a node already needs no token.\n"
-      "The token decides whether the machine becomes a replica, a worker or a witness; see\n"
-      "`shoal token --help`.\n\n"
-      "  shoal join 10.0.0.1:7443 --token shoal-join-1.0d089c44...\n",
-      with_node_options(with_own_options(
-          {{"token", "TOKEN", "a join token; other users of this machine can see it"},
-           {"token-file", "FILE", "a file with the token; - is stdin"}})),
-      run_join};
+  return {"join",
+          "MEMBER[:PORT]... (--token TOKEN | --token-file FILE) [--timeout DURATION] [-o json]",
+          join_program.summary,
+          "Run it as root on a machine with the package. It waits until one of the members accepts "
+          "the\n"
+          "token, so the cluster need not exist yet. A member is an address or a DNS name.\n"
+          "The command gets the settings that all nodes must share from that member, checks the\n"
+          "machine, starts the service, and waits until the node is ready. After any failure, "
+          "repeat it.\n"
+          "A machine that is a node already needs no token.\n"
+          "The token decides whether the machine becomes a replica, a worker or a witness; see\n"
+          "`shoal token --help`.\n\n"
+          "  shoal join 10.0.0.1:7443 --token shoal-join-1.0d089c44...\n"
+          "  shoal join 10.0.0.1 10.0.0.2 10.0.0.3 --token-file /run/shoal-token\n",
+          with_node_options(with_own_options(
+              {{"token", "TOKEN", "a join token; other users of this machine can see it"},
+               {"token-file", "FILE", "a file with the token; - is stdin"},
+               {"timeout", "DURATION", "how long to wait for a member; also $SHOAL_JOIN_TIMEOUT",
+                getenv("SHOAL_JOIN_TIMEOUT") ?: "15m"}})),
+          run_join};
 }
 
 }  // namespace shoal::cli

@@ -312,7 +312,9 @@ class Creation {
     }
     SHOAL_ASSIGN(const auto roles, choose_tokens());
     for (size_t i = 1; i < machines_.size(); ++i) {
-      std::vector<std::string> join = {"shoal", "join", json::text_at(founded, "join")};
+      // The member runs already. The command of 0.1.0 would refuse the option --timeout.
+      std::vector<std::string> join = {"env", "SHOAL_JOIN_TIMEOUT=30s", "shoal", "join",
+                                       json::text_at(founded, "join")};
       std::string token;
       if (roles[i].role != TokenRole::none) {
         say_(about(i, "joining"));

@@ -81,6 +81,17 @@ TEST(Settings, AFlagCannotAddOtherLines) {
     EXPECT_FALSE(parse_setting(text).ok()) << text;
 }
 
+TEST(Settings, ANewNodeAdoptsOnlySharedOnesThatItLacks) {
+  const std::vector<std::string> told = {"vxlan=true", "tls-san=x", "tls-san=y",
+                                         "enable-admission-plugins=A"};
+  EXPECT_EQ(settings_to_adopt(told, {})->size(), 4u);
+  EXPECT_EQ(*settings_to_adopt(told, {{"tls-san", "z"}, {"worker", "true"}}),
+            (Settings{{"vxlan", "true"}}));
+  EXPECT_EQ(*settings_to_adopt(told, {{"witness", "true"}}), Settings());
+  for (const char* text : {"data-dir=/etc", "of-a-newer-version=true", "vxlan=true\ninit=true"})
+    EXPECT_EQ(settings_to_adopt({text}, {}).status().code(), Code::conflict) << text;
+}
+
 TEST(Settings, ANodeRefusesOtherValues) {
   const Settings present = {{"zone", "a"}};
   EXPECT_TRUE(check_unchanged(present, present).ok());

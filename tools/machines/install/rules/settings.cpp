@@ -5,23 +5,13 @@
 #include <algorithm>
 #include <optional>
 
+#include "actors/cluster/rules/shared_settings.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::install {
 namespace {
 
 constexpr std::string_view bootstrap_names[] = {"init", "join", "token-file"};
-constexpr std::string_view shared_names[] = {"cluster-cidr",
-                                             "cluster-dns",
-                                             "disable-admission-plugins",
-                                             "early-replacement-seconds",
-                                             "enable-admission-plugins",
-                                             "event-ttl-seconds",
-                                             "history-seconds",
-                                             "lease-bound-statefulsets",
-                                             "service-cluster-ip-range",
-                                             "tls-san",
-                                             "vxlan"};
 
 std::optional<Setting> setting_in(std::string_view line) {
   line = line.substr(0, line.find('#'));
@@ -78,8 +68,27 @@ bool is_witness(const Settings& settings) {
 Settings shared_settings(const Settings& settings) {
   Settings shared;
   for (const auto& setting : settings)
-    if (std::ranges::count(shared_names, setting.name) > 0) shared.push_back(setting);
+    if (cluster::is_shared_setting(setting.name)) shared.push_back(setting);
   return shared;
+}
+
+Result<Settings> settings_to_adopt(const std::vector<std::string>& of_cluster,
+                                   const Settings& given) {
+  Settings adopted;
+  if (is_witness(given)) return adopted;  // it has neither pods nor an API
+  for (const std::string& text : of_cluster) {
+    const auto setting = parse_setting(text);
+    if (!setting.ok() || !cluster::is_shared_setting(setting->name))
+      return Status(Code::conflict,
+                    fmt::format("all nodes need the setting '{:.80}', which this version of shoal "
+                                "does not know; install the version of the cluster",
+                                text));
+    // shoald refuses this flag together with --worker.
+    if (setting->name == "enable-admission-plugins" && value_of(given, "worker") == "true")
+      continue;
+    if (std::ranges::count(given, setting->name, &Setting::name) == 0) adopted.push_back(*setting);
+  }
+  return adopted;
 }
 
 std::string with_settings(std::string_view file, const Settings& settings) {

@@ -24,6 +24,10 @@ std::string value_of(const Settings& settings, std::string_view name,
 bool is_witness(const Settings& settings);
 // Returns the settings that all nodes of a cluster must have in common.
 Settings shared_settings(const Settings& settings);
+// Returns those of a member's shared settings, each NAME=VALUE, that a new node with the settings
+// `given` takes over. The error is `conflict`.
+Result<Settings> settings_to_adopt(const std::vector<std::string>& of_cluster,
+                                   const Settings& given);
 
 // Replaces all lines with the names of `settings`.
 std::string with_settings(std::string_view file, const Settings& settings);
