@@ -22,7 +22,7 @@ from harness.wan import Wan
 from machine import NAME, STATE, Machine
 from systems import output
 
-BACKBONE = "198.18.0"
+BACKBONE = "192.0.2"
 # The address of each machine's card, and the one at which the internet reaches it.
 ADDRESSES = {
     "a": ("198.51.100.2", "198.51.100.2"),

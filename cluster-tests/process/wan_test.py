@@ -10,7 +10,7 @@ import unittest
 
 from harness.local_cluster import inside
 from harness.waiting import until
-from wan import Wan
+from harness.wan import Wan
 
 IP_MTU_DISCOVER, IP_PMTUDISC_DONT, IP_MTU = 10, 0, 14
 FAR = ("10.0.0.2", 9000)

@@ -37,7 +37,9 @@ TEST(Options, an_external_address_is_detected_unless_the_ingress_would_not_serve
   EXPECT_FALSE(detects("--external-address=none"));
   for (const std::string flag : {"--external-address=a.test", "--external-address=127.0.0.1",
                                  "--api-address-command=move", "--api-address-timeout-seconds=9"})
-    EXPECT_TRUE(refused({"--name=a", "--manage-network", flag}).starts_with(flag.substr(0, flag.find('=')))) << flag;
+    EXPECT_TRUE(
+        refused({"--name=a", "--manage-network", flag}).starts_with(flag.substr(0, flag.find('='))))
+        << flag;
 }
 
 TEST(Options, a_worker_can_simulate_nodes) {

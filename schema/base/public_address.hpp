@@ -14,7 +14,9 @@ inline constexpr const char* private_ipv4_ranges[] = {
 // The ranges for documentation count as public, because examples and tests use them in that role.
 inline bool is_public_address(uint32_t ip) {
   constexpr const char* special[] = {"0.0.0.0/8", "169.254.0.0/16", "198.18.0.0/15", "224.0.0.0/3"};
-  const auto has_it = [&](const char* range) { return parse_ipv4_range(range)->overlaps({ip, 32}); };
+  const auto has_it = [&](const char* range) {
+    return parse_ipv4_range(range)->overlaps({ip, 32});
+  };
   return std::ranges::none_of(private_ipv4_ranges, has_it) && std::ranges::none_of(special, has_it);
 }
 

@@ -135,9 +135,8 @@ void let_lead(SimCluster& sim, size_t machine) {
 // Returns the nodes that host controllers, in the opinion of this one.
 std::string controller_hosts_at(SimCluster& sim, SimNode& node) {
   const auto peers = std::make_shared<std::string>();
-  node.cluster().list_peers(Reply<std::string>([peers](Result<std::string> list) {
-    *peers = list.ok() ? *list : "{}";
-  }));
+  node.cluster().list_peers(
+      Reply<std::string>([peers](Result<std::string> list) { *peers = list.ok() ? *list : "{}"; }));
   sim.run_until(5s, [&] { return !peers->empty(); });
   const auto list = json::parse(*peers);
   std::string hosts;

@@ -180,7 +180,8 @@ TEST_F(HostileWorker, can_claim_only_a_few_public_addresses_as_external) {
         << address;
   std::string list;
   for (const char digit : std::string("12345")) {
-    list += (list.empty() ? "" : ",") + std::string("{type: ExternalIP, address: 5.0.0.") + digit + "}";
+    list +=
+        (list.empty() ? "" : ",") + std::string("{type: ExternalIP, address: 5.0.0.") + digit + "}";
     EXPECT_EQ(report<core::Node>("w1", "addresses: [" + list + "]"),
               digit < '5' ? Code::ok : Code::forbidden);
   }

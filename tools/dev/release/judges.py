@@ -323,6 +323,13 @@ SCHEDULED = [
         r"^\d+ minutes, \d+ nodes",
     ),
     Judge(
+        "distance-hour",
+        62,
+        "an hour of load on three nodes that are 40 ms apart, and then the loss of a site",
+        on_package('cluster-tests/process/distant_sites --minutes 60 --out "$OUT"'),
+        r"^60 minutes at 40 ms: 0 elections, 0 deaths",
+    ),
+    Judge(
         "chaos-hour",
         63,
         "an hour of chaos on three nodes with containerd",
@@ -367,6 +374,13 @@ SCHEDULED = [
     ),
     *(tutorial(release, release, f"Debian {release}") for release in ("12", "13", "testing")),
     tutorial("mixed", "12,13,testing,13", "Debian 12, 13 and testing in one cluster", nodes=4),
+    Judge(
+        "sites",
+        12,
+        "machines at three providers and one at home, with encryption and NAT",
+        f"{MACHINES} --sites 3",
+        UNITTEST,
+    ),
     Judge(
         "releases-ceph",
         10,

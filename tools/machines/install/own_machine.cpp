@@ -9,11 +9,11 @@
 
 #include "node/network/firewall/firewall.hpp"
 #include "schema/base/files.hpp"
+#include "schema/base/public_address.hpp"
 #include "tools/machines/install/doctor_report.hpp"
 #include "tools/machines/install/own_services.hpp"
 #include "tools/machines/install/rules/machine_checks.hpp"
 #include "tools/machines/local/record.hpp"
-#include "schema/base/public_address.hpp"
 
 namespace shoal::install {
 namespace {

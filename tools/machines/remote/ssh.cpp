@@ -196,8 +196,7 @@ std::optional<uint32_t> Machine::dialed_address() const {
   const auto name = host();
   const addrinfo hints{.ai_family = AF_INET, .ai_socktype = SOCK_STREAM};
   addrinfo* found = nullptr;
-  if (!name.ok() || getaddrinfo(name->c_str(), nullptr, &hints, &found) != 0)
-    return std::nullopt;
+  if (!name.ok() || getaddrinfo(name->c_str(), nullptr, &hints, &found) != 0) return std::nullopt;
   const uint32_t ip = ntohl(reinterpret_cast<const sockaddr_in*>(found->ai_addr)->sin_addr.s_addr);
   const bool is_only = !found->ai_next;
   freeaddrinfo(found);

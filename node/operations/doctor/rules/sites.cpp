@@ -22,8 +22,7 @@ const SiteFacts::Peer* first_peer(const SiteFacts& facts, const auto& has_proper
 
 Findings explain_encryption(const SiteFacts& facts) {
   if (!facts.node_encrypts) {
-    const auto* exposed =
-        first_peer(facts, [](auto& each) { return is_public_address(each.ip); });
+    const auto* exposed = first_peer(facts, [](auto& each) { return is_public_address(each.ip); });
     if (!exposed) return {};
     return {{"encryption", Level::warning,
              fmt::format("The traffic of pods to {} is not encrypted, although {} is a public "

@@ -6,9 +6,9 @@
 #include <set>
 
 #include "node/network/rules/addresses.hpp"
+#include "schema/base/public_address.hpp"
 #include "schema/base/text.hpp"
 #include "schema/model/walk/names.hpp"
-#include "schema/base/public_address.hpp"
 
 namespace shoal::install {
 namespace {
@@ -287,8 +287,7 @@ Result<std::vector<uint32_t>> choose_addresses(FactsList machines,
     if (auto addresses = all_in(subnet); are_usable(addresses) && !constraints.apart)
       return addresses;
   const auto routed = each_address(machines, routed_address);
-  const bool is_public =
-      constraints.apart || std::ranges::any_of(routed, is_public_address);
+  const bool is_public = constraints.apart || std::ranges::any_of(routed, is_public_address);
   return checked(machines, routed, "", is_public ? constraints.workers : 0);
 }
 
