@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/cluster/identity/note_files.hpp"
 #include "actors/runtime/services/thread_executor.hpp"
 #include "node/agent/resources/eviction/victims.hpp"
 #include "node/daemon/data_directory.hpp"
@@ -18,6 +19,7 @@
 #include "node/guard/watchdog/watchdog.hpp"
 #include "node/heap.hpp"
 #include "node/options/options.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/planted/planted.hpp"
 
@@ -46,7 +48,7 @@ sigset_t block_stop_signals() {
   sigemptyset(&signals);
   sigaddset(&signals, SIGTERM);
   sigaddset(&signals, SIGINT);
-  sigaddset(&signals, SIGPWR);  // the machine shuts down
+  sigaddset(&signals, SIGPWR);  // the machine shuts down, or this worker has left its cluster
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   return signals;
 }
@@ -105,7 +107,8 @@ Status serve(const options::Options& options, const sigset_t& signals) {
   log_info("stopping", {{"signal", std::string("SIG") + sigabbrev_np(signal)}});
   if (signal == SIGPWR) node->stop_pods();
   node->stop();
-  return {};
+  const std::string removal = read_file(cluster::removal_note_of(options.data_dir));
+  return removal.empty() ? Status() : Status(Code::gone, removal.substr(0, removal.find('\n')));
 }
 
 Status run(int argc, char** argv) {

@@ -90,14 +90,16 @@ set_tests_properties(workloads_why workloads_autoscaler workloads_moves PROPERTI
 
 # Programs in Go are compiled with the flags and versions of the conformance suite, because Go keeps compiled packages.
 add_test(NAME go_clients_build CONFIGURATIONS Clients
-         COMMAND go build -o ${bin}/ ./client_go ./operator
+         COMMAND go build -o ${bin}/ ./client_go ./cloud_controller ./operator
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/go_clients)
 set_tests_properties(go_clients_build PROPERTIES FIXTURES_SETUP go_clients TIMEOUT 1800
                      ENVIRONMENT "CGO_ENABLED=0;GOFLAGS=-trimpath -buildvcs=false")
-add_test(NAME go_clients CONFIGURATIONS Clients
-         COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/go_clients_test.py
-                 $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>)
-set_tests_properties(go_clients PROPERTIES FIXTURES_REQUIRED go_clients TIMEOUT 1200
+foreach(name cloud_controller go_clients)
+  add_test(NAME ${name} CONFIGURATIONS Clients
+           COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py
+                   $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>)
+endforeach()
+set_tests_properties(cloud_controller go_clients PROPERTIES FIXTURES_REQUIRED go_clients TIMEOUT 1200
                      ENVIRONMENT PROGRAMS=${bin})
 
 # Porcupine and `shoal chaos check` must agree on the history of a real run, and on falsified copies of it.

@@ -75,7 +75,7 @@ set_tests_properties(secrets_at_rest PROPERTIES TIMEOUT 600)
 add_library(false_clock MODULE false_clock.cpp)
 target_compile_options(false_clock PRIVATE -fno-sanitize=all)  # it must not load a second runtime into shoald
 target_link_options(false_clock PRIVATE -fno-sanitize=all)
-foreach(story adapter_metrics faults logs looking_inside promotion proxy quarantine metrics_api raft_status recover snapshot harsh_places replicas removed_node rotation stale_replica moved_nodes clocks first_year released_data disk_space external_addresses)
+foreach(story adapter_metrics faults logs looking_inside promotion proxy quarantine metrics_api raft_status recover snapshot harsh_places replicas removed_node rotation stale_replica moved_nodes clocks first_year released_data disk_space external_addresses joining)
   add_test(NAME ${story}
            COMMAND ${Python3_EXECUTABLE} -B ${story}_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
@@ -123,11 +123,13 @@ shoal_subfolders()
 
 set_tests_properties(databases fresh_cluster PROPERTIES TIMEOUT 2400 RUN_SERIAL TRUE)
 shoal_long_tests(access adapter_metrics api_address backup bad_input chaos_application chaos_run clocks costly_requests databases disk_space
-                 external_addresses fencing encryption first_year fresh_cluster harsh_places host_faults hostile_clients ingress ingress_acme ingress_annotations
+                 external_addresses fencing encryption first_year fresh_cluster harsh_places host_faults hostile_clients
+                 ingress ingress_acme ingress_annotations joining
                  kill_every_actor local_cluster metrics_api moved_nodes network node_flags push quarantine raft_status
                  recover removed_node rotation scrub short_cut snapshot soak status unclean_machines volume_backup volumes)
 set(python ${Python3_EXECUTABLE} -B)
 shoal_sample_test(encryption COMMAND ${python} encryption_test.py $<TARGET_FILE:shoal> Switch)
+shoal_sample_test(joining COMMAND ${python} joining_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal> DeletedNode)
 shoal_sample_test(status COMMAND ${python} status_test.py $<TARGET_FILE:shoal> Status.test_containerd_hangs)
 shoal_sample_test(external_addresses COMMAND ${python} external_addresses_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal> Told)
 shoal_sample_test(access COMMAND ${python} access_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>

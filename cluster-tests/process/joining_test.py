@@ -12,10 +12,11 @@ import subprocess
 import tempfile
 import unittest
 
-from harness import api, group
+from harness import group
 from harness.group import shoal
 from harness.privileges import needs_root
-from harness.shoald_node import USAGE, free_port
+from harness.processes import pids_of
+from harness.shoald_node import USAGE, Node, free_port
 from harness.waiting import PATIENCE_S, until
 
 NODES = "/api/v1/nodes"
@@ -204,18 +205,26 @@ class PreparedTokens(group.Group):
         self.assertEqual(list(self.ids()), ["n1"])
 
 
+class ProcessNode(Node):
+    def command(self, *more):
+        words = ["process" if word == "simulated" else word for word in super().command(*more)]
+        return [*words, "--eviction-hard=nodefs.available<0"]
+
+
 class DeletedNode(group.Group):
-    def test_a_live_worker_leaves_once_it_has_no_pods(self):
+    node_class = ProcessNode
+
+    def test_a_live_worker_leaves_and_stops_its_pods(self):
         worker = self.start("w", "--worker", *self.nodes["n1"].join_flags())
         self.await_worker("w")
-        containers = [{"name": "c", "image": "i"}]
+        script = f"while :; do sleep 0.1; done # {self.folder}/pod"
+        containers = [{"name": "c", "image": "i", "command": ["sh", "-c", script]}]
         pod = {"metadata": {"name": "p"}, "spec": {"nodeName": "w", "containers": containers}}
         self.until("the pod is created", lambda: self.client.call("POST", PODS, pod))
-        with self.assertRaisesRegex(api.Refused, "drain it"):
-            self.client.call("DELETE", NODES + "/w")
-        self.client.call("DELETE", PODS + "/p")
-        self.until("the Node is deleted", lambda: self.client.call("DELETE", NODES + "/w"))
+        self.until("it runs", lambda: pids_of(f"{self.folder}/pod"))
+        self.client.call("DELETE", NODES + "/w")
         self.assertEqual(worker.process.wait(PATIENCE_S), USAGE)
+        self.assertEqual(list(pids_of(f"{self.folder}/pod")), [])
         self.assertIn("w is no longer a member", (worker.data / "removed").read_text())
         self.assertEqual(list(self.ids()), ["n1"])
         names = [each["metadata"]["name"] for each in self.client.get(NODES)["items"]]

@@ -70,7 +70,7 @@ void RealEnvironment::set_links(cluster::ClusterSetup& setup) {
   setup.listen_port = options_.listen_peer.port;
   setup.seed = {"", options_.join.host, options_.join.port};
   setup.identity_dir = options_.data_dir + "/identity";
-  setup.end_membership = std::bind_front(exit_former_member, options_.data_dir);
+  setup.end_membership = std::bind_front(exit_former_member, options_.data_dir, setup.self.worker);
   if (options_.witness) {
     setup.on_feature_level = std::bind_front(follow_feature_level, std::cref(options_));
     return;

@@ -29,7 +29,7 @@ class ExternalAddressSync final : public node::Sync {
                                    : setup_.told;
     auto write = next_address_write(*node, own, setup_.told.has_value());
     if (!write) return {};
-    return writer_.write(view, {{objects::unit_of(std::move(*write), "publish its address")}});
+    return writer_.write(view, objects::unit_of(std::move(*write), "publish its address"));
   }
 
  private:

@@ -95,7 +95,7 @@ const OpenPorts& MachinePorts::update(const objects::View& view, const PortSet& 
   next.metadata.annotations[cluster::used_ports_annotation] = fmt::to_string(fmt::join(used, ","));
   // A write that fails is repeated by the next verification.
   if (!(next.metadata == node->metadata))
-    (void)writer.write(view, {{objects::unit_of(objects::update_of(next), "report its ports")}});
+    (void)writer.write(view, objects::unit_of(objects::update_of(next), "report its ports"));
   return open_;
 }
 

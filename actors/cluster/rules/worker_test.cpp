@@ -61,6 +61,25 @@ TEST(WorkerRoles, a_worker_moves_only_to_a_free_address) {
   EXPECT_EQ(move("example.com", 7443), Code::forbidden);
 }
 
+TEST(WorkerRoles, a_worker_behind_nat_keeps_its_address_and_its_role) {
+  auto members = Lineup("VE").members;
+  members.at("b").behind_nat = true;
+  members.at("b").host = "10.244.2.0";
+  const Member wanted{.host = "10.0.0.1", .port = 7443};
+  EXPECT_EQ(updated_worker(members.at("b"), wanted, members, 0)->host, "10.244.2.0");
+  EXPECT_EQ(promoted(members, "b").status().code(), Code::conflict);
+}
+
+TEST(WorkerRoles, a_worker_cannot_take_the_tunnel_key_of_another_node) {
+  auto members = Lineup("VE").members;
+  members.at("a").tunnel_key = std::string(tunnel_key_bytes, 'a');
+  Member wanted = members.at("b");
+  wanted.tunnel_key = members.at("a").tunnel_key;
+  EXPECT_EQ(updated_worker(members.at("b"), wanted, members, 0).status().code(), Code::conflict);
+  wanted.tunnel_key[0] = 'b';
+  EXPECT_EQ(updated_worker(members.at("b"), wanted, members, 0)->tunnel_key, wanted.tunnel_key);
+}
+
 TEST(WorkerRoles, a_worker_represents_the_simulated_nodes_that_it_was_granted) {
   auto members = Lineup("VE").members;
   Member wanted = members.at("b");

@@ -1,6 +1,6 @@
 # Real containers on a local cluster with containerd. Needs root.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-foreach(topic backups certificates device_plugins doctor drivers worker fields full_disk images kills monitoring node_contract nodes pressure)
+foreach(topic backups certificates device_plugins doctor drivers worker fields full_disk images kills logins monitoring node_contract nodes pressure)
   add_test(NAME container_${topic} COMMAND ${Python3_EXECUTABLE} -B ${topic}_test.py $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(container_${topic} PROPERTIES TIMEOUT 1200)
@@ -23,7 +23,7 @@ set_tests_properties(upstream_drivers PROPERTIES FIXTURES_REQUIRED upstream_driv
                      ENVIRONMENT PROGRAMS=${CMAKE_CURRENT_BINARY_DIR})
 
 shoal_long_tests(container_backups container_certificates container_device_plugins container_drivers container_fields container_full_disk
-                 container_images container_kills container_monitoring container_node_contract container_nodes
+                 container_images container_kills container_logins container_monitoring container_node_contract container_nodes
                  container_doctor container_pressure container_streams)
 shoal_sample_test(container_doctor COMMAND ${Python3_EXECUTABLE} -B doctor_test.py $<TARGET_FILE:shoal>
                   Doctor.test_a_machine_without_a_node_keeps_no_image Doctor.test_ok_needs_a_sandbox_that_has_run)

@@ -24,6 +24,11 @@ class Writer {
   void fence(log::precondition::AtShardEpoch epoch) { fence_ = std::move(epoch); }
   // Returns the first admission error.
   Status write(const objects::View& view, const objects::Plan& plan);
+  Status write(const objects::View& view, objects::Unit unit) {
+    objects::Plan plan;
+    plan.units.push_back(std::move(unit));
+    return write(view, plan);
+  }
   void report(const objects::View& view, const controllers::About& about,
               const objects::Report& report);
 

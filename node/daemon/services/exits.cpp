@@ -1,5 +1,8 @@
 #include "node/daemon/services/exits.hpp"
 
+#include <signal.h>
+#include <unistd.h>
+
 #include <cstdlib>
 
 #include "actors/cluster/identity/note_files.hpp"
@@ -36,10 +39,13 @@ void exit_to_change_role(bool worker) {
   exit_with(code_role_changed);
 }
 
-void exit_former_member(const std::string& data_dir, const Status& why) {
+void exit_former_member(const std::string& data_dir, bool is_worker, const Status& why) {
+  const bool is_stopping = is_worker && !read_file(cluster::removal_note_of(data_dir)).empty();
+  if (is_stopping) return;
   cluster::save_removal_note(data_dir, why);
   log_error("membership_ended", {{"reason", why.message()}});
-  exit_with(guard::do_not_restart);
+  if (!is_worker) exit_with(guard::do_not_restart);
+  kill(getpid(), SIGPWR);
 }
 
 void exit_unknown_level(const Status& why) {

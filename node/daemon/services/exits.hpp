@@ -1,5 +1,6 @@
 #pragma once
-// The ways in which shoald ends by itself. Each logs its reason. Pods keep running.
+// The ways in which shoald ends by itself. Each logs its reason. Pods keep running, except on a
+// worker that has left its cluster.
 
 #include <string>
 
@@ -19,8 +20,10 @@ inline constexpr int code_role_changed = 75;  // EX_TEMPFAIL
 [[noreturn]] void exit_to_change_role(bool worker);
 
 // The guard does not restart the process after these.
-// The node was removed, or the cluster was recovered without it. It leaves a removal note.
-[[noreturn]] void exit_former_member(const std::string& data_dir, const Status& why);
+// The node was removed, or the cluster was recovered without it. It leaves a removal note. On a
+// worker, the function returns, and the main thread stops the pods as for a shutdown of the machine:
+// the deletion of a Node does not wait for a drain, and other nodes start their successors.
+void exit_former_member(const std::string& data_dir, bool is_worker, const Status& why);
 // This program does not support the cluster's feature level.
 [[noreturn]] void exit_unknown_level(const Status& why);
 

@@ -93,8 +93,9 @@ Status check_cluster_epoch(Parts& node) {
   const ClusterEpoch epoch = cluster::cluster_epoch_of(state.disk().log(), state.store());
   const std::string data_key = node.keys ? node.keys->data_key() : "";  // a worker has none
   const std::string& data_dir = node.options.data_dir;
-  auto late_check = cluster::check_cluster_epoch(state.identity(), data_key, state.self(), epoch,
-                                                 std::bind_front(exit_former_member, data_dir));
+  auto late_check = cluster::check_cluster_epoch(
+      state.identity(), data_key, state.self(), epoch,
+      std::bind_front(exit_former_member, data_dir, state.self().worker));
   if (late_check.status().code() == Code::gone)
     cluster::save_removal_note(data_dir, late_check.status());
   SHOAL_TRY(late_check.status());

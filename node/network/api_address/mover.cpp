@@ -145,7 +145,7 @@ class CommandMover final : public AddressMover {
     lease.spec.holderIdentity = holder;
     lease.spec.renewTime = stamp_;
     auto operation = stored ? objects::update_of(lease) : objects::create_of(lease);
-    return writer_.write(view, {{objects::unit_of(std::move(operation), "move the API address")}});
+    return writer_.write(view, objects::unit_of(std::move(operation), "move the API address"));
   }
 
   void check_command(node::SyncContext& context, MonoTime now) {

@@ -176,7 +176,7 @@ Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::V
     if (behaviour.grace) mark(context, kind, 0, metadata);
     drop_object(kind, object, planned.transaction);
     planned.removed = true;
-    SHOAL_TRY(plan_departure(view, object, planned));
+    plan_departure(view, object, planned);
   }
   planned.object = std::move(object);
   return planned;

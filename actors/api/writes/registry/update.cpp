@@ -332,7 +332,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
 
   add_update_warnings(context, kind, part, next, old, planned.warnings);
   add_write(view, kind, next, old, main_part_changed, planned);
-  if (planned.removed) SHOAL_TRY(plan_departure(view, next, planned));
+  if (planned.removed) plan_departure(view, next, planned);
   planned.object = custom::as_read(kind, std::move(next));
   return planned;
 }

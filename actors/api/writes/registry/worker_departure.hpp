@@ -7,9 +7,7 @@
 namespace shoal::api {
 
 // Call it for a write that removes an object. Does nothing unless that is the Node of a member.
-// Returns a conflict for a live worker with pods: their successors would start while they still
-// run, and their addresses would go to another node. A replica stays, and the client is warned.
-[[nodiscard]] Status plan_departure(const objects::View& view, const schema::Box& removed,
-                                    PlannedWrite& planned);
+// A worker stops its pods when it learns that it has left. A replica stays, and the client is warned.
+void plan_departure(const objects::View& view, const schema::Box& removed, PlannedWrite& planned);
 
 }  // namespace shoal::api

@@ -9,8 +9,6 @@ namespace {
 class WorkerDeparture : public ::testing::Test {
  protected:
   WorkerDeparture() {
-    send("POST", "/api/v1/namespaces/default/serviceaccounts",
-         R"({"metadata":{"name":"default"}})");
     put(member_);
     send("POST", "/api/v1/nodes", R"({"metadata":{"name":"w"}})");
   }
@@ -25,12 +23,6 @@ class WorkerDeparture : public ::testing::Test {
     transaction.writes = {{.key = cluster::member_key("w"), .uid = "w", .body = encode(member)}};
     ASSERT_TRUE(log_.commit(std::move(transaction)).committed());
   }
-  void add_pod(const std::string& name, const std::string& metadata = "") {
-    ASSERT_EQ(send("POST", "/api/v1/namespaces/default/pods",
-                   R"({"metadata":{"name":")" + name + '"' + metadata +
-                       R"(},"spec":{"nodeName":"w","containers":[{"name":"c","image":"i"}]}})"),
-              201);
-  }
   int delete_node() { return send("DELETE", "/api/v1/nodes/w"); }
   bool has_left() const { return cluster::is_former_member(log_.view().snapshot(), "w"); }
 
@@ -42,28 +34,13 @@ class WorkerDeparture : public ::testing::Test {
                           .worker = true};
 };
 
-TEST_F(WorkerDeparture, a_live_worker_with_pods_keeps_its_node_until_it_is_dead) {
-  add_pod("p");
-  EXPECT_EQ(delete_node(), 409);
-  EXPECT_FALSE(has_left());
-  member_.dead = true;
-  put(member_);
+TEST_F(WorkerDeparture, a_worker_leaves_and_frees_its_range) {
   EXPECT_EQ(delete_node(), 200);
   EXPECT_TRUE(has_left());
   EXPECT_EQ(cluster::choose_pod_cidr(log_.view().snapshot(),
                                      {.name = "next", .pod_cidr = member_.pod_cidr},
                                      cluster::default_cluster_cidr),
             member_.pod_cidr);
-}
-
-TEST_F(WorkerDeparture, the_pods_that_a_drain_leaves_do_not_hold_a_worker) {
-  add_pod("daemon", R"(,"ownerReferences":[{"apiVersion":"apps/v1","kind":"DaemonSet","name":"d",)"
-                    R"("uid":"u","controller":true}])");
-  add_pod("mirror", R"(,"annotations":{"kubernetes.io/config.mirror":"x"})");
-  add_pod("done");
-  send("PATCH", "/api/v1/namespaces/default/pods/done/status", R"({"status":{"phase":"Failed"}})");
-  EXPECT_EQ(delete_node(), 200);
-  EXPECT_TRUE(has_left());
 }
 
 TEST_F(WorkerDeparture, a_finalizer_delays_it) {
