@@ -24,6 +24,7 @@ PYTHON = [pathlib.Path(__file__).resolve().parents[2] / "sdk/with_python", "pyth
 SHIPPED_PYTHON = [
     "node/replicated/shoal-ceph",
     "node/replicated/shoal_ceph",
+    "tools/images",
     "tools/packaging/kit/shoal_kit.py",
 ]
 SDK_TYPES_TEST = "tools/sdk/python/tests/types_test.py"
