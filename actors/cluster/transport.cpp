@@ -150,6 +150,11 @@ void Transport::peer_reached(const NodeName& peer) {
     cluster_->setup.raft.send_unbounded(replica::PeerReached{member->id});
 }
 
+void Transport::peer_busy(const NodeName& peer) {
+  if (auto member = cluster_->directory.find(peer); member && !member->worker)
+    (void)cluster_->setup.raft.send(replica::PeerBusy{member->id});
+}
+
 void Transport::peer_lost(const NodeName& peer) {
   if (auto member = cluster_->directory.find(peer))
     cluster_->setup.raft.send_unbounded(replica::PeerUnreachable{member->id});

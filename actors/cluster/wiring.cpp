@@ -304,6 +304,7 @@ LinkCallbacks RealCluster::callbacks() {
     cluster->see(peer, suspected ? PeerHealth::silent : PeerHealth::alive,
                  suspected ? now - silence : now);
   };
+  callbacks.on_progress = std::bind_front(&Transport::peer_busy, transport_);
   callbacks.beat = [transport = transport_](const NodeName& peer) { return transport->beat(peer); };
   callbacks.is_pinned = [cluster](const KeyPin& pin) { return cluster->directory.owner_of(pin); };
   callbacks.on_join = [cluster](const JoinHello& hello, JoinDone done) {

@@ -35,6 +35,7 @@ struct RaftMail $Mail.mailbox {
     entriesApplied @15 :EntriesApplied;  # The state machine has applied entries.
     pageLoaded @16 :PageLoaded;  # Old entries were read from the disk, for a follower.
     skipSought @17 :SkipSought;  # A held replica has searched the log for a skip record.
+    peerBusy @18 :PeerBusy;  # A large message to or from a member holds up the heartbeats.
   }
 }
 
@@ -69,6 +70,10 @@ struct GetStatus {
 
 struct PeerRefused {
   peer @0 :Mail.MemberId;  # The member whose process has probably ended.
+}
+
+struct PeerBusy {
+  peer @0 :Mail.MemberId;  # The member that has just sent or received a part of the message.
 }
 
 struct PeerReached {

@@ -184,7 +184,7 @@ class Raft {
   void peer_link_up(MemberId peer);
   // A repeated heartbeat (Ready::repeated_heartbeats) arrived: on a leader, `peer` answered it; on
   // a follower, the leader `peer` sent it. Must be called before the tick that ends the period in
-  // which it arrived.
+  // which it arrived. The progress of a large message, which holds up the heartbeats, counts too.
   void heard(MemberId peer);
   // The time of Ready::wake has come; ids other than the latest one are ignored.
   void woken(uint64_t wake_id);

@@ -284,6 +284,12 @@ void RaftActor::on(const PeerReached& m) {
   raft_->peer_link_up(m.peer);
 }
 
+void RaftActor::on(const PeerBusy& m) {
+  if (!awake()) return;
+  raft_->heard(m.peer);
+  drain();
+}
+
 void RaftActor::on(const PeerUnreachable& m) {
   if (!awake()) return;
   raft_->report_unreachable(m.peer);

@@ -87,6 +87,7 @@ class RaftActor final : public Actor<RaftActor, RaftMail>, public WarmsUp, publi
   void on(const GetStatus& m);
   void on(const PeerRefused& m);
   void on(const PeerReached& m);
+  void on(const PeerBusy& m);
   void on(const PeerUnreachable& m);
   void on(const SnapshotReport& m);
   void on(const Stalled& m);

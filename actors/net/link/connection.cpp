@@ -84,9 +84,8 @@ void Connection::tune() {
 
 // CUBIC, the default of Linux, takes each loss for congestion. At 40 ms and 1% loss, one large
 // object then holds up the heartbeats for seconds. A kernel without BBR keeps its default.
-void Connection::tolerate_loss() {
-  if (tolerates_loss_) return;
-  tolerates_loss_ = true;
+void Connection::set_distant() {
+  if (distant_.exchange(true)) return;
   constexpr std::string_view algorithm = "bbr";
   ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_CONGESTION, algorithm.data(),
                algorithm.size());

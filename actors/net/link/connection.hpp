@@ -29,11 +29,12 @@ namespace asio = boost::asio;
 using Tcp = asio::ip::tcp;
 using TlsContextPtr = std::shared_ptr<const http::TlsContext>;
 
-constexpr size_t stranger_message_max = 8192;     // applies until the Hello is accepted
-constexpr size_t chunk_bytes = 256 * 1024;        // larger frames are split into parts
-constexpr size_t peer_message_max = chunk_bytes;  // applies afterwards
-constexpr size_t write_buffer_max = 256 * 1024;   // small messages are collected up to this size
-constexpr size_t read_buffer_bytes = 16 * 1024;   // the size of one read from the socket
+constexpr size_t stranger_message_max = 8192;      // applies until the Hello is accepted
+constexpr size_t chunk_bytes = 256 * 1024;         // larger frames are split into parts
+constexpr size_t distant_chunk_bytes = 16 * 1024;  // so that a slow path still shows progress
+constexpr size_t peer_message_max = chunk_bytes;   // applies afterwards
+constexpr size_t write_buffer_max = 256 * 1024;    // small messages are collected up to this size
+constexpr size_t read_buffer_bytes = 16 * 1024;    // the size of one read from the socket
 // A fault may delay this many bytes, which is more than one frame in each direction.
 constexpr size_t held_bytes_max = 160 << 20;
 
@@ -63,8 +64,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // to `message_max` bytes.
   void trust(size_t message_max);
   void allow(size_t message_max) { message_max_ = message_max; }
-  // Keeps the connection fast on a long path that loses packets. Only the first call does anything.
-  void tolerate_loss();
+  // Adapts the connection to a long path that loses packets. Only the first call does anything.
+  void set_distant();
+  bool is_distant() const { return distant_; }  // thread safe
   // Lets the faults of the link to `peer` delay messages from now on. `faults` may be null.
   void subject_to(std::shared_ptr<LinkFaults> faults, NodeName peer);
 
@@ -126,7 +128,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   size_t parsed_ = 0;
   size_t message_max_ = stranger_message_max;
   const asio::steady_timer::time_point began_ = asio::steady_timer::clock_type::now();
-  bool tolerates_loss_ = false;
+  std::atomic<bool> distant_{false};
   bool ended_ = false;  // the other side has ended TLS
   std::atomic<bool> wrote_{false};
   bool close_when_written_ = false;

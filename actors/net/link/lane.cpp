@@ -95,7 +95,7 @@ void Lane::flush() {
 }
 
 void Lane::send_part(Queued& item) {
-  size_t space_left = chunk_bytes;
+  size_t space_left = connection_->is_distant() ? distant_chunk_bytes : chunk_bytes;
   std::string_view head;
   if (item.sent < item.head.size()) {
     head = std::string_view(item.head).substr(item.sent, space_left);

@@ -232,6 +232,25 @@ TEST(Link, a_large_frame_arrives_whole_and_a_larger_one_is_refused) {
   EXPECT_EQ(p.a.links->send("b", frame(big + big), LinkClass::bulk), Sent::refused_size);
 }
 
+TEST(Link, both_ends_of_a_distant_link_see_the_progress_of_a_large_frame) {
+  Pair p;
+  std::atomic<int> ticks_of_a = 0, ticks_of_b = 0;
+  const auto distant = [](auto& node, std::atomic<int>& ticks) {
+    node.options.allowance = [&](const NodeName&) {
+      if (++ticks == 2) node.note("distant");
+      return Duration(1s);
+    };
+  };
+  distant(p.a, ticks_of_a);
+  distant(p.b, ticks_of_b);
+  p.open();
+  for (auto* node : {&p.a, &p.b}) node->await("distant");
+  ASSERT_EQ(p.a.links->send("b", frame(std::string(20'000, 'x')), LinkClass::control),
+            Sent::queued);
+  p.b.await("progress a");
+  p.a.await("progress b");
+}
+
 TEST(Link, a_request_ends_with_an_answer_a_refusal_a_timeout_or_a_link_failure) {
   Pair p;
   p.b.on_frame = [&](const NodeName& peer, Frame f) {

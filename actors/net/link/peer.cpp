@@ -432,6 +432,8 @@ void Peer::message(LinkClass lane, Wire type, Bytes body) {
     suspicion_->heard(context_.clock.mono(), type == Wire::heartbeat);
   }
   if (type == Wire::heartbeat) return;
+  if (lane == LinkClass::control && (type == Wire::part || type == Wire::credit))
+    note_progress(*state.lane.connection(), type);
   if (type == Wire::credit) return state.lane.credit(body);
   if (type != Wire::frame && type != Wire::part) {
     return state.lane.connection()->close(Connection::CloseReason::protocol,
@@ -444,6 +446,13 @@ void Peer::message(LinkClass lane, Wire type, Bytes body) {
                                           frame.status().message());
   }
   if (*frame) deliver(std::move(**frame));
+}
+
+// A credit of no bytes tells the sender that a part has arrived.
+void Peer::note_progress(Connection& connection, Wire type) {
+  if (!connection.is_distant()) return;
+  if (type == Wire::part) connection.write(Wire::credit, std::string(sizeof(uint64_t), '\0'));
+  if (context_.callbacks.on_progress) context_.callbacks.on_progress(name_);
 }
 
 void Peer::update_limits() {
@@ -476,7 +485,7 @@ void Peer::tick() {
   const Duration allowance = context_.options.allowance(name_);
   if (allowance > Duration())
     for (const LaneState* state : {&control_, &bulk_})
-      if (const auto& distant = state->lane.connection()) distant->tolerate_loss();
+      if (const auto& distant = state->lane.connection()) distant->set_distant();
   bool suspected = suspicion_->suspected(now, allowance);
   if (suspected != suspected_) {
     suspected_ = suspected;

@@ -107,6 +107,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   void lost(LinkClass lane, Connection::CloseReason why, const std::string& text);
   Sent queue(const Frame& frame, LinkClass lane);
   void message(LinkClass lane, Wire type, Bytes body);
+  void note_progress(Connection& connection, Wire type);
   void update_limits();
   void deliver(Frame frame);
   void finish(uint64_t correlation, Result<Frame> result);

@@ -21,7 +21,7 @@ class ComparedNodes : public testing::Test {
   uint64_t elections() { return first_->leadership().term().value - term_.value; }
   cluster::Member record() { return first_->cluster().members().at(first_->name()); }
 
-  SimCluster sim_{1, 3};
+  SimCluster sim_{1, 3, 0, 0, false, "abc"};  // no zone has a majority, which would draw the leader
   Administrator administrator_{sim_};
   StoreClients clients_{sim_, {.clients = 2}};
   SimNode* first_ = nullptr;  // the first leader
