@@ -55,7 +55,12 @@ class Told(unittest.TestCase):
         client = node.start("--external-address", "203.0.113.2").ready()
         expect(client, *own, ("ExternalIP", "203.0.113.2"), *cloud)
         node.end()
-        expect(node.start("--advertise", "127.0.0.2").ready(), ("InternalIP", "127.0.0.2"), own[1], *cloud)
+        expect(
+            node.start("--advertise", "127.0.0.2").ready(),
+            ("InternalIP", "127.0.0.2"),
+            own[1],
+            *cloud,
+        )
 
 
 class LoadBalancers(unittest.TestCase):
@@ -78,7 +83,9 @@ class LoadBalancers(unittest.TestCase):
             "add table ip cloud; add chain ip cloud out { type nat hook output priority -100; }; "
             f"add rule ip cloud out ip daddr {cls.N2} dnat to {cluster.ips['n2']}",
         )
-        write_addresses(cluster.api, "n2", [*addresses_of(cluster.api, "n2"), ("ExternalIP", cls.N2)])
+        write_addresses(
+            cluster.api, "n2", [*addresses_of(cluster.api, "n2"), ("ExternalIP", cls.N2)]
+        )
         for name, node in ("a", "n3"), ("b", "n4"):
             cluster.start_pod(name, node, {"name": name})
             serve(
@@ -113,14 +120,19 @@ class LoadBalancers(unittest.TestCase):
         return ""
 
     def expect(self, answer, *target):
-        until(f"{target} answers {answer}", lambda: self.call(*target), lambda text: text.startswith(answer))
+        until(
+            f"{target} answers {answer}",
+            lambda: self.call(*target),
+            lambda text: text.startswith(answer),
+        )
 
     def test_an_ingress_publishes_the_external_addresses_and_no_tenant_takes_them(self):
         self.cluster.create(f"{NETWORKING}/ingresses", "web", {"rules": [{"host": "web.test"}]})
         self.expect_published(f"{NETWORKING}/ingresses/web", self.N1, self.N2)
         self.service("thief", 80, type="ClusterIP", externalIPs=[self.N1])
         self.cluster.wait_for_event("thief", "AddressProtected")
-        for pod in "ab":
+        for node, pod in ("n3", "a"), ("n4", "b"):
+            self.cluster.run(node, "ip", "route", "add", self.N1, "via", self.cluster.ips["n1"])
             self.expect("HTTP/1.", self.N1, 80, pod)
 
     def test_a_port_belongs_to_the_first_service(self):
@@ -232,7 +244,9 @@ class FloatingAddress(unittest.TestCase):
         self.cluster.run(dead, "ip", "link", "set", "eth0", "down")
         successor = self.owner(other_than=dead)
         self.cluster.run(dead, "ip", "link", "set", "eth0", "up")
-        self.cluster.run(dead, "ip", "route", "replace", "default", "via", self.cluster.ips["switch"])
+        self.cluster.run(
+            dead, "ip", "route", "replace", "default", "via", self.cluster.ips["switch"]
+        )
         self.expect_status(f"{successor} has it", 0)
         calls = (self.folder / "calls").read_text().split()
         self.assertNotIn(dead, calls[calls.index(successor) :])

@@ -62,7 +62,6 @@ void add_host_ports(const core::Pod& pod, PortSet& ports) {
 PortSet ports_in_use(const objects::View& view, const LocalNode& node,
                      const std::set<uint32_t>& ips) {
   PortSet ports;
-  for (const uint16_t port : node.own_ports) ports.insert(port_text(port, "TCP"));
   for (const char* file : {"tcp", "tcp6", "udp", "udp6"}) add_listeners(file, ips, ports);
   for (const auto& pod : view.by_index<core::Pod>("node", node.name)) add_host_ports(*pod, ports);
   return ports;
@@ -89,7 +88,11 @@ const OpenPorts& MachinePorts::update(const objects::View& view, const PortSet& 
   }
   std::erase_if(last_used_, [&](const auto& each) { return now - each.second > port_hold; });
   PortSet used;
-  for (const auto& port : wanted) (last_used_.contains(port) ? used : open_.ports).insert(port);
+  for (const uint16_t port : node_.own_ports) used.insert(port_text(port, "TCP"));
+  for (const auto& port : wanted) {
+    const bool is_used = used.contains(port) || last_used_.contains(port);
+    (is_used ? used : open_.ports).insert(port);
+  }
 
   core::Node next = *node;
   next.metadata.annotations[cluster::used_ports_annotation] = fmt::to_string(fmt::join(used, ","));

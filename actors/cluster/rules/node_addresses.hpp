@@ -11,8 +11,8 @@ namespace shoal::cluster {
 
 // The ExternalIP that the node has added to its status. It removes no other one.
 inline constexpr const char* external_address_annotation = "shoal.dev/external-address";
-// The ports that load balancers ask for and that the machine needs itself: "53/UDP,80/TCP". Only
-// nodes with this annotation, which may be empty, serve load balancers at their own addresses.
+// The ports of shoald, and those that load balancers ask for and that the machine needs itself:
+// "53/UDP,80/TCP". Only nodes with this annotation serve load balancers at their own addresses.
 inline constexpr const char* used_ports_annotation = "shoal.dev/used-ports";
 
 // The first IPv4 address of each type in the status of a Node. Empty: it has none.

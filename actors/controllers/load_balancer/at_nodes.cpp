@@ -68,7 +68,8 @@ struct BalancingNodes {
     const auto members = cluster::members_of(view.snapshot());
     for (const auto& node : view.list<core::Node>("")) {
       const auto balancing = balancing_node(*node);
-      if (!balancing) continue;
+      const auto member = members.find(node->metadata.name);
+      if (!balancing || (member != members.end() && member->second.behind_nat)) continue;
       found.all.push_back(*balancing);
       // A simulated Node belongs to the member that hosts it.
       const auto is_worker = [&](const auto& each) {
@@ -142,7 +143,8 @@ Result<Entries> entries_for(const core::Service& service, const PortSet& ports,
   if (nodes.empty())
     return Status(Code::unavailable,
                   "No ready node can serve the Service at its own address. It needs a replica with "
-                  "--manage-network, or with externalTrafficPolicy Local, such a node with a pod");
+                  "--manage-network, or with externalTrafficPolicy Local, such a node with a pod, "
+                  "which is not behind NAT");
   core::LoadBalancerIngress entry{.ipMode = "Proxy"};
   for (const auto& port : service.spec.ports) {
     const std::string name = port_text(port.port, port.protocol), first = nodes.front().name;
@@ -167,10 +169,15 @@ Result<Entries> entries_for(const core::Service& service, const PortSet& ports,
 }
 
 // A Service that cannot get all its ports keeps those that it has. It also keeps them while no node
-// is ready, or a Service that waits for them could be faster when the nodes return.
-Entries entries_to_keep(const core::Service& service, const AtNodes& observed) {
-  if (observed.nodes.empty()) return service.status.loadBalancer.ingress;
+// is ready, or while the nodes of its pods need them, because a Service that waits for them would
+// otherwise get its clients.
+Entries entries_to_keep(const core::Service& service, AtNodes observed) {
   auto kept = entries_for(service, granted_ports(service), observed);
+  if (!kept.ok()) {
+    if (observed.replicas.empty()) return service.status.loadBalancer.ingress;
+    observed.nodes = observed.replicas;
+    kept = entries_for(service, granted_ports(service), observed);
+  }
   return kept.ok() && !kept->empty() && !kept->front().ports.empty() ? *kept : Entries();
 }
 
@@ -251,7 +258,7 @@ AtNodes observe_at_nodes(const View& view, const core::Service& service, bool ha
       (!service.spec.loadBalancerClass && (has_config || has_other_controller(view, service))))
     return {};
   const auto nodes = view.derived<BalancingNodes>();
-  AtNodes observed{true, nodes->replicas};
+  AtNodes observed{.applies = true, .nodes = nodes->replicas, .replicas = nodes->replicas};
   if (service.spec.externalTrafficPolicy == "Local") {
     const auto names = nodes_with_endpoints(view, service);
     if (!names.empty()) observed.nodes.clear();

@@ -38,6 +38,7 @@ struct AtNodes {
   bool applies = false;              // otherwise, a pool or another controller serves the Service
   std::vector<BalancingNode> nodes;  // whose addresses it may publish
   std::map<std::string, std::string> taken;  // its ports that other Services have, with their names
+  std::vector<BalancingNode> replicas;  // where it keeps its ports if none of `nodes` can serve it
 };
 // `has_config`: the ConfigMap shoal-load-balancers leaves such Services to another controller.
 AtNodes observe_at_nodes(const objects::View& view, const core::Service& service, bool has_config);
