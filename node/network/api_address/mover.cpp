@@ -124,11 +124,14 @@ class CommandMover final : public AddressMover {
     };
     const std::string holder = lease ? lease->spec.holderIdentity.value_or("") : "";
     const bool holds = holder == setup_.node.name;
+    const auto failing = setup_.shared->comparison->failing_ports();
+    const bool api_fails =
+        std::ranges::count(failing, setup_.api_port, &cluster::PortTest::port) > 0;
     return {.revision = lease.revision.value,
             .holds = holds,
             .own_write = holds && lease->spec.renewTime == stamp_,
             .holder_live = is_live(holder),
-            .fit = is_live(setup_.node.name) && setup_.shared->comparison->failing_ports().empty()};
+            .fit = is_live(setup_.node.name) && !api_fails};
   }
 
   // All attempts to replace one revision have the same stamp, because any of them may succeed.
