@@ -60,7 +60,10 @@ class Machine:
             f"listen-api = 127.0.0.1:{free_port()}\n"
         )
         self.holder = self.spawn(
-            *"unshare --mount --pid --kill-child --mount-proc sh -ec".split(), BOOT, "-", self.folder
+            *"unshare --mount --pid --kill-child --mount-proc sh -ec".split(),
+            BOOT,
+            "-",
+            self.folder,
         )
         test.assertEqual(self.holder.stdout.readline(), "booted\n")
 
@@ -165,6 +168,7 @@ class OnePhase(unittest.TestCase):
         a.run("init", "--tokens", self.tokens, code=1)
         self.assertIn("has expired", a.said())
         self.assertFalse((a.folder / "shoal").exists())
+        self.assertIn("name a new one", shoal("token", "prepare", self.tokens).stderr)
 
 
 class PreparedTokens(group.Group):
@@ -217,8 +221,8 @@ class DeletedNode(group.Group):
     def test_a_live_worker_leaves_and_stops_its_pods(self):
         worker = self.start("w", "--worker", *self.nodes["n1"].join_flags())
         self.await_worker("w")
-        script = f"while :; do sleep 0.1; done # {self.folder}/pod"
-        containers = [{"name": "c", "image": "i", "command": ["sh", "-c", script]}]
+        command = ["sh", "-c", "trap exit TERM; while sleep 0.1; do :; done", f"{self.folder}/pod"]
+        containers = [{"name": "c", "image": "i", "command": command}]
         pod = {"metadata": {"name": "p"}, "spec": {"nodeName": "w", "containers": containers}}
         self.until("the pod is created", lambda: self.client.call("POST", PODS, pod))
         self.until("it runs", lambda: pids_of(f"{self.folder}/pod"))

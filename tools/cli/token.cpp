@@ -68,7 +68,12 @@ Status run_token_prepare(const Arguments& arguments, const std::string& path) {
   std::string lines;
   if (!read_file(path, 1).empty()) {
     SHOAL_ASSIGN(const auto earlier, read_prepared_tokens(path));
-    for (const auto& each : earlier) lines += cluster::print_prepared(each) + "\n";
+    for (const auto& each : earlier) {
+      if (each.expires <= system_clock().wall())
+        return {Code::conflict, path + " has an expired token, so `shoal init` would refuse it; " +
+                                    "delete the file, or name a new one"};
+      lines += cluster::print_prepared(each) + "\n";
+    }
   }
   SHOAL_ASSIGN(const auto made, cluster::prepare_token(role, system_clock().wall() + seconds * 1s));
   SHOAL_TRY(write_private_file(path, lines + cluster::print_prepared(made.second) + "\n"));
