@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <filesystem>
 
+#include "actors/cluster/identity/note_files.hpp"
 #include "actors/cluster/rules/worker_roles.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/runtime/services/thread_executor.hpp"
@@ -107,7 +108,8 @@ cluster::Member member_of(const options::Options& options, MemberId id) {
   self.simulated_nodes = options.simulated_nodes;
   self.zone = options.zone;
   self.set_levels(options.levels);
-  self.encrypts = options.encrypt;
+  self.encrypts =
+      options.encrypt || std::filesystem::exists(cluster::encryption_note_of(options.data_dir));
   self.nat_address = options.nat_address;
   if (options.witness) return self;
   self.api = options.advertise + ":" + std::to_string(options.listen_api.port);

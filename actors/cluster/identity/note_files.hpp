@@ -18,6 +18,12 @@ inline std::string cluster_note_of(const std::string& data_dir) {
   return path + "-cluster";
 }
 
+// The file DATA/encrypted counts as the flag --encrypt. A restore writes it, because it deletes the
+// member records that say so.
+inline std::string encryption_note_of(const std::string& data_dir) {
+  return data_dir + "/encrypted";
+}
+
 // The file DATA/removed tells `shoal reset` that the cluster no longer needs this node. shoald
 // deletes it at each start, because the node may have been recovered since.
 inline std::string removal_note_of(const std::string& data_dir) {

@@ -138,7 +138,8 @@ Result<Recovered> begin_cluster_epoch(std::unique_ptr<engine::Engine> state_engi
     SHOAL_TRY(start.commit(delete_some_tokens(start.snapshot())));
   SHOAL_TRY(state.flush());
   SHOAL_TRY(begin_log(std::move(log_engine), start.snapshot().applied(), start.term(), member));
-  return Recovered{self ? self->name : "", member, epoch, start.snapshot().revision(), ""};
+  return Recovered{self ? self->name : "",      member, epoch,
+                   start.snapshot().revision(), "",     is_encrypted(members)};
 }
 
 }  // namespace shoal::cluster

@@ -18,7 +18,8 @@ struct Recovered {
   MemberId member;
   ClusterEpoch epoch;
   Revision revision;
-  std::string kept_at;  // the old log and state, which an administrator can delete
+  std::string kept_at;         // the old log and state, which an administrator can delete
+  bool was_encrypted = false;  // the old members have encrypted their traffic
 };
 
 // Returns the number of the epoch that follows a state at `revision`. This number is also the first

@@ -6,6 +6,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "actors/cluster/identity/note_files.hpp"
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/stopped_disk.hpp"
 #include "schema/base/files.hpp"
@@ -78,6 +79,9 @@ Result<Recovered> stage_new_epoch(const std::string& data_dir,
                                   const KeyPin& own, MemberId member, WallTime now) {
   const auto folder = data_dir + "/" + staging_folder;
   auto begun = build_epoch(folder, fill, own, member, now);
+  if (begun.ok() && begun->was_encrypted)
+    if (const auto noted = write_private_file(encryption_note_of(data_dir), ""); !noted.ok())
+      begun = noted;
   std::error_code ignored;
   if (!begun.ok()) fs::remove_all(folder, ignored);
   return begun;

@@ -61,7 +61,7 @@ Result<network::LocalNode> local_node(const options::Options& options, const nod
                             options.listen_peer.port,
                             ingress,
                             options.listen_kubelet.port,
-                            options.encrypt || cluster::is_encrypted(state.identity().known),
+                            state.self().encrypts || cluster::is_encrypted(state.identity().known),
                             state.self().behind_nat};
 }
 
