@@ -142,6 +142,8 @@ struct PeerStatus {
   # list begins with the previous shoald, if that did not end normally.
   checks @18 :List(PeerCheck) $Api.proto(19);
   # Whether the member has recently seen its parts work. shoal status shows these results.
+  natAddress @19 :Text $Api.proto(20);
+  # The public address that a router translates to the host of address, as given by --nat-address.
 }
 
 struct PeerCheck {

@@ -113,6 +113,7 @@ struct IssueKubeconfig {
   lifetimeS @0 :Int64;  # How long its certificate is valid, in seconds: at most 365 days.
   server @1 :Text;  # HOST or HOST:PORT of the API. Empty: this node's own address.
   reply @2 :Mail.Reply(Kubeconfig);  # Answered at once.
+  forOutside @3 :Bool;  # Without a server, a node with --nat-address writes that address.
 }
 
 struct Kubeconfig {

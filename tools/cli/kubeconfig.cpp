@@ -60,9 +60,11 @@ Status run_kubeconfig(const Arguments& arguments) {
   SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
   SHOAL_ASSIGN(const auto server, server_to_write(cluster, arguments));
   SHOAL_ASSIGN(auto link, cluster.link(arguments.get("node")));
-  SHOAL_ASSIGN(
-      const auto issued,
-      cluster::ask_node(*link, cluster::IssueKubeconfig{seconds, server}, kubeconfig_timeout));
+  SHOAL_ASSIGN(const auto issued,
+               cluster::ask_node(*link,
+                                 cluster::IssueKubeconfig{
+                                     .lifetime_s = seconds, .server = server, .for_outside = true},
+                                 kubeconfig_timeout));
   SHOAL_ASSIGN(const auto plain, install::plain_kubeconfig(issued.yaml));
   SHOAL_ASSIGN(const auto tree, yaml::parse(plain));
   print_secret(arguments.json() ? json::print(tree) + "\n" : plain);

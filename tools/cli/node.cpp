@@ -73,10 +73,11 @@ Result<std::unique_ptr<upgrade::NodeMachine>> machine_to_reset(upgrade::ClusterC
 // The API of a node ends with its membership, and pauses when it restarts.
 Status avoid_node(ApiSession& session, const upgrade::ClusterState& state,
                   const upgrade::NodeState& node) {
-  if (node.api != fmt::format("{}:{}", session.access().host, session.access().port)) return {};
+  const std::string current = fmt::format("{}:{}", session.access().host, session.access().port);
+  if (current != node.api && current != node.public_api) return {};
   for (const auto& other : state.nodes)
-    if (other.name != node.name && other.connected && !other.api.empty())
-      return session.switch_to(other.api);
+    if (other.name != node.name && other.connected && !other.worker && !other.api.empty())
+      return session.switch_to(other.public_api);
   return {};
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/net/http/uri.hpp"
 #include "schema/base/json/lookup.hpp"
+#include "schema/base/public_address.hpp"
 
 namespace shoal::client {
 namespace {
@@ -16,6 +17,24 @@ Result<json::Array> live_objects(const Kubeconfig& kubeconfig, const std::string
   json::Value* items = list.ok() ? list->find("items") : nullptr;
   if (items && items->is_array()) return std::move(items->elements());
   return Status(Code::internal, "the answer is not a list of " + resource);
+}
+
+// A client that has reached a node at a private address is in the cluster, or at least beside it.
+// Loopback may be the end of a proxy.
+bool is_inside(const Kubeconfig& kubeconfig) {
+  const auto access = access_of(kubeconfig.text, kubeconfig.context);
+  const auto ip = access.ok() ? parse_ipv4(access->host) : std::nullopt;
+  return ip && !is_public_address(*ip) && !access->host.starts_with("127.");
+}
+
+void use_nat_address(const std::string& nat_address, Peer& peer) {
+  const std::string prefix = peer.address.substr(0, peer.address.rfind(':') + 1);
+  const auto translate = [&](std::string& address) {
+    if (address.starts_with(prefix)) address.replace(0, prefix.size(), nat_address + ":");
+  };
+  if (nat_address.empty() || prefix.empty()) return;
+  translate(peer.address);
+  for (auto& check : peer.checks) std::ranges::for_each(check.endpoints, translate);
 }
 
 }  // namespace
@@ -34,6 +53,7 @@ cluster::Check parse_check(const json::Value& check) {
 
 Result<std::vector<Peer>> list_peers(const Kubeconfig& kubeconfig) {
   SHOAL_ASSIGN(const auto items, live_objects(kubeconfig, "peers", list_timeout));
+  const bool is_outside = !is_inside(kubeconfig);
   std::vector<Peer> peers;
   for (const auto& item : items) {
     const json::Value& status = json::at(item, "status");
@@ -47,6 +67,7 @@ Result<std::vector<Peer>> list_peers(const Kubeconfig& kubeconfig) {
     peer.controllers = json::texts_at(status, {"controllers"});
     for (const auto& check : json::list_at(status, "checks"))
       peer.checks.push_back(parse_check(check));
+    if (is_outside) use_nat_address(json::text_at(status, "natAddress"), peer);
   }
   return peers;
 }

@@ -78,7 +78,9 @@ struct AdminAnswers {
   void operator()(const IssueKubeconfig& m) const {
     if (!cluster->setup.kubeconfig)
       return m.reply.answer(Status(Code::conflict, "a witness has no API; ask another node"));
-    auto text = cluster->setup.kubeconfig(m.lifetime_s, m.server);
+    const bool is_translated = m.for_outside && m.server.empty();
+    auto text = cluster->setup.kubeconfig(
+        m.lifetime_s, is_translated ? cluster->setup.self.nat_address : m.server);
     m.reply.answer(text.ok() ? Result<Kubeconfig>(Kubeconfig{std::move(*text)}) : text.status());
   }
 

@@ -83,6 +83,7 @@ std::string peers_document(const std::vector<PeerRow>& rows) {
     member(out, "role", row.connected ? row.status.role : row.member.dead ? "Dead" : "Unknown");
     member(out, "address", row.member.api);
     member(out, "peerAddress", row.member.host + ":" + std::to_string(row.member.port));
+    if (!row.member.nat_address.empty()) member(out, "natAddress", row.member.nat_address);
     member(out, "connected", row.connected);
     member(out, "term", row.status.term.value);
     member(out, "appliedIndex", row.status.applied.value);

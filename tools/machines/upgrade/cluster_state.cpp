@@ -41,6 +41,11 @@ NodeState state_of(const json::Value& peer, const json::Value& raft, const json:
       element_with(json::list_at(nodes, {"items"}), {"metadata", "name"}, state.name);
   state.host = address.substr(0, address.rfind(':'));
   state.api = json::text_at(peer, {"status", "address"});
+  state.public_api = state.api;
+  if (const std::string nat = json::text_at(peer, {"status", "natAddress"}); !nat.empty()) {
+    if (state.api.starts_with(state.host)) state.public_api.replace(0, state.host.size(), nat);
+    state.host = nat;
+  }
   state.ssh = json::text_at(node, {"metadata", "annotations", "shoal.dev/ssh"});
   const auto& stand_in = element_with(json::list_at(stand_ins, {"items"}), {"metadata", "name"},
                                       stand_in_name(state.name));

@@ -24,9 +24,10 @@ inline constexpr Code majority_needed = Code::not_acceptable;
 
 struct NodeState {
   std::string name;
-  std::string host;  // the address at which the other nodes reach it
-  std::string api;   // HOST:PORT
-  std::string ssh;   // the destination that `shoal create` has used; may be empty
+  std::string host;        // the address at which the other nodes reach it
+  std::string api;         // HOST:PORT
+  std::string public_api;  // the same with its NAT address, if it has one
+  std::string ssh;         // the destination that `shoal create` has used; may be empty
   bool connected = false;
   bool witness = false;  // as the node itself reports
   bool learner = false;
