@@ -144,6 +144,7 @@ class Creation {
       facts_[i].destination = request_.destinations[i];
       facts_[i].ssh_address = parse_ipv4(machines_[i]->address()).value_or(0);
       facts_[i].dialed_address = machines_[i]->dialed_address().value_or(0);
+      if (is_new(i)) facts_[i].is_worker = i + request_.workers >= machines_.size();
       return {};
     });
   }
@@ -159,8 +160,10 @@ class Creation {
     const auto api_address = parse_ipv4(request_.api_host);
     if (api_address && !request_.skip_checks && moves_address_by_arp(request_.node_settings))
       SHOAL_TRY(check_api_address(facts_, *api_address));
-    SHOAL_ASSIGN(plan_,
-                 plan_network(facts_, {request_.network, api_address, apart, request_.workers}));
+    SHOAL_ASSIGN(plan_, plan_network(facts_, {request_.network, api_address, apart}));
+
+    if (is_configured(0) && changes_nat_address(plan_, facts_))
+      SHOAL_TRY(check_replicas_named(*machines_[0], facts_));
 
     const bool was_asked = !value_of(settings_, "encrypt").empty();
     if (is_configured(0) && !facts_[0].encrypts && encrypts())
@@ -209,10 +212,9 @@ class Creation {
     Settings settings = settings_;
     settings.insert(settings.end(), request_.node_settings.begin(), request_.node_settings.end());
     std::ranges::copy(network_settings(plan_, i), std::back_inserter(settings));
-    // In an encrypted cluster, a worker may be behind NAT.
-    const size_t reachable = machines_.size() - (encrypts() ? request_.workers : 0);
     std::vector<std::string> peers;
-    for (size_t other = 0; other < reachable; ++other) {
+    for (size_t other = 0; other < machines_.size(); ++other) {
+      if (encrypts() && facts_[other].is_worker) continue;  // it may be behind NAT
       const uint32_t translated = plan_.nat_addresses[other];
       if (other != i) peers.push_back(translated ? print_ipv4(translated) : address(other));
     }
@@ -276,9 +278,8 @@ class Creation {
 
   // All nodes follow the first one at once. A worker needs no setting.
   Status begin_to_encrypt(size_t i) {
-    const bool is_worker = i + request_.workers >= machines_.size();
     const bool is_current = facts_[i].encrypts && facts_[i].nat_address == plan_.nat_addresses[i];
-    if (!encrypts() || is_current || is_worker) return {};
+    if (!encrypts() || is_current || facts_[i].is_worker) return {};
     say_(about(i, "restarting the node with encryption; its pods keep running"));
     Settings settings = network_settings(plan_, i);
     settings.push_back({"encrypt", "true"});

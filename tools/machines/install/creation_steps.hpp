@@ -30,6 +30,8 @@ Status write_user_credentials(remote::Machine& first, const CreateRequest& reque
 
 // Fails if a replica of the first machine's cluster has no key for the tunnel.
 Status check_can_encrypt(remote::Machine& first);
+// Fails unless `machines` has all replicas of the first machine's cluster.
+Status check_replicas_named(remote::Machine& first, FactsList machines);
 // Writes the settings into the file of a node, and restarts it. Its pods keep running.
 Status change_settings(remote::Machine& machine, const Settings& settings);
 

@@ -16,6 +16,17 @@ Status check_can_encrypt(remote::Machine& first) {
   return {};
 }
 
+Status check_replicas_named(remote::Machine& first, FactsList machines) {
+  SHOAL_ASSIGN(const auto members, saved_members_of(first));
+  for (const auto& [name, member] : members)
+    if (member.has_replica() && std::ranges::count(machines, name, &MachineFacts::name) == 0)
+      return {Code::conflict,
+              "nodes outside the private network need the public address of each replica; name "
+              "all replicas, also " +
+                  name};
+  return {};
+}
+
 Status change_settings(remote::Machine& machine, const Settings& settings) {
   SHOAL_ASSIGN(const auto present, machine.run(fmt::format("cat {}", config_file)));
   // The copy keeps the file's mode. If the command is interrupted before the restart, the node gets

@@ -128,28 +128,33 @@ bool are_usable(const std::vector<uint32_t>& addresses) {
 }
 
 // The best one comes first.
-std::vector<Ipv4Range> subnets_of(const MachineFacts& first, std::optional<uint32_t> api_address) {
+std::vector<Ipv4Range> subnets_of(FactsList machines, std::optional<uint32_t> api_address) {
+  const MachineFacts& first = machines.front();
   std::vector<Ipv4Range> subnets;
   for (const uint32_t ip : {api_address.value_or(0), routed_address(first)})
     for (const auto& each : first.addresses)
       if (contains(each.subnet, ip)) subnets.push_back(each.subnet);
   if (first.advertise.empty())
     for (const auto& each : first.addresses) subnets.push_back(each.subnet);
+  // The private subnet of a single machine may be that of Docker, which no other node reaches.
+  if (machines.size() == 1) return subnets;
   std::ranges::stable_partition(subnets, [&](const Ipv4Range& each) {
     return !is_public_address(each.base) || contains(each, api_address.value_or(0));
   });
   return subnets;
 }
 
-// The last `hidden` machines may be behind NAT, where no other node uses their addresses.
+// In a public network, workers may be behind NAT, where no other node uses their addresses.
 Result<std::vector<uint32_t>> checked(FactsList machines, std::vector<uint32_t> addresses,
-                                      const std::string& where, size_t hidden = 0) {
+                                      const std::string& where, bool is_public = false) {
   Problems problems;
   for (size_t i = 0; i < machines.size(); ++i) {
-    const size_t same = std::ranges::find(addresses, addresses[i]) - addresses.begin();
+    size_t same = 0;
+    while (same < i && (addresses[same] != addresses[i] || (is_public && machines[same].is_worker)))
+      ++same;
     if (addresses[i] == 0)
       problems.push_back(about(machines[i], "it has no IPv4 address" + where));
-    else if (same != i && i + hidden < machines.size())
+    else if (same != i && !(is_public && machines[i].is_worker))
       problems.push_back(fmt::format(
           "{} and {} have the same address, {}; name the network of the nodes with --network. If "
           "they are at different sites, move one site to another private range",
@@ -283,12 +288,12 @@ Result<std::vector<uint32_t>> choose_addresses(FactsList machines,
   if (constraints.network)
     return checked(machines, all_in(*constraints.network),
                    " in " + constraints.network->to_string());
-  for (const auto& subnet : subnets_of(machines.front(), constraints.api_address))
+  for (const auto& subnet : subnets_of(machines, constraints.api_address))
     if (auto addresses = all_in(subnet); are_usable(addresses) && !constraints.apart)
       return addresses;
   const auto routed = each_address(machines, routed_address);
   const bool is_public = constraints.apart || std::ranges::any_of(routed, is_public_address);
-  return checked(machines, routed, "", is_public ? constraints.workers : 0);
+  return checked(machines, routed, "", is_public);
 }
 
 Status check_api_address(FactsList machines, uint32_t address) {

@@ -52,11 +52,11 @@ struct AddressConstraints {
   std::optional<Ipv4Range> network = {};  // that the nodes must use
   std::optional<uint32_t> api_address = {};
   bool apart = false;  // the machines are at several sites, even if their subnets look alike
-  size_t workers = 0;  // the last machines
 };
 // Returns the address of each machine's node. Nodes keep the address that they have. The others get
 // one of `network`, or else of the subnet of the API address, of the first node, of ssh, or of any
-// subnet that all machines share; a private one comes before a public one. Machines without a shared subnet use the address of ssh.
+// subnet that all machines share; a private one comes before a public one. Machines without a
+// shared subnet use the address of ssh.
 Result<std::vector<uint32_t>> choose_addresses(FactsList machines,
                                                const AddressConstraints& constraints);
 

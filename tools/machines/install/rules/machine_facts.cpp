@@ -32,16 +32,18 @@ done
 echo "free-data=$(free_kib "$data")"
 echo "free-program=$({ free_kib /usr; free_kib /var/cache/shoal; } | sort -n | head -1)"
 dpkg-query -W -f '${db:Status-Status}=${Version}\n' shoal
-ip -o -4 address show up scope global | grep -v ' shoal-' | sed -n 's/.* inet \([^ ]*\) .*/address=\1/p'
+ip -o -4 address show up scope global | grep -v ' shoal-' |
+  sed -n 's/.* inet \([^ ]*\) .*/address=\1/p'
 ip -4 route get 192.0.2.1 | sed -n 's/.* src \([^ ]*\).*/default=\1/p'
 echo "name=$(setting name)"
 echo "advertise=$(setting advertise)"
 echo "nat=$(setting nat-address)"
-echo "encrypt=$(setting encrypt)"
+[ -e "$data/encrypted" ] && echo encrypt=true || echo "encrypt=$(setting encrypt)"
 [ -e "$data/identity/node.key" ] && echo key=yes
 [ -e /var/lib/shoal-setup/resetting ] && echo resetting=yes
 if [ -e "$data/VERSION" ]; then
   echo "cluster=$(cat "$data/identity/cluster" || echo unknown)"
+  [ -e "$data/identity/data.key" ] || [ -n "$(setting witness)" ] || echo worker=yes
   timeout 10 shoal status -o json | grep -o '{"name":"[^"]*","api"' |
     cut -d '"' -f 4 | sed 's/^/member=/' | grep . || {
     tr , '\n' < "$data-cluster" | sed 's/^ *\([^ ]*\).*/member=\1/'
@@ -114,6 +116,7 @@ MachineFacts parse_facts(std::string_view output) {
   facts.node_name = text("name");
   facts.advertise = text("advertise");
   facts.nat_address = parse_ipv4(text("nat")).value_or(0);
+  facts.is_worker = !text("worker").empty();
   facts.encrypts = text("encrypt") == "true";
   facts.api_host = text("api");
   facts.has_node_key = !text("key").empty();

@@ -37,6 +37,7 @@ struct MachineFacts {
   std::string api_host;              // that the node writes into kubeconfigs
   std::vector<std::string> members;  // as far as the node knows them
   bool has_node_key = false;         // it has at least tried to enter a cluster
+  bool is_worker = false;            // or is to become one
   bool is_half_reset = false;
   std::string member_trace;  // a file that shows that it was a node, if it has no data now
 

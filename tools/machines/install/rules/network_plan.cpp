@@ -15,8 +15,8 @@ Result<NetworkPlan> plan_network(FactsList machines, AddressConstraints constrai
   plan.is_public = constraints.apart || std::ranges::any_of(plan.addresses, is_public_address);
   for (size_t i = 0; i < machines.size(); ++i) {
     const MachineFacts& machine = machines[i];
-    const bool is_worker = i + constraints.workers >= machines.size();
-    const bool needs_one = plan.is_public && !is_worker && !is_public_address(plan.addresses[i]) &&
+    const bool needs_one = plan.is_public && !machine.is_worker &&
+                           !is_public_address(plan.addresses[i]) &&
                            is_public_address(machine.dialed_address);
     const uint32_t found = needs_one ? machine.dialed_address : 0;
     plan.nat_addresses.push_back(is_translated(machine) ? machine.nat_address : found);
@@ -29,6 +29,13 @@ bool has_public_address(FactsList machines) {
     return is_public_address(each.dialed_address) || is_public_address(each.ssh_address) ||
            is_public_address(each.default_address);
   });
+}
+
+bool changes_nat_address(const NetworkPlan& plan, FactsList machines) {
+  for (size_t i = 0; i < machines.size(); ++i)
+    if (!machines[i].advertise.empty() && plan.nat_addresses[i] != machines[i].nat_address)
+      return true;
+  return false;
 }
 
 Settings network_settings(const NetworkPlan& plan, size_t index) {

@@ -19,6 +19,9 @@ Result<NetworkPlan> plan_network(FactsList machines, AddressConstraints constrai
 // Whether a plan with `apart` could work where the private addresses do not.
 bool has_public_address(FactsList machines);
 
+// Whether the plan gives a node that exists already another NAT address.
+bool changes_nat_address(const NetworkPlan& plan, FactsList machines);
+
 // Returns the settings that the node of machine `index` needs for this plan.
 Settings network_settings(const NetworkPlan& plan, size_t index);
 

@@ -47,11 +47,14 @@ std::string addresses_of(const golden::Block& block, const std::string& constrai
   return text;
 }
 
-// The last machine is a worker.
+// The machines with the name w are workers.
 std::string plan_of(const golden::Block& block, bool apart) {
-  const auto plan = plan_network(machines_of(block), {.apart = apart, .workers = 1});
+  auto machines = machines_of(block);
+  for (auto& machine : machines) machine.is_worker = machine.host_name == "w";
+  const auto plan = plan_network(machines, {.apart = apart});
   if (!plan.ok()) return text_of(plan.status());
   std::string text = plan->is_public ? "public\n" : "private\n";
+  if (changes_nat_address(*plan, machines)) text += "a node gets another NAT address\n";
   for (size_t i = 0; i < plan->addresses.size(); ++i) {
     for (const Setting& setting : network_settings(*plan, i)) text += setting.to_string() + " ";
     text.back() = '\n';
