@@ -39,7 +39,6 @@ MACHINES = {
 }
 SECRET = b"a byte of a pod's traffic."
 LARGE = 1 << 17
-METRICS = "/apis/metrics.k8s.io/v1beta1/namespaces/default/pods"
 TUNNEL_PORT, PEER_PORT = 51820, 7443
 NO_EVICTIONS = "nodefs.available<0,nodefs.inodesFree<0,imagefs.available<0,imagefs.inodesFree<0"
 
@@ -101,17 +100,18 @@ class Sites:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
 
-    def add(self, name, *flags):
+    def add(self, name, *flags, founds=False):
         public, private, reachable = MACHINES[name]
         self.internet.add_machine(name, public, private, reachable)
         self.networks.update(self.internet.networks)
+        self.internet.shell(name, "sysctl -qw net.ipv4.conf.all.rp_filter=1")  # as some clouds do
         (self.folder / f"{name}-wireguard").mkdir()
         self.flags[name] = [f"--advertise={private or public}", *flags]
         if private and reachable:
             self.flags[name] += [f"--nat-address={public}", "--encrypt"]
         if name == "a":
             self.flags[name].append("--init")
-        else:
+        elif not founds:
             token = self.folder / "a/join-token"
             until("the token exists", token.exists)
             self.flags[name] += [f"--join={MACHINES['a'][0]}:{PEER_PORT}", f"--token-file={token}"]
@@ -283,13 +283,19 @@ class Encrypted(SitesTest):
 
     def test_the_status_is_healthy(self):
         until("the verdict is good", lambda: self.sites.shoal("a", "status"), every_s=0.5)
+        kubeconfig = f"--kubeconfig={self.sites.folder}/a/admin.kubeconfig"
+        outside = self.sites.on("a", SHOAL, "status", "--wait=1m", kubeconfig)
+        outside[3] = self.sites.internet.prefix + "internet"
+        subprocess.run(outside, check=True)
+        self.assertIn(f"https://{MACHINES['c'][0]}:", self.sites.shoal("c", "kubeconfig"))
+        self.sites.shoal("c", "status", "--wait=1m")
         self.assertEqual((self.sites.folder / "w/tunnel.key").stat().st_mode & 0o777, 0o600)
 
     def test_logs_and_metrics_come_from_behind_nat(self):
         container = {"name": "main", "image": "none", "command": ["sh", "-c", "echo hi; sleep 999"]}
         self.sites.create(f"{CORE}/pods", "talks", {"nodeName": "w", "containers": [container]})
         until("the log", lambda: "hi" in str(self.sites.api.get(f"{CORE}/pods/talks/log")))
-        until("the metrics", lambda: self.sites.api.get(METRICS + "/talks"))
+        until("the metrics", lambda: self.sites.api.get("/api/v1/nodes/w/proxy/stats/summary"))
 
     def test_a_node_reaches_the_public_address_of_one_behind_nat(self):
         for place in ("b", "pb"):
@@ -352,7 +358,7 @@ class Encrypted(SitesTest):
             took_s = time.monotonic() - began
             print(f"{way} works {took_s:.2f} s after {lost} has lost its device", file=sys.stderr)
             self.assertNotIn(f"{index}: shoal-wg", shell(sites.networks[lost], "ip -o link"))
-            self.assertLess(took_s, 12)
+            self.assertLess(took_s, 8)  # the Sync looks for the kernel's device every 5 s
 
     def test_a_tunnel_that_hangs_is_replaced(self):
         """With the kernel's module, no process can hang."""
@@ -454,6 +460,14 @@ class Switch(SitesTest):
         sites.shoal("a", "node", "remove", "w", "--force")
         until("the key is revoked", lambda: key not in sites.run("a", "wg", "show", "all", "peers"))
         self.assertFalse(sites.echoes("pw", "pa"))
+
+        # A restore on a new machine keeps none of the members.
+        backup, key = sites.folder / "backup", sites.folder / "backup.key"
+        sites.shoal("a", "snapshot", "save", backup)
+        restored = f"--data-dir={sites.folder}/v"
+        sites.run("a", SHOAL, "backup", "restore", backup, f"--recovery-key={key}", restored)
+        sites.add("v", founds=True)
+        until("v has a tunnel", lambda: "shoal-wg" in sites.run("v", "ip", "link"))
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "node/network/kernel/netlink.hpp"
+#include "schema/base/files.hpp"
 
 namespace shoal::network {
 namespace {
@@ -101,6 +102,14 @@ void tune_kernel() {
   raise_setting("netfilter/nf_conntrack_tcp_timeout_close_wait", 3600);
   // Connections that began before the MTU of their path was measured must not hang.
   raise_setting("ipv4/tcp_mtu_probing", 1);
+}
+
+// The kernel applies the larger of the two settings: 1 is strict, and 2 is loose.
+void loosen_reverse_path_filter(const std::string& card) {
+  const auto is_strict = [](const std::string& name) {
+    return read_file("/proc/sys/net/ipv4/conf/" + name + "/rp_filter") == "1\n";
+  };
+  if (is_strict("all") || is_strict(card)) raise_setting("ipv4/conf/" + card + "/rp_filter", 2);
 }
 
 }  // namespace shoal::network

@@ -19,5 +19,8 @@ uint32_t pod_mtu(const std::string& node_ip, uint32_t header_bytes);
 // Adapts connection tracking and TCP to the work of a node, as far as the kernel permits. The
 // settings are listed in docs/reference/networking.md.
 void tune_kernel();
+// Turns a strict reverse-path filter of this card into a loose one. The strict one would expect all
+// packets of other nodes in the tunnel, also those that carry the tunnel.
+void loosen_reverse_path_filter(const std::string& card);
 
 }  // namespace shoal::network

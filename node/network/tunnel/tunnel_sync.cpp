@@ -65,6 +65,7 @@ class TunnelSync final : public node::Sync {
     SHOAL_TRY(keep_device());
     SHOAL_ASSIGN(const uint32_t device,
                  set_up_tunnel(card.mtu - tunnel_header_bytes, node_.pod_range.base));
+    loosen_reverse_path_filter(card.name);
     SHOAL_TRY(set_tunnel_routing(bypass_ports(node_, *ranges)));
     SHOAL_TRY(set_routes_into(device, *ranges));
     return set_peers(wanted_peers(cluster::members_of(view.snapshot()), node_.name));
@@ -109,6 +110,8 @@ class TunnelSync final : public node::Sync {
     std::filesystem::create_directory(socket_folder, ignored);
     // The process watches its socket.
     std::filesystem::permissions(socket_folder, std::filesystem::perms(0755), ignored);
+    // udev gives the device this mode, but containers have no udev. Its use needs CAP_NET_ADMIN.
+    std::filesystem::permissions("/dev/net/tun", std::filesystem::perms(0666), ignored);
     return child_->start({"/usr/bin/env", "WG_UAPI_FD=" + std::to_string(child_control_fd),
                           "WG_PROCESS_FOREGROUND=1", "LOG_LEVEL=error", program, tunnel_device},
                          version);

@@ -121,6 +121,8 @@ class CheckupSync final : public node::Sync {
     // A closed firewall is only a problem if its owner has not admitted the traffic either.
     ProbeFailures failed = tester_.failures();
     failed.encrypted = encrypted;
+    failed.lacks_tunnel =
+        encrypted && std::ranges::count(cards, network::tunnel_device, &network::Card::name) == 0;
     const Findings failures = explain(failed, setup_.node);
     if (!failures.empty() || !tester_.has_probe()) append(findings, *closed_->get());
     append(findings, failures);

@@ -24,6 +24,9 @@ std::string names_of(const std::vector<ProbeFailures::Peer>& peers) {
 }
 
 std::string fix_between_nodes(const ProbeFailures& failures, bool vxlan) {
+  if (failures.lacks_tunnel)
+    return fmt::format("this node has no device {}; `shoal status` and its log say why",
+                       network::tunnel_device);
   if (failures.encrypted)
     return fmt::format(
         "open UDP port {} on those nodes and on this one, also in the firewalls of their "

@@ -13,9 +13,10 @@ struct ProbeFailures {
     bool behind_router = false;
   };
   bool name_server = false;
-  bool forwarding = false;  // to itself, through the node
-  std::vector<Peer> peers;  // to their probes
-  bool encrypted = false;   // these go through WireGuard
+  bool forwarding = false;    // to itself, through the node
+  std::vector<Peer> peers;    // to their probes
+  bool encrypted = false;     // these go through WireGuard
+  bool lacks_tunnel = false;  // it encrypts, but its WireGuard device is missing
 };
 Findings explain(const ProbeFailures& failures, const network::LocalNode& node);
 
