@@ -11,7 +11,6 @@ import subprocess
 import sys
 import time
 import unittest
-import urllib.request
 
 from fleet import Fleet, in_parallel
 from harness.api import Api, tls_of
@@ -100,13 +99,12 @@ class ThreeSites(unittest.TestCase):
         api = self.api("a")
         return until("the old pods are gone", lambda: self.pods(api), lambda p: len(p) == replicas)
 
-    def page_at(self, name, port=80):
-        url = f"http://{ADDRESSES[name][1]}:{port}/"
-        with contextlib.suppress(OSError):
-            request = urllib.request.Request(url, headers={"Host": "app.example.com"})
-            with urllib.request.urlopen(request, timeout=10) as answer:
-                return answer.read().decode()
-        return ""
+    def page_at(self, name, port=443):
+        """Returns the page of the application from this machine's public address, or ""."""
+        url = f"{'https' if port == 443 else 'http'}://app.example.com:{port}/"
+        resolve = f"app.example.com:{port}:{ADDRESSES[name][1]}"
+        command = ["curl", "-sk", "-m", "20", "--noproxy", "*", "--resolve", resolve, url]
+        return subprocess.run(command, capture_output=True, text=True, check=False).stdout
 
     def test_1_one_command_makes_an_encrypted_cluster(self):
         done = self.fleet.try_shoal("create", "root@a", "root@b", "root@c")
