@@ -1,5 +1,5 @@
-"""The controllers of k8s.io/cloud-provider initialize the Nodes of a cluster, and delete those whose
-machines are gone. The cloud is a folder with one file for each machine.
+"""The controllers of k8s.io/cloud-provider initialize the Nodes of a cluster, and delete those
+whose machines are gone. The cloud is a folder with one file for each machine.
 
     cloud_controller_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
         PROGRAMS names the folder of the controller

@@ -460,7 +460,9 @@ class Images(ContainerTest):
                 "metadata": {"name": "far"},
                 "type": "kubernetes.io/dockerconfigjson",
                 "stringData": {
-                    ".dockerconfigjson": json.dumps({"auths": {f"{self.address()}:5002": {"auth": LOGIN}}})
+                    ".dockerconfigjson": json.dumps(
+                        {"auths": {f"{self.address()}:5002": {"auth": LOGIN}}}
+                    )
                 },
             }
         )

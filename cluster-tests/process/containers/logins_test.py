@@ -164,7 +164,9 @@ class Logins(ContainerTest):
         self.create("/api/v1/namespaces/default/secrets", own)
         for name in ("of-pod", "mirrored-of-pod"):
             self.assert_runs(name, imagePullSecrets=[{"name": "own"}])
-        self.assert_runs("again", "mirrored-of-pod", policy="Never", imagePullSecrets=[{"name": "own"}])
+        self.assert_runs(
+            "again", "mirrored-of-pod", policy="Never", imagePullSecrets=[{"name": "own"}]
+        )
         self.assertEqual(self.hosts[GREEDY].seen, {""})
         self.assertEqual(self.seen(MIRROR), {"of-mirror"})
 

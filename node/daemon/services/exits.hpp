@@ -21,8 +21,8 @@ inline constexpr int code_role_changed = 75;  // EX_TEMPFAIL
 
 // The guard does not restart the process after these.
 // The node was removed, or the cluster was recovered without it. It leaves a removal note. On a
-// worker, the function returns, and the main thread stops the pods as for a shutdown of the machine:
-// the deletion of a Node does not wait for a drain, and other nodes start their successors.
+// worker, the function returns, and the main thread stops the pods as for a shutdown of the
+// machine. The deletion of a Node waits for no drain, and other nodes start their successors.
 void exit_former_member(const std::string& data_dir, bool is_worker, const Status& why);
 // This program does not support the cluster's feature level.
 [[noreturn]] void exit_unknown_level(const Status& why);

@@ -128,7 +128,7 @@ class Manuals(unittest.TestCase):
         for line, expected in {
             "tok": "token",
             "power": "",
-            "token ": "create list revoke",
+            "token ": "create import list prepare revoke",
             "token list ": "",
             "token --node n1 c": "create",
             "token create --r": "--role",

@@ -8,8 +8,7 @@ from pathlib import Path
 # same command line.
 MACHINE = r"""
 mount -t tmpfs none /run; mkdir -p /run/systemd/system /run/bin; PATH=/run/bin:$PATH
-printf 'shoal-dns:x:901:901::/:\nshoal-ingress:x:902:902::/:\n' | sed 's/$/\/bin\/false/' > \
-    /run/passwd
+printf 'shoal-%s::/:/bin/false\n' dns:x:901:901 ingress:x:902:902 tunnel:x:903:903 > /run/passwd
 mount --bind /run/passwd /etc/passwd
 printf '#!/bin/sh\n[ "$1" != -q ]\n' > /run/bin/systemctl; printf '#!/bin/sh\n' > /run/bin/ctr
 chmod +x /run/bin/*

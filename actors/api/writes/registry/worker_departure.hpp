@@ -7,7 +7,7 @@
 namespace shoal::api {
 
 // Call it for a write that removes an object. Does nothing unless that is the Node of a member.
-// A worker stops its pods when it learns that it has left. A replica stays, and the client is warned.
+// A worker stops its pods when it learns that it has left. A replica stays, with a warning.
 void plan_departure(const objects::View& view, const schema::Box& removed, PlannedWrite& planned);
 
 }  // namespace shoal::api
