@@ -150,9 +150,9 @@ void Transport::peer_reached(const NodeName& peer) {
     cluster_->setup.raft.send_unbounded(replica::PeerReached{member->id});
 }
 
-void Transport::peer_busy(const NodeName& peer) {
+void Transport::peer_busy(const NodeName& peer, bool incoming) {
   if (auto member = cluster_->directory.find(peer); member && !member->worker)
-    (void)cluster_->setup.raft.send(replica::PeerBusy{member->id});
+    (void)cluster_->setup.raft.send(replica::PeerBusy{member->id, incoming});
 }
 
 void Transport::peer_lost(const NodeName& peer) {

@@ -43,7 +43,7 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
   // Report the state of a link to Raft.
   void peer_refused(const NodeName& peer);
   void peer_reached(const NodeName& peer);
-  void peer_busy(const NodeName& peer);
+  void peer_busy(const NodeName& peer, bool incoming);
   void peer_lost(const NodeName& peer);
 
  private:

@@ -63,7 +63,7 @@ struct LinkCallbacks {
   std::function<void(const NodeName&, bool suspected, Duration silence)> on_suspect;
   // Called when a part of a large frame has crossed the control connection to a distant peer, in
   // either direction. The frames behind it may have to wait for seconds. May be null.
-  std::function<void(const NodeName&)> on_progress;
+  std::function<void(const NodeName&, bool incoming)> on_progress;
   // Returns a frame that is sent instead of a heartbeat on the control connection, or nothing. It
   // is called every beat_every while it returns frames, and less often otherwise. May be null.
   std::function<std::optional<Frame>(const NodeName&)> beat;

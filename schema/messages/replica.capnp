@@ -74,6 +74,7 @@ struct PeerRefused {
 
 struct PeerBusy {
   peer @0 :Mail.MemberId;  # The member that has just sent or received a part of the message.
+  incoming @1 :Bool;  # The member has sent it.
 }
 
 struct PeerReached {

@@ -247,8 +247,8 @@ TEST(Link, both_ends_of_a_distant_link_see_the_progress_of_a_large_frame) {
   for (auto* node : {&p.a, &p.b}) node->await("distant");
   ASSERT_EQ(p.a.links->send("b", frame(std::string(20'000, 'x')), LinkClass::control),
             Sent::queued);
-  p.b.await("progress a");
-  p.a.await("progress b");
+  p.b.await("part from a");
+  p.a.await("part to b");
 }
 
 TEST(Link, a_request_ends_with_an_answer_a_refusal_a_timeout_or_a_link_failure) {

@@ -452,7 +452,7 @@ void Peer::message(LinkClass lane, Wire type, Bytes body) {
 void Peer::note_progress(Connection& connection, Wire type) {
   if (!connection.is_distant()) return;
   if (type == Wire::part) connection.write(Wire::credit, std::string(sizeof(uint64_t), '\0'));
-  if (context_.callbacks.on_progress) context_.callbacks.on_progress(name_);
+  if (context_.callbacks.on_progress) context_.callbacks.on_progress(name_, type == Wire::part);
 }
 
 void Peer::update_limits() {

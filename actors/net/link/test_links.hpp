@@ -50,7 +50,9 @@ struct Node {
       if (on_frame) return on_frame(peer, std::move(frame));
       note("frame " + peer + " " + std::string(frame.payload.view().substr(0, 40)));
     };
-    callbacks.on_progress = [this](const NodeName& peer) { note("progress " + peer); };
+    callbacks.on_progress = [this](const NodeName& peer, bool incoming) {
+      note((incoming ? "part from " : "part to ") + peer);
+    };
     callbacks.on_up = [this](const NodeName& peer, LinkClass lane) {
       note("up " + peer + (lane == LinkClass::control ? " control" : " bulk"));
     };

@@ -183,6 +183,21 @@ TEST(Sites, a_far_worker_does_not_delay_the_failover_of_near_replicas) {
       sim.run_until(1s, [&] { return sim.leader()->cluster().members().at(paused.name()).dead; }));
 }
 
+TEST(Sites, a_large_message_replaces_heartbeats_only_if_it_comes_from_the_leader) {
+  DistantCluster distant({"abc", 40ms});
+  SimCluster& sim = distant.sim;
+  SimNode& silent = *sim.leader();
+  silent.pause(10s);
+  for (const bool incoming : {true, false}) {
+    for (int part = 0; part < 20; ++part) {
+      for (size_t i = 0; i < sim.size(); ++i)
+        (void)sim.node(i).raft().send(replica::PeerBusy{silent.id(), incoming});
+      sim.run_for(100ms);
+    }
+    EXPECT_EQ(distant.count("elected"), incoming ? 0 : 1);
+  }
+}
+
 TEST(Sites, a_witness_learns_its_distance_from_the_replicas) {
   DistantCluster distant({.zones = "abc", .round_trip = 40ms, .witness = true});
   EXPECT_NEAR(distant.sim.node(2).cluster().round_trip("n1") / 1ms, 40, 4);

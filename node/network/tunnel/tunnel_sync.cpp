@@ -50,6 +50,10 @@ void drop_routine_lines(std::vector<std::string_view>& lines) {
                 [](std::string_view line) { return line.ends_with("no known endpoint for peer"); });
 }
 
+bool is_outer_card(const Card& card) {
+  return !card.ips.empty() && !card.is_bridge && card.name != "lo" && !is_pod_interface(card.name);
+}
+
 class TunnelSync final : public node::Sync {
  public:
   explicit TunnelSync(TunnelSetup setup) : setup_(std::move(setup)) {}
@@ -65,7 +69,8 @@ class TunnelSync final : public node::Sync {
     SHOAL_TRY(keep_device());
     SHOAL_ASSIGN(const uint32_t device,
                  set_up_tunnel(card.mtu - tunnel_header_bytes, node_.pod_range.base));
-    loosen_reverse_path_filter(card.name);
+    for (const Card& each : cards)  // nodes at other sites may arrive at another card
+      if (each.name == card.name || is_outer_card(each)) loosen_reverse_path_filter(each.name);
     SHOAL_TRY(set_tunnel_routing(bypass_ports(node_, *ranges)));
     SHOAL_TRY(set_routes_into(device, *ranges));
     return set_peers(wanted_peers(cluster::members_of(view.snapshot()), node_.name));
