@@ -375,8 +375,15 @@ SCHEDULED = [
     *(tutorial(release, release, f"Debian {release}") for release in ("12", "13", "testing")),
     tutorial("mixed", "12,13,testing,13", "Debian 12, 13 and testing in one cluster", nodes=4),
     Judge(
-        "sites",
-        12,
+        "sites-kernel",
+        6,
+        "the tunnel between nodes, with the kernel's WireGuard",
+        f"{MACHINES} wireguard_test",
+        UNITTEST,
+    ),
+    Judge(
+        "sites-machines",
+        6,
         "machines at three providers and one at home, with encryption and NAT",
         f"{MACHINES} --sites 3",
         UNITTEST,
