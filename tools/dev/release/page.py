@@ -48,7 +48,7 @@ No judge covers these:
 - physical servers, with their networks and their disks, and a real loss of power;
 - Ubuntu, and real arm64 processors; see [Systems and versions](systems.md);
 - a cluster that runs for days or longer;
-- a real cloud provider, with its NAT, its floating addresses and its cloud controller; the tests imitate them;
+- a real cloud, with its NAT, floating addresses and cloud controller; the tests imitate them;
 - a public ACME server; the tests use Pebble;
 - CRI-O, AppArmor, SELinux, and the standard sidecars of CSI drivers;
 - the official images of the conformance tests; the tests use [stand-ins](conformance.md#images);
