@@ -5,13 +5,7 @@ shoal_module(node_replicated
              TEST_LINKS controllers_testing)
 shoal_subfolders()
 
-file(GLOB scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} shoal-ceph shoal_ceph/*.py)
-foreach(script IN LISTS scripts)
-  list(APPEND copies ${PROJECT_BINARY_DIR}/bin/${script})
-  add_custom_command(OUTPUT ${PROJECT_BINARY_DIR}/bin/${script} DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${script}
-                     COMMAND ${CMAKE_COMMAND} -E copy ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${PROJECT_BINARY_DIR}/bin/${script})
-endforeach()
-add_custom_target(shoal-ceph DEPENDS ${copies})
+shoal_python_program(shoal-ceph)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME shoal_ceph_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/shoal_ceph_test.py)

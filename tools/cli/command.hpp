@@ -47,6 +47,10 @@ inline constexpr Subprogram join_program{"join", "shoal-install",
                                          "Makes this machine a node of an existing cluster"};
 inline constexpr Subprogram reset_program{"reset", "shoal-install",
                                           "Erases the node of this machine"};
+inline constexpr Subprogram check_program{
+    "check", "shoal-move", "Says which applications of another cluster would work on shoal"};
+inline constexpr Subprogram import_program{
+    "import", "shoal-move", "Moves an application with its data from another cluster"};
 inline constexpr Subprogram ui_program{
     "ui", "shoal-ui", "Shows the cluster, its actors, objects and chaos runs in a browser"};
 inline constexpr Subprogram chaos_program{

@@ -27,6 +27,7 @@ std::vector<Topic> topics() {
       {"Set up a cluster",
        {in(create_program), in(init_program), in(join_program), in(reset_program), token_command(),
         witness_command(), kubeconfig_command()}},
+      {"Move from another cluster", {in(check_program), in(import_program)}},
       {"Run applications", {deploy_command(), push_command(), why_command(), rebalance_command()}},
       {"Maintain a cluster",
        {status_command(), upgrade_command(), node_command(), backup_command(), volume_command(),

@@ -25,6 +25,8 @@ SHIPPED_PYTHON = [
     "node/replicated/shoal-ceph",
     "node/replicated/shoal_ceph",
     "tools/images",
+    "tools/move/shoal-move",
+    "tools/move/shoal_move",
     "tools/packaging/kit/shoal_kit.py",
 ]
 SDK_TYPES_TEST = "tools/sdk/python/tests/types_test.py"

@@ -410,6 +410,18 @@ function(shoal_program NAME)
   shoal_register(${NAME} FALSE)
 endfunction()
 
+# shoal_python_program(shoal-NAME): copies this script of the current folder, and its modules in shoal_NAME/, to bin/.
+function(shoal_python_program NAME)
+  string(REPLACE - _ modules ${NAME})
+  file(GLOB scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${NAME} ${modules}/*.py)
+  foreach(script IN LISTS scripts)
+    list(APPEND copies ${PROJECT_BINARY_DIR}/bin/${script})
+    add_custom_command(OUTPUT ${PROJECT_BINARY_DIR}/bin/${script} DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${script}
+                       COMMAND ${CMAKE_COMMAND} -E copy ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${PROJECT_BINARY_DIR}/bin/${script})
+  endforeach()
+  add_custom_target(${NAME} ALL DEPENDS ${copies})
+endfunction()
+
 # The one-way rule, checked when the build is configured: links go left, pure links pure.
 function(shoal_check_layers)
   get_property(modules GLOBAL PROPERTY SHOAL_MODULES)

@@ -1,0 +1,126 @@
+"""Stops and starts the workloads of some namespaces in one cluster."""
+
+import time
+
+from . import plan, selection, stopping
+from .api import FIELD_MANAGER, in_parallel
+from .clusters import Cluster
+from .objects import Failure, Key, Object, at, is_finished, of_kind, values_at
+from .terminal import wait_until_none
+
+RUNNING_KINDS = (*stopping.STOPPABLE_KINDS, "Job", "Pod")
+
+
+class Workloads:
+    def __init__(self, cluster: Cluster, namespaces: list[str], timeout_s: float):
+        self._cluster, self._namespaces, self._timeout_s = cluster, namespaces, timeout_s
+
+    def read(self) -> list[Object]:
+        """Returns all workloads, Jobs and pods, as they are now."""
+        requests = [(kind, namespace) for kind in RUNNING_KINDS for namespace in self._namespaces]
+        lists = in_parallel(lambda request: self._cluster.list_of(*request), requests)
+        return [each for listed in lists for each in listed]
+
+    def check_permissions(self, workloads: list[Object]) -> None:
+        """Changes nothing."""
+        self._patch(workloads, dry_run=True)
+
+    def _patch(self, workloads: list[Object], dry_run: bool = False) -> None:
+        now = time.time()
+        running = [each for each in workloads if not stopping.is_stopped(each)]
+        in_parallel(
+            lambda each: self._cluster.patch(each, stopping.stop_patch(each, now), dry_run=dry_run),
+            running,
+        )
+
+    def _stop(self, workloads: list[Object]) -> None:
+        keys = {each.key for each in workloads}
+        self._patch([each for each in self.read() if each.key in keys])
+
+    def _still_running(self, workloads: list[Object], volumes: list[Object]) -> list[Object]:
+        """Returns the pods of the workloads, and those that use the volumes."""
+        objects = self.read()
+        keys = {each.key for each in workloads}
+        current = [each for each in objects if each.key in keys]
+        for each in current:
+            if each.kind != "Job" and not stopping.is_stopped(each):
+                raise Failure(
+                    f"{each} has been started again in {self._cluster.name}. Pause the operator, "
+                    "autoscaler or GitOps tool that controls it"
+                )
+        owned = plan.descendants(current, objects)
+        pods = [pod for pod in of_kind(objects, "Pod") if not is_finished(pod)]
+        return [pod for pod in pods if pod.uid in owned or plan.users_of(volumes, [pod])]
+
+    def _await_end(self, workloads: list[Object], volumes: list[Object]) -> None:
+        wait_until_none(
+            lambda: [f"{pod} still runs" for pod in self._still_running(workloads, volumes)],
+            self._timeout_s,
+            f"Check the pod and its node in {self._cluster.name}.",
+        )
+
+    def stop(self, workloads: list[Object], volumes: list[Object], ignored: list[Key]) -> None:
+        """Returns when no pod of the workloads runs, and no pod uses one of the volumes. Jobs run
+        to their end first, except the ignored ones."""
+        self._stop(of_kind(workloads, "CronJob"))
+
+        def active_jobs() -> list[str]:
+            objects = self.read()
+            unwanted = plan.descendants([each for each in objects if each.key in ignored], objects)
+            return [
+                f"{job} has not finished"
+                for job in of_kind(objects, "Job")
+                if not (is_finished(job) or job.spec.get("suspend") or job.uid in unwanted)
+            ]
+
+        advice = "Wait longer with --timeout, or ignore it with --skip."
+        wait_until_none(active_jobs, self._timeout_s, advice)
+
+        # An operator would start its workloads again, so those come when it has stopped.
+        independent = [each for each in workloads if not selection.is_run_by_operator(each)]
+        self._stop(independent)
+        if len(independent) < len(workloads):
+            self._await_end(independent, [])
+            self._stop(workloads)
+        self._await_end(workloads, volumes)
+
+    def require_stopped(self, workloads: list[Object], volumes: list[Object]) -> None:
+        for pod in self._still_running(workloads, volumes):
+            raise Failure(f"{pod} runs in {self._cluster.name}, although it was stopped")
+
+    def stopped_at(self) -> float | None:
+        """Returns when an import has stopped the first workload that serves, in Unix time."""
+        records = [stopping.record_of(each) for each in self.read() if each.kind != "CronJob"]
+        return min((record["at"] for record in records if record), default=None)
+
+    def start_again(self) -> list[Object]:
+        """Starts all that an import has stopped, and returns it."""
+
+        def start(workload: Object) -> None:
+            started = self._cluster.patch(workload, stopping.start_patch(workload))
+            # Otherwise, the next server-side apply would conflict with our patches.
+            entries = values_at(started.body, "metadata.managedFields[]")
+            others = [entry for entry in entries if entry.get("manager") != FIELD_MANAGER]
+            self._cluster.patch(workload, {"metadata": {"managedFields": others}})
+
+        stopped = [each for each in self.read() if stopping.record_of(each)]
+        in_parallel(start, stopped)
+        return stopped
+
+    def await_ready(self, keys: list[Key], advice: str) -> None:
+        def pending() -> list[str]:
+            current = {each.key: each for each in self.read()}
+            return [f"{key} is not ready" for key in keys if not is_ready(current.get(key))]
+
+        wait_until_none(pending, self._timeout_s, advice)
+
+
+def is_ready(workload: Object | None) -> bool:
+    if not workload:
+        return False
+    status = workload.body.get("status", {})
+    if status.get("observedGeneration", 0) < at(workload.body, "metadata.generation"):
+        return False
+    if workload.kind == "DaemonSet":
+        return bool(status.get("numberReady", 0) >= status["desiredNumberScheduled"])
+    return bool(status.get("readyReplicas", 0) >= workload.spec["replicas"])
