@@ -27,8 +27,15 @@ from .pods import CONTAINER
 # Where a pod gets our files. It comes last in PATH, so the image's own rsync wins.
 FOLDER = "/tmp/shoal"
 # rsync starts this as its "remote shell", with the words HOST rsync ARGUMENTS. It announces the
-# arguments, and then connects rsync to the streams of `kubectl exec`, which are 3 and 4.
-REMOTE_SHELL = '#!/bin/sh\nshift 2\necho "$*" >&4\ncat <&3 4>&- 2>&- &\nexec cat >&4\n'
+# arguments, and then connects rsync to the streams of `kubectl exec`, which are 3 and 4. Like
+# ssh, it ends when the other side ends.
+REMOTE_SHELL = """#!/bin/sh
+shift 2
+echo "$*" >&4
+exec 5<&0
+cat <&5 >&4 &
+exec cat <&3 2>&- 4>&- 5<&-
+"""
 FLAGS = [
     *("--archive", "--hard-links", "--acls", "--xattrs", "--sparse", "--numeric-ids"),
     *("--delete", "--blocking-io"),
@@ -152,15 +159,16 @@ class Transfer:
         return process.stdin, process.stdout
 
     def _read_messages(self, stream: IO[bytes]) -> None:
-        while line := stream.readline(LINE_BYTES_MAX).decode(errors="replace"):
-            if line.startswith(CHANGE_PREFIX):
-                self._changes += 1
-            elif line.strip():
-                self._complaints.append(line.strip())
+        with stream:
+            while line := stream.readline(LINE_BYTES_MAX).decode(errors="replace"):
+                if line.startswith(CHANGE_PREFIX):
+                    self._changes += 1
+                elif line.strip():
+                    self._complaints.append(line.strip())
 
     def _relay(self, source: IO[bytes], target: IO[bytes]) -> None:
         assert isinstance(source, io.BufferedReader)
-        with contextlib.suppress(OSError), target:
+        with contextlib.suppress(OSError), source, target:
             while chunk := source.read1(CHUNK_BYTES):
                 target.write(chunk)
                 target.flush()
@@ -206,6 +214,9 @@ class Transfer:
                 process.kill()
                 process.wait()
 
+        # A change that was not counted would pass for a verified copy.
+        if code == 0 and self._threads[0].is_alive():
+            raise Failure("the report of rsync is incomplete")
         reason = "; ".join(list(self._complaints)[:3]) or f"rsync has ended with the code {code}"
         if code != 0 and code not in PARTIAL_CODES:
             raise Failure(reason)
