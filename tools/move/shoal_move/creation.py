@@ -18,7 +18,7 @@ ORIGIN_ANNOTATION = "shoal.dev/imported-from"
 # there may then have newer data than those of the source, so they are never copied again.
 STATE_ANNOTATION = "shoal.dev/import"
 # A repeated import updates these. The other passive kinds are immutable or shared.
-UPDATED_KINDS = ("Namespace", "ConfigMap", "Secret", "Role", "RoleBinding", "ServiceAccount")
+UPDATED_KINDS = ("ConfigMap", "Secret", "Role", "RoleBinding", "ServiceAccount")
 
 
 class State(NamedTuple):
@@ -95,6 +95,8 @@ class Creation:
             if not existing:
                 raise Failure(f"cannot create {each}: {refusal}") from None
         if self._is_ours(existing):
+            if each.kind == "Namespace":
+                return self._target.patch(existing, {"metadata": {"labels": each.labels}})
             is_updated = (
                 each.kind in UPDATED_KINDS
                 and at(each.body, "type") != selection.SERVICE_ACCOUNT_TOKEN

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from .objects import Json, Key, Object, at, is_built_in, map_at, of_kind, text_at, values_at
-from .references import Reference, declared_application, references_of, selects
+from .references import ISSUER_ANNOTATIONS, Reference, declared_application, references_of, selects
 
 
 class Level(enum.IntEnum):
@@ -122,12 +122,23 @@ def dangling_references(each: Object, around: Surroundings) -> Iterator[Finding]
             continue
         if found := around.objects.get(to):
             if part := missing_part(reference, found):
-                yield Finding(Level.CHANGE, each.key, field, f"{to} has no {part}. Add it, or correct this reference.")
+                yield Finding(
+                    Level.CHANGE,
+                    each.key,
+                    field,
+                    f"{to} has no {part}. Add it, or correct this reference.",
+                )
         elif to.kind == "ServiceAccount" and (to.name == "default" or "subjects" in field):
             continue
         elif each.kind == "Ingress" and to.kind == "Secret":
             text = f"{to} is missing, so shoal issues a certificate itself."
             yield Finding(Level.NOTE, each.key, field, text)
+        elif to.kind in ISSUER_ANNOTATIONS.values():
+            text = (
+                f"It needs cert-manager with the {to.kind.partition('.')[0]} {to.name}. Install "
+                'both, or use the built-in ACME client: kubernetes.io/tls-acme: "true".'
+            )
+            yield Finding(Level.NEEDS, each.key, field, text)
         elif may_be_generated(to, around):
             text = f"{to} is missing, but an operator or a Job seems to create it."
             yield Finding(Level.NOTE, each.key, field, text)

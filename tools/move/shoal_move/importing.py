@@ -14,7 +14,7 @@ from . import check, creation, inventory, plan, pods, stopping, summary
 from .api import in_parallel
 from .clusters import Cluster
 from .creation import Creation, State
-from .objects import Failure, Json, Object, of_kind
+from .objects import Failure, Json, Object, is_finished, of_kind
 from .plan import Plan
 from .terminal import agrees, counted, listed, say, show, wait_until_none
 from .volumes import Volumes, remove_own_pods
@@ -43,6 +43,9 @@ class Options:
         namespaces = [word for name in self.namespaces for word in ("-n", name)]
         return shlex.join(["shoal", "import", *self.cluster_flags, *namespaces, *more])
 
+    def workloads_in(self, cluster: Cluster) -> Workloads:
+        return Workloads(cluster, self.namespaces, self.skipped, self.timeout_s)
+
     def require_consent(self, question: str, otherwise: str) -> None:
         if not self.yes and not agrees(question):
             raise Failure(otherwise)
@@ -64,8 +67,8 @@ def origins_at(source: Cluster, target: Cluster, namespaces: list[str]) -> dict[
 class Import:
     def __init__(self, source: Cluster, target: Cluster, options: Options):
         self._source, self._target, self._options = source, target, options
-        self._old = Workloads(source, options.namespaces, options.timeout_s)
-        self._new = Workloads(target, options.namespaces, options.timeout_s)
+        self._old = options.workloads_in(source)
+        self._new = options.workloads_in(target)
         self._origins = origins_at(source, target, options.namespaces)
         self._at_target = check.read_target(target)
 
@@ -148,8 +151,7 @@ class Import:
             "the application was not stopped. A later run copies only what has changed",
         )
         step(f"stopping the application. This starts it again: {options.command('--undo')}")
-        skipped = [key for key, reason in made.left_out.items() if reason == "--skip"]
-        self._old.stop(made.workloads, made.volumes, skipped)
+        self._old.stop(made.workloads, made.volumes)
         # The objects may have changed during the first copy.
         final = self._make_plan()
         for before, after in ((made.volumes, final.volumes), (made.workloads, final.workloads)):
@@ -258,14 +260,16 @@ def stop_new_copy(source: Cluster, target: Cluster, options: Options) -> None:
     imported = [each for each in objects if creation.ORIGIN_ANNOTATION in each.annotations]
     workloads = plan.stoppable(imported, objects)
     # Going back is urgent, and the Jobs write only to the copy that is given up.
-    jobs = [each.key for each in of_kind(objects, "CronJob", "Job")]
-    Workloads(target, options.namespaces, options.timeout_s).stop(workloads, [], jobs)
+    for job in of_kind(objects, "Job"):
+        if not is_finished(job):
+            target.patch(job, {"spec": {"suspend": True}})
+    options.workloads_in(target).stop(workloads, [])
 
 
 def start_old_copy(source: Cluster, options: Options) -> list[Object]:
     """Returns the workloads that were stopped."""
     step(f"starting the application in {source.name}")
-    old = Workloads(source, options.namespaces, options.timeout_s)
+    old = options.workloads_in(source)
     started = old.start_again()
     remove_own_pods(source, options.namespaces, options.timeout_s)
     vital = [each.key for each in started if each.kind != "CronJob"]

@@ -89,5 +89,6 @@ def read(paths: list[str]) -> tuple[list[Object], list[str]]:
             else:
                 skipped[f"documents without an apiVersion and a kind in {origin}"] = None
     if not objects:
-        raise Failure(f"there are no objects in {', '.join(paths)}; nothing was checked")
+        names = ["the standard input" if path == "-" else path for path in paths]
+        raise Failure(f"there are no objects in {', '.join(names)}; nothing was checked")
     return objects, list(skipped)

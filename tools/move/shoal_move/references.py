@@ -46,7 +46,11 @@ IN_KIND = {
     "RoleBinding": BINDING,
     "ValidatingWebhookConfiguration": WEBHOOKS,
 }
-CLUSTER_SCOPED = ("ClusterRole", "PersistentVolume")
+ISSUER_ANNOTATIONS = {
+    "cert-manager.io/cluster-issuer": "ClusterIssuer.cert-manager.io",
+    "cert-manager.io/issuer": "Issuer.cert-manager.io",
+}
+CLUSTER_SCOPED = ("ClusterIssuer.cert-manager.io", "ClusterRole", "PersistentVolume")
 
 
 class Reference(NamedTuple):
@@ -83,6 +87,11 @@ def references_of(each: Object) -> Iterator[Reference]:
                 is_optional=at(holder, "optional") is True,
             )
 
+    for annotation, kind in ISSUER_ANNOTATIONS.items() if each.kind == "Ingress" else []:
+        if name := each.annotations.get(annotation):
+            to = Key(kind, "" if kind in CLUSTER_SCOPED else each.namespace, str(name))
+            yield Reference(f"metadata.annotations[{annotation}]", to, [], None, is_optional=False)
+
 
 def selects(service: Object, workload: Object) -> bool:
     selector, labels = (
@@ -103,9 +112,13 @@ def links(objects: list[Object]) -> Iterator[tuple[Key, Key]]:
     by_namespace = collections.defaultdict(list)
     for each in objects:
         by_namespace[each.namespace].append(each)
-        # Many applications share a Gateway, a role or a pull secret.
+        # Many applications share a Gateway, a role, an issuer or a pull secret.
         for reference in references_of(each):
-            is_shared = reference.to.kind in ("Gateway", "ClusterRole")
+            is_shared = reference.to.kind in (
+                "Gateway",
+                "ClusterRole",
+                *ISSUER_ANNOTATIONS.values(),
+            )
             if not is_shared and "imagePullSecrets" not in reference.field:
                 yield each.key, reference.to
 

@@ -179,7 +179,8 @@ class Transfer:
         """Runs until the sender has ended, because a child dies with the thread that starts it."""
         arguments = shlex.split(from_receiver.readline(LINE_BYTES_MAX).decode(errors="replace"))
         if arguments[:2] != ["--server", "--sender"]:
-            return to_receiver.close()
+            with to_receiver, from_receiver:
+                return
         to_sender, from_sender = self._start(self._source.command('exec rsync "$@"', *arguments))
         self._in_background(functools.partial(self._relay, from_receiver, to_sender))
         self._relay(from_sender, to_receiver)

@@ -12,8 +12,17 @@ RUNNING_KINDS = (*stopping.STOPPABLE_KINDS, "Job", "Pod")
 
 
 class Workloads:
-    def __init__(self, cluster: Cluster, namespaces: list[str], timeout_s: float):
+    """`skipped` has the objects that are neither stopped nor waited for, as KIND/NAME."""
+
+    def __init__(
+        self, cluster: Cluster, namespaces: list[str], skipped: list[str], timeout_s: float
+    ):
         self._cluster, self._namespaces, self._timeout_s = cluster, namespaces, timeout_s
+        self._skipped = skipped
+
+    def _skipped_uids(self, objects: list[Object]) -> set[str]:
+        roots = [each for each in objects if selection.is_skipped(each.key, self._skipped)]
+        return plan.descendants(roots, objects)
 
     def read(self) -> list[Object]:
         """Returns all workloads, Jobs and pods, as they are now."""
@@ -43,12 +52,12 @@ class Workloads:
         keys = {each.key for each in workloads}
         current = [each for each in objects if each.key in keys]
         for each in current:
-            if each.kind != "Job" and not stopping.is_stopped(each):
+            if not stopping.is_stopped(each):
                 raise Failure(
                     f"{each} has been started again in {self._cluster.name}. Pause the operator, "
                     "autoscaler or GitOps tool that controls it"
                 )
-        owned = plan.descendants(current, objects)
+        owned = plan.descendants(current, objects) - self._skipped_uids(objects)
         pods = [pod for pod in of_kind(objects, "Pod") if not is_finished(pod)]
         return [pod for pod in pods if pod.uid in owned or plan.users_of(volumes, [pod])]
 
@@ -59,14 +68,14 @@ class Workloads:
             f"Check the pod and its node in {self._cluster.name}.",
         )
 
-    def stop(self, workloads: list[Object], volumes: list[Object], ignored: list[Key]) -> None:
+    def stop(self, workloads: list[Object], volumes: list[Object]) -> None:
         """Returns when no pod of the workloads runs, and no pod uses one of the volumes. Jobs run
-        to their end first, except the ignored ones."""
+        to their end first."""
         self._stop(of_kind(workloads, "CronJob"))
 
         def active_jobs() -> list[str]:
             objects = self.read()
-            unwanted = plan.descendants([each for each in objects if each.key in ignored], objects)
+            unwanted = self._skipped_uids(objects)
             return [
                 f"{job} has not finished"
                 for job in of_kind(objects, "Job")

@@ -1,0 +1,184 @@
+"""What an import decides, for objects as a cluster returns them."""
+
+import json
+import pathlib
+import sys
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+import yaml
+from shoal_move import creation, pods, stopping
+from shoal_move.inventory import Inventory
+from shoal_move.objects import Failure, Key, Object, at, merged
+from shoal_move.plan import make_plan
+
+SOURCE = (pathlib.Path(__file__).with_name("testdata") / "cluster.yaml").read_text()
+TARGET = """
+- {apiVersion: storage.k8s.io/v1, kind: StorageClass, provisioner: local-path.shoal.dev,
+   metadata: {name: local-path, uid: t1,
+              annotations: {storageclass.kubernetes.io/is-default-class: "true"}}}
+- {apiVersion: storage.k8s.io/v1, kind: StorageClass, provisioner: replicated.shoal.dev,
+   metadata: {name: replicated, uid: t2}}
+"""
+
+
+def plan_for(renamed=None, skipped=(), change=lambda each: each):
+    objects = [change(Object(body)) for body in yaml.safe_load(SOURCE)]
+    target = [Object(body) for body in yaml.safe_load(TARGET)]
+    return make_plan(Inventory(["shop"], objects, []), target, renamed or {}, list(skipped))
+
+
+def named(objects, name):
+    [found] = [each for each in objects if str(each) == name]
+    return found
+
+
+def names(objects):
+    return [str(each) for each in objects]
+
+
+def stopped(each):
+    if each.kind not in ("Deployment", "StatefulSet", "CronJob"):
+        return each
+    return Object(merged(each.body, stopping.stop_patch(each, now=1)) | {"status": {}})
+
+
+class Plans(unittest.TestCase):
+    maxDiff = None
+
+    def test_objects_come_after_what_they_need(self):
+        self.assertEqual(
+            names(plan_for().objects),
+            [
+                "Namespace/shop",
+                "CustomResourceDefinition/queues.example.com",
+                "StorageClass/longhorn",
+                "IngressClass/traefik",
+                "Secret/queue-password",
+                "PersistentVolume/archive",
+                "PersistentVolumeClaim/archive",
+                "PersistentVolumeClaim/data-db-0",
+                "PersistentVolumeClaim/uploads",
+                "Ingress/web",
+                "Service/db",
+                "Service/fixed",
+                "Service/web",
+                "Queue.example.com/queue",
+                "Deployment/web",
+                "StatefulSet/db",
+                "CronJob/report",
+                "ValidatingWebhookConfiguration/shop",
+            ],
+        )
+
+    def test_only_what_cannot_be_generated_again_leaves_its_controller(self):
+        self.assertEqual(
+            {str(key): reason for key, reason in plan_for().left_out.items()},
+            {
+                "ConfigMap/kube-root-ca.crt": "the cluster creates it",
+                "ReplicaSet/web-1": "its controller creates it again",
+                "Pod/web-1-a": "its controller creates it again",
+                "Deployment/queue": "its controller creates it again",
+                "Job/migrate": "must not run again",
+            },
+        )
+
+    def test_addresses_and_bindings_stay_behind(self):
+        plan = plan_for()
+        self.assertEqual(named(plan.objects, "Service/web").spec, {"ports": [{"port": 80}]})
+        self.assertEqual(named(plan.objects, "Service/db").spec["clusterIP"], "None")
+        self.assertNotIn("clusterIP", named(plan.objects, "Service/fixed").spec)
+        self.assertIn(Key("Service", "shop", "fixed"), [each.object for each in plan.changes])
+        claim = named(plan.objects, "PersistentVolumeClaim/uploads")
+        self.assertEqual(claim.annotations, {})
+        self.assertEqual(
+            claim.spec, {"storageClassName": "longhorn", "accessModes": ["ReadWriteOnce"]}
+        )
+
+    def test_an_nfs_volume_is_shared_and_not_copied(self):
+        plan = plan_for()
+        self.assertEqual([each.name for each in plan.volumes], ["uploads", "data-db-0"])
+        volume = named(plan.objects, "PersistentVolume/archive")
+        self.assertEqual(volume.spec["persistentVolumeReclaimPolicy"], "Retain")
+        self.assertEqual(volume.spec["claimRef"], {"namespace": "shop", "name": "archive"})
+
+    def test_replicated_volumes_stay_replicated(self):
+        made = named(plan_for().objects, "StorageClass/longhorn")
+        self.assertEqual(made.body["provisioner"], "replicated.shoal.dev")
+        self.assertEqual(made.annotations, {})
+
+    def test_a_renamed_class_also_changes_in_templates(self):
+        objects = plan_for({"local-path": "replicated"}).objects
+        [template] = named(objects, "StatefulSet/db").spec["volumeClaimTemplates"]
+        claim = named(objects, "PersistentVolumeClaim/data-db-0")
+        self.assertEqual(template["spec"]["storageClassName"], "replicated")
+        self.assertEqual(claim.spec["storageClassName"], "replicated")
+        self.assertRaisesRegex(Failure, "no StorageClass fast", plan_for, {"local-path": "fast"})
+
+    def test_a_skipped_workload_is_not_stopped_and_blocks_its_volume(self):
+        plan = plan_for(skipped=["deployment/web"])
+        self.assertEqual(
+            names(plan.workloads), ["StatefulSet/db", "CronJob/report", "Deployment/queue"]
+        )
+        self.assertEqual(names(plan.unstoppable), ["Pod/web-1-a"])
+        self.assertEqual(plan_for().unstoppable, [])
+        self.assertRaisesRegex(
+            Failure, "has no Deployment/wbe", plan_for, skipped=["Deployment/wbe"]
+        )
+
+    def test_a_stopped_application_has_the_same_plan(self):
+        before, after = plan_for(), plan_for(change=stopped)
+        self.assertEqual(
+            [each.body for each in after.objects], [each.body for each in before.objects]
+        )
+        self.assertEqual(names(filter(pods.was_working, after.workloads))[0], "Deployment/web")
+
+    def test_stopping_a_stateful_set_keeps_its_claims(self):
+        running = named(plan_for().workloads, "StatefulSet/db")
+        policy = "persistentVolumeClaimRetentionPolicy.whenScaled"
+        self.assertEqual(at(stopped(running).spec, policy), "Retain")
+        self.assertEqual(stopping.as_before(stopped(running)).spec, running.spec)
+
+    def test_a_workload_that_somebody_has_started_again_is_taken_as_it_is(self):
+        again = stopped(named(plan_for().workloads, "Deployment/web"))
+        again.spec["replicas"] = 7
+        self.assertEqual(stopping.as_before(again).spec["replicas"], 7)
+
+    def test_the_status_of_a_custom_resource_follows_its_new_generation(self):
+        queue = named(plan_for().originals.values(), "Queue.example.com/queue")
+        self.assertEqual(creation.rebased_status(queue, 1), {"observedGeneration": 1, "id": "q7"})
+
+
+class Pods(unittest.TestCase):
+    def test_each_volume_is_received_where_its_pod_fits(self):
+        web, db = pods.stand_ins(plan_for(), "busybox")
+        self.assertEqual((web.claims, db.claims), (["uploads"], ["data-db-0"]))
+        self.assertEqual(db.pod.spec["nodeSelector"], {"disk": "fast"})
+        self.assertEqual(
+            [each["image"] for each in db.pod.spec["containers"]], ["busybox", "postgres"]
+        )
+        self.assertNotIn("serve", json.dumps(db.pod.body))
+
+    def test_a_reader_cannot_write_and_runs_beside_the_application(self):
+        plan = plan_for()
+        spec = pods.reader(plan, plan.volumes[0], "busybox").spec
+        self.assertEqual(spec["nodeName"], "old-2")
+        self.assertTrue(spec["containers"][0]["volumeMounts"][0]["readOnly"])
+
+    def test_an_image_that_cannot_be_pulled_is_an_obstacle(self):
+        pod = pods.stand_ins(plan_for(), "busybox")[1].pod
+
+        def obstacle(state):
+            statuses = [
+                {"name": pods.CONTAINER, "state": {"running": {}}},
+                {"name": "db", "state": state},
+            ]
+            return pods.obstacle_of(Object(pod.body | {"status": {"containerStatuses": statuses}}))
+
+        self.assertIsNone(obstacle({"terminated": {"reason": "StartError"}}))
+        self.assertFalse(obstacle({"waiting": {"reason": "ContainerCreating"}}).is_error)
+        self.assertTrue(obstacle({"waiting": {"reason": "ImagePullBackOff"}}).is_error)
+
+
+if __name__ == "__main__":
+    unittest.main()
