@@ -88,8 +88,8 @@ def references_of(each: Object) -> Iterator[Reference]:
             )
 
     for annotation, kind in ISSUER_ANNOTATIONS.items() if each.kind == "Ingress" else []:
-        if name := each.annotations.get(annotation):
-            to = Key(kind, "" if kind in CLUSTER_SCOPED else each.namespace, str(name))
+        if name := str(each.annotations.get(annotation, "")):
+            to = Key(kind, "" if kind in CLUSTER_SCOPED else each.namespace, name)
             yield Reference(f"metadata.annotations[{annotation}]", to, [], None, is_optional=False)
 
 

@@ -44,17 +44,16 @@ def stop_patch(workload: Object, now: float) -> Json:
     if workload.kind == "CronJob":
         stop, start = {"suspend": True}, {"suspend": False}
     elif workload.kind == "DaemonSet":
-        stop, start = (
-            {"template": {"spec": {"nodeSelector": {NO_NODE_LABEL: value}}}}
-            for value in ("true", None)
-        )
+        stop = {"template": {"spec": {"nodeSelector": {NO_NODE_LABEL: "true"}}}}
+        start = {"template": {"spec": {"nodeSelector": {NO_NODE_LABEL: None}}}}
     else:
         stop, start = {"replicas": 0}, {"replicas": workload.spec.get("replicas", 1)}
 
     # With this policy, scaling a StatefulSet down would delete its data.
     retention = "persistentVolumeClaimRetentionPolicy"
     if at(workload.spec, f"{retention}.whenScaled") == "Delete":
-        stop[retention], start[retention] = {"whenScaled": "Retain"}, {"whenScaled": "Delete"}
+        stop |= {retention: {"whenScaled": "Retain"}}
+        start |= {retention: {"whenScaled": "Delete"}}
     record = json.dumps({"at": now, "spec": start})
     return {"metadata": {"annotations": {BEFORE_ANNOTATION: record}}, "spec": stop}
 
