@@ -96,7 +96,9 @@ def report(objects: list[Object], found: list[Finding], not_checked: list[str]) 
     homes = references.applications(objects)
     sizes = collections.Counter(homes.values())
     by_home = {home: Application(*home, size, []) for home, size in sizes.items()}
-    for finding in sorted(set(found), key=lambda one: (-one.level, one)):
+    # A mistake that an object makes in several fields is reported once.
+    distinct = {(one.object, one.message): one for one in sorted(found, reverse=True)}
+    for finding in sorted(distinct.values(), key=lambda one: (-one.level, one)):
         by_home[homes[finding.object]].findings.append(finding)
     ordered = sorted(by_home.values(), key=lambda each: (each.level, each.namespace, each.name))
     return Report(ordered, not_checked)
@@ -117,14 +119,14 @@ def examine(
     target: Api | None,
     default_namespace: str = "default",
 ) -> list[Finding]:
-    """Adds the objects, and what they would find in the target, to `around`."""
+    """Gives the objects their namespaces. Adds them to `around`, with what the target has."""
     at_target = read_target(target) if target else trial.new_cluster()
     with temporary_shoald() as api:
         trial.imitate(api, at_target)
-        trial.with_namespaces(api, objects, default_namespace)
+        objects[:] = trial.with_namespaces(api, objects, default_namespace)
         found = trial.admit(api, objects)
-        built_in_roles = api.list_of("ClusterRole")
-    for each in [*objects, *at_target, *built_in_roles]:
+        built_in = [*api.list_of("ClusterRole"), *api.list_of("Role"), *api.list_of("Service")]
+    for each in [*objects, *at_target, *built_in]:
         around.objects.setdefault(each.key, each)
 
     if target:

@@ -11,7 +11,13 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from .objects import Json, Key, Object, at, is_built_in, map_at, of_kind, text_at, values_at
-from .references import ISSUER_ANNOTATIONS, Reference, declared_application, references_of, selects
+from .references import (
+    ISSUER_ANNOTATIONS,
+    Reference,
+    declared_application,
+    references_of,
+    selected_by,
+)
 
 
 class Level(enum.IntEnum):
@@ -83,22 +89,25 @@ def replaced_kind(each: Object) -> Finding | None:
     return Finding(Level.NEEDS, each.key, "kind", f"It needs {REPLACED_GROUPS[each.group]}.")
 
 
+def seems_to_create(each: Object, name: str) -> bool:
+    """For example, a Certificate names its Secret, and so does the role of a setup program."""
+    if each.kind == "Job":
+        return name in str(
+            [*each.in_pod_spec("containers[].args"), *each.in_pod_spec("containers[].command")]
+        )
+    if each.kind == "Role":
+        is_named = name in values_at(each.body, "rules[].resourceNames[]")
+        return is_named and "create" in values_at(each.body, "rules[].verbs[]")
+    if is_built_in(each.group) or each.group in REPLACED_GROUPS:
+        return False
+    return name.startswith(each.name) or f"'{name}'" in str(each.spec)
+
+
 def may_be_generated(missing: Key, around: Surroundings) -> bool:
-    """Whether a custom resource or a Job seems to create it, as a Certificate does its Secret."""
-    for each in around.objects.values():
-        if each.namespace != missing.namespace:
-            continue
-        if not is_built_in(each.group):
-            if missing.name.startswith(each.name) or f'"{missing.name}"' in json.dumps(each.spec):
-                return True
-        elif each.kind == "Job":
-            arguments = [
-                *each.in_pod_spec("containers[].args"),
-                *each.in_pod_spec("containers[].command"),
-            ]
-            if missing.name in str(arguments):
-                return True
-    return False
+    return missing.kind != "PersistentVolumeClaim" and any(
+        each.namespace == missing.namespace and seems_to_create(each, missing.name)
+        for each in around.objects.values()
+    )
 
 
 def missing_part(reference: Reference, found: Object) -> str:
@@ -130,6 +139,8 @@ def dangling_references(each: Object, around: Surroundings) -> Iterator[Finding]
                 )
         elif to.kind == "ServiceAccount" and (to.name == "default" or "subjects" in field):
             continue
+        elif (to.kind, to.name) == ("ConfigMap", "kube-root-ca.crt"):
+            continue
         elif each.kind == "Ingress" and to.kind == "Secret":
             text = f"{to} is missing, so shoal issues a certificate itself."
             yield Finding(Level.NOTE, each.key, field, text)
@@ -140,7 +151,7 @@ def dangling_references(each: Object, around: Surroundings) -> Iterator[Finding]
             )
             yield Finding(Level.NEEDS, each.key, field, text)
         elif may_be_generated(to, around):
-            text = f"{to} is missing, but an operator or a Job seems to create it."
+            text = f"{to} is missing, but a program seems to create it."
             yield Finding(Level.NOTE, each.key, field, text)
         else:
             place = f" in the namespace {to.namespace}" if to.namespace != each.namespace else ""
@@ -151,8 +162,10 @@ def dangling_references(each: Object, around: Surroundings) -> Iterator[Finding]
 def service_without_pods(each: Object, around: Surroundings) -> Iterator[Finding]:
     if each.kind != "Service" or not map_at(each.spec, "selector"):
         return
-    neighbours = [other for other in around.objects.values() if other.namespace == each.namespace]
-    if not any(selects(each, other) for other in neighbours):
+    if not selected_by(each, around.objects.values()):
+        neighbours = [
+            other for other in around.objects.values() if other.namespace == each.namespace
+        ]
         # An operator may create the pods. In a live cluster, the Service leads nowhere already.
         is_open = around.is_live or not all(is_built_in(other.group) for other in neighbours)
         text = "It needs pods with these labels, and no workload has them."
@@ -207,16 +220,21 @@ def node_constraints(each: Object) -> Iterator[tuple[str, list[list[Json]]]]:
         )
 
 
+def requirement_text(requirement: Json) -> str:
+    key, operator = text_at(requirement, "key"), text_at(requirement, "operator")
+    values = " or ".join(map(str, values_at(requirement, "values[]")))
+    return {"In": f"{key}={values}", "Exists": key}.get(
+        operator, f"{key} {operator} {values}".strip()
+    )
+
+
 def node_selectors(each: Object, around: Surroundings) -> Iterator[Finding]:
     nodes: list[Object | None] = [None] if around.nodes is None else list(around.nodes)
     for field, terms in node_constraints(each):
         if not terms or any(fits(term, node) for term in terms for node in nodes):
             continue
         unmet = [one for one in terms[0] if not any(fits([one], node) for node in nodes)]
-        wanted = ", ".join(
-            f"{at(one, 'key')} {at(one, 'operator')} {at(one, 'values') or ''}".strip()
-            for one in unmet or terms[0]
-        )
+        wanted = " and ".join(map(requirement_text, unmet or terms[0]))
         problem = "which a new cluster lacks" if around.nodes is None else "and the target has none"
         text = f"It needs a node with {wanted}, {problem}. Label a node, or change this field."
         yield Finding(Level.NEEDS, each.key, field, text)

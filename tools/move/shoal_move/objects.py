@@ -5,6 +5,7 @@ treat a value of the wrong type as absent.
 """
 
 import dataclasses
+import functools
 import re
 from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
@@ -127,6 +128,8 @@ def qualified_kind(api_version: str, kind: str) -> str:
 
 @dataclasses.dataclass(eq=False)
 class Object:
+    """The type and the name in `body` must not change, because they are cached."""
+
     body: Json
 
     def __str__(self) -> str:
@@ -136,23 +139,23 @@ class Object:
     def api_version(self) -> str:
         return text_at(self.body, "apiVersion")
 
-    @property
+    @functools.cached_property
     def group(self) -> str:
         return group_of(self.api_version)
 
-    @property
+    @functools.cached_property
     def kind(self) -> str:
         return qualified_kind(self.api_version, text_at(self.body, "kind"))
 
-    @property
+    @functools.cached_property
     def namespace(self) -> str:
         return text_at(self.body, "metadata.namespace")
 
-    @property
+    @functools.cached_property
     def name(self) -> str:
         return text_at(self.body, "metadata.name") or text_at(self.body, "metadata.generateName")
 
-    @property
+    @functools.cached_property
     def key(self) -> Key:
         return Key(self.kind, self.namespace, self.name)
 
@@ -176,14 +179,18 @@ class Object:
     def spec(self) -> Json:
         return map_at(self.body, "spec")
 
-    @property
+    @functools.cached_property
     def template_path(self) -> str | None:
         return TEMPLATE_PATHS.get((self.group, self.kind))
 
-    @property
+    @functools.cached_property
     def template(self) -> Json:
         """The pod template of a workload. Empty for other kinds."""
         return {} if self.template_path is None else map_at(self.body, self.template_path)
+
+    @functools.cached_property
+    def pod_labels(self) -> Json:
+        return map_at(self.template, "metadata.labels")
 
     @property
     def release(self) -> str:

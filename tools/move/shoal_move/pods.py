@@ -165,9 +165,8 @@ def stand_ins(plan: Plan, image: str) -> list[StandIn]:
             spec["containers"].insert(0, copy_container(image, mounted, read_only=False))
         else:
             spec["securityContext"] = map_at(template, "spec.securityContext")
-        labels = map_at(template, "metadata.labels")
         name = f"shoal-import-pod{len(result)}"
-        pod = own_pod(name, each.namespace, labels, mounted if received else [], spec)
+        pod = own_pod(name, each.namespace, each.pod_labels, mounted if received else [], spec)
         result.append(StandIn(pod, each.key, received, is_vital))
     return result
 

@@ -1,7 +1,7 @@
 """Finds the objects that an object names, and groups objects into applications. Pure."""
 
 import collections
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from .objects import Key, Object, at, each_at, map_at, of_kind, qualified_kind, text_at, values_at
@@ -45,6 +45,13 @@ IN_KIND = {
     "PersistentVolumeClaim": [("spec", "volumeName", "PersistentVolume")],
     "RoleBinding": BINDING,
     "ValidatingWebhookConfiguration": WEBHOOKS,
+}
+# Controllers add these labels to the pods of a template.
+ADDED_LABELS = {
+    "apps.kubernetes.io/pod-index",
+    "batch.kubernetes.io/job-name",
+    "job-name",
+    "statefulset.kubernetes.io/pod-name",
 }
 ISSUER_ANNOTATIONS = {
     "cert-manager.io/cluster-issuer": "ClusterIssuer.cert-manager.io",
@@ -93,12 +100,18 @@ def references_of(each: Object) -> Iterator[Reference]:
             yield Reference(f"metadata.annotations[{annotation}]", to, [], None, is_optional=False)
 
 
-def selects(service: Object, workload: Object) -> bool:
-    selector, labels = (
-        map_at(service.spec, "selector"),
-        map_at(workload.template, "metadata.labels"),
-    )
-    return bool(selector) and all(labels.get(key) == value for key, value in selector.items())
+def selected_by(service: Object, objects: Iterable[Object]) -> list[Object]:
+    """Returns the workloads whose pods the Service selects."""
+    labels = map_at(service.spec, "selector")
+    selector = {key: value for key, value in labels.items() if key not in ADDED_LABELS}.items()
+    return [
+        each
+        for each in objects
+        if labels
+        and each.template
+        and each.namespace == service.namespace
+        and selector <= each.pod_labels.items()
+    ]
 
 
 def is_claim_of(claim: Object, stateful_set: Object) -> bool:
@@ -123,9 +136,8 @@ def links(objects: list[Object]) -> Iterator[tuple[Key, Key]]:
                 yield each.key, reference.to
 
     for neighbours in by_namespace.values():
-        workloads = [(each, each.key) for each in neighbours if each.template]
         for service in of_kind(neighbours, "Service"):
-            yield from ((service.key, key) for each, key in workloads if selects(service, each))
+            yield from ((service.key, each.key) for each in selected_by(service, neighbours))
         for each in of_kind(neighbours, "StatefulSet"):
             claims = of_kind(neighbours, "PersistentVolumeClaim")
             yield from ((each.key, claim.key) for claim in claims if is_claim_of(claim, each))

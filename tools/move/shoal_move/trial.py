@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from .api import Api, Refused, ignoring, in_parallel
 from .findings import Finding, Level, replaced_kind
-from .objects import Json, Key, Object, drop, new_object, of_kind, text_at, values_at
+from .objects import Json, Key, Object, drop, merged, new_object, of_kind, text_at, values_at
 
 # The beginnings of the warnings that mean more than a note (docs/compatibility.md).
 WARNING_LEVELS = {
@@ -159,16 +159,14 @@ def with_namespaces(api: Api, objects: list[Object], default: str) -> list[Objec
         for each in of_kind(objects, "CustomResourceDefinition")
         if each.spec.get("scope") == "Cluster"
     }
-    for each in objects:
+
+    def placed(each: Object) -> Object:
         resource = api.resource(each.kind)
-        metadata = each.body.get("metadata")
-        if not isinstance(metadata, dict):
-            metadata = each.body["metadata"] = {}
-        if each.kind in cluster_scoped or (resource and not resource.namespaced):
-            metadata.pop("namespace", None)
-        elif not each.namespace:
-            metadata["namespace"] = default
-    return objects
+        is_global = each.kind in cluster_scoped or (resource and not resource.namespaced)
+        namespace = None if is_global else each.namespace or default
+        return Object(merged(each.body, {"metadata": {"namespace": namespace}}))
+
+    return list(map(placed, objects))
 
 
 def imitate(api: Api, target_objects: list[Object]) -> None:

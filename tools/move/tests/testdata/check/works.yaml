@@ -28,7 +28,7 @@ spec:
       containers:
         - name: db
           image: postgres
-          envFrom: [{secretRef: {name: generated}}, {configMapRef: {name: absent, optional: true}}]
+          envFrom: [{secretRef: {name: generated}}, {configMapRef: {name: absent, optional: true}}, {configMapRef: {name: kube-root-ca.crt}}]
           env: [{name: DAY, valueFrom: {configMapKeyRef: {name: settings, key: day}}}]
           volumeMounts: [{name: data, mountPath: /data}]
       volumes: [{name: zone, hostPath: {path: /etc/localtime}}]
@@ -41,6 +41,12 @@ kind: List
 items:
   - {apiVersion: v1, kind: ServiceAccount, metadata: {name: db}}
   - {apiVersion: v1, kind: Service, metadata: {name: db}, spec: {selector: {app: db}, ipFamilyPolicy: PreferDualStack, ports: [{port: 5432}]}}
+  - {apiVersion: v1, kind: Service, metadata: {name: db-0}, spec: {selector: {statefulset.kubernetes.io/pod-name: db-0}, ports: [{port: 5432}]}}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: db, namespace: kube-system}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: extension-apiserver-authentication-reader}
 ---
 apiVersion: v1
 kind: ConfigMap
