@@ -28,13 +28,14 @@ from .pods import CONTAINER
 FOLDER = "/tmp/shoal"
 # rsync starts this as its "remote shell", with the words HOST rsync ARGUMENTS. It announces the
 # arguments, and then connects rsync to the streams of `kubectl exec`, which are 3 and 4. Like
-# ssh, it ends when the other side ends.
+# ssh, it ends when the other side ends. busybox's cat would hang here: it uses sendfile(), which
+# locks the pipe while it waits for input.
 REMOTE_SHELL = """#!/bin/sh
 shift 2
 echo "$*" >&4
 exec 5<&0
-cat <&5 >&4 &
-exec cat <&3 2>&- 4>&- 5<&-
+dd bs=256k <&5 >&4 2>/dev/null &
+exec dd bs=256k <&3 2>/dev/null 4>&- 5<&-
 """
 FLAGS = [
     *("--archive", "--hard-links", "--acls", "--xattrs", "--sparse", "--numeric-ids"),
