@@ -29,6 +29,10 @@ const Names other_prefixes{"nginx.org",
 const Names restricting_words{"auth",       "allow",     "deny",  "whitelist", "blacklist",
                               "cidr",       "jwt",       "limit", "snippet",   "plugins",
                               "middleware", "client-ca", "polic", "waf"};
+// The annotations of Contour, F5 BIG-IP, Azure and GCE.
+const Names ignored_families{"projectcontour.io/",           "virtual-server.f5.com/",
+                             "appgw.ingress.kubernetes.io/", "networking.gke.io/",
+                             "ingress.gcp.kubernetes.io/",   "kubernetes.io/ingress."};
 
 // Ignoring these lets no client reach anything that it could not reach with ingress-nginx.
 const Names harmless{"affinity",
@@ -162,6 +166,8 @@ class AnnotationReader {
         read_one(key, std::string_view(key).substr(prefix.size() + 1), trim(value));
       else if (is_among(prefix, other_prefixes))
         read_foreign(key, to_lower(std::string_view(key).substr(prefix.size() + 1)));
+      else if (begins_with_any(key, ignored_families) && key != class_annotation)
+        out_.ignored.push_back(key);
     }
     finish_access();
     if (force_https_) out_.rule.redirects_to_https = true;
@@ -176,13 +182,14 @@ class AnnotationReader {
   using Outcome = std::optional<Status>;  // nothing: the name belongs to another topic
 
   void close(const std::string& key, const std::string& why) {
-    out_.closed_because.push_back("the annotation " + key + " " + why);
+    out_.closed_because.push_back({key, why});
   }
 
   void read_one(const std::string& key, std::string_view name, std::string_view value) {
     Outcome outcome = read_access(name, value);
     if (!outcome) outcome = read_redirect(name, value);
     if (!outcome) outcome = read_forwarding(name, value);
+    if (name == "canary") out_.canary_key = key;
     if (outcome) {
       if (!outcome->ok()) close(key, outcome->message());
     } else if (is_among(name, harmless) || begins_with_any(name, harmless_families)) {
@@ -306,6 +313,31 @@ class AnnotationReader {
 
 Annotations read_annotations(const meta::ObjectMeta& ingress) {
   return AnnotationReader(ingress).read();
+}
+
+std::string_view replacement_for(std::string_view key, std::string_view value) {
+  const std::string name = to_lower(key.substr(key.find('/') + 1));
+  const auto mentions = [&](Names words) {
+    return std::ranges::any_of(words, [&](auto word) { return name.find(word) != name.npos; });
+  };
+  // These values are the defaults, and shoal redirects to HTTPS by itself.
+  if (is_among(to_lower(trim(value)), {"", "false", "http", "h1"}) ||
+      mentions({"ssl-redirect", "https-redirect", "redirect-to-https", "proxy-redirect",
+                "port-in-redirects", "rewrite-log"}))
+    return "";
+  if (mentions({"rewrite", "strip-path", "path-prefix", "request-modifier"}))
+    return "nginx.ingress.kubernetes.io/rewrite-target, or with a URLRewrite filter of an "
+           "HTTPRoute";
+  if (mentions({"redirect", "app-root"}))
+    return "nginx.ingress.kubernetes.io/permanent-redirect, or with a RequestRedirect filter of an "
+           "HTTPRoute";
+  if (mentions({"backend-protocol", "secure-backends", "server-ssl", "server-proto",
+                "serversscheme", "ssl-services", "grpc-services"}))
+    return "nginx.ingress.kubernetes.io/backend-protocol";
+  if (mentions({"server-alias", "host-aliases"})) return "a rule for each host";
+  if (mentions({"actions.", "conditions.", "blue-green", "service-weights", "route-acl", "regex"}))
+    return "the matches and weights of an HTTPRoute";
+  return "";
 }
 
 bool has_controller_annotations(const meta::ObjectMeta& ingress) {

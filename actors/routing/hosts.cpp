@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/routing/annotations.hpp"
 #include "actors/routing/http_route.hpp"
 #include "actors/routing/reuse.hpp"
 #include "schema/kinds/networking/networking.hpp"
@@ -18,12 +19,11 @@ std::optional<HostPrecedence> served_since(const objects::View& view, const sche
     return gateway ? std::optional(gateway->since) : std::nullopt;
   }
   const auto& ingress = object.as<networking::Ingress>();
-  const auto* annotated = ingress.metadata.annotations.get("kubernetes.io/ingress.class");
-  const auto name = annotated ? *annotated : ingress.spec.ingressClassName.value_or("shoal");
-  const auto found = view.get<networking::IngressClass>("", name);
-  if (found ? found->spec.controller != "shoal.dev/ingress" : name != "shoal") return std::nullopt;
+  const auto name = class_of(ingress);
+  if (!serves_class(view, name)) return std::nullopt;
   const auto created = ingress.metadata.creationTimestamp;
   if (name == "shoal") return HostPrecedence{created, created};  // this class needs no object
+  const auto found = view.get<networking::IngressClass>("", name);
   return HostPrecedence{std::max(created, found->metadata.creationTimestamp), created};
 }
 
@@ -357,6 +357,16 @@ std::string Hosts::shared_address_warning(const std::string& id, const Gateway& 
   return "This Gateway shares the addresses of the nodes with other Gateways, so the clients of "
          "each can reach the routes of all. To give a Gateway its own address, set spec.addresses "
          "to [{type: IPAddress}]";
+}
+
+std::string class_of(const networking::Ingress& ingress) {
+  const auto* annotated = ingress.metadata.annotations.get(class_annotation);
+  return annotated ? *annotated : ingress.spec.ingressClassName.value_or("shoal");
+}
+
+bool serves_class(const objects::View& view, const std::string& name) {
+  const auto found = view.get<networking::IngressClass>("", name);
+  return found ? found->spec.controller == "shoal.dev/ingress" : name == "shoal";
 }
 
 std::string exceeded_limit(const networking::IngressSpec& spec) {

@@ -11,8 +11,9 @@
 #include "storage/objects/quarantine.hpp"
 
 namespace shoal::networking {
+struct Ingress;
 struct IngressSpec;
-}
+}  // namespace shoal::networking
 
 namespace shoal::routing {
 
@@ -68,6 +69,10 @@ struct Hosts {
   std::map<std::string, Gateway> gateways;
   std::vector<objects::BoxPtr> ingresses_by_age;
 };
+
+std::string class_of(const networking::Ingress& ingress);
+// Whether shoal serves the Ingresses of this class.
+bool serves_class(const objects::View& view, const std::string& name);
 
 // Returns the limit that an Ingress exceeds, as in "it has more than 1,000 rules", or an empty
 // string. Admission refuses such an Ingress. If one is stored anyway, its hosts are closed.

@@ -71,8 +71,9 @@ class RuleReader {
     for (const auto& key : annotations.ignored)
       report.ignored.push_back("The annotation " + key + " has no effect");
     const std::string what = annotations.closes_hosts ? "its hosts" : "this Ingress";
-    for (const auto& why : annotations.closed_because)
-      report.closed.push_back("All requests for " + what + " get status 503, because " + why +
+    for (const auto& [key, why] : annotations.closed_because)
+      report.closed.push_back("All requests for " + what +
+                              " get status 503, because the annotation " + key + " " + why +
                               ". Correct or remove it");
     if (annotations.rule.access) report.basic_auth = annotations.rule.access->basic_auth;
   }

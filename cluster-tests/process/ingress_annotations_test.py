@@ -151,7 +151,7 @@ class Annotations(ingress_test.WithBackend):
             text=True,
             check=True,
         )
-        self.assertIn("Warning: all requests for this Ingress get status 503", done.stderr)
+        self.assertRegex(done.stderr, "Warning: will not work as written: .* get status 503")
         self.annotate("closed", auth_url=None)
         self.expect(200, host, path="/private")
 

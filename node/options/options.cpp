@@ -238,8 +238,8 @@ po::options_description described() {
       "highest feature level to support, for rehearsing an upgrade; see docs/how-to/upgrades.md")(
       "api-only", po::bool_switch(),
       "tests: only run the API, without scheduler, pods and controllers. Deleted namespaces "
-      "disappear with their contents after 2 s")("log-level", text(),
-                                                 "error, warn, info or debug (default: info)");
+      "disappear with their contents after 2 s. With --runtime cri, clients get the warnings of a "
+      "real cluster")("log-level", text(), "error, warn, info or debug (default: info)");
   add_worker_flags(flags);
   add_disk_flags(flags);
   add_pod_flags(flags);
@@ -370,6 +370,7 @@ void fill_defaults(Options& o) {
     if (o.listen_api.host == "0.0.0.0") o.listen_api.host = "127.0.0.1";
     if (o.listen_peer.host == "0.0.0.0") o.listen_peer.host = "127.0.0.1";
   }
+  if (o.api_only && o.runtime_given) o.imitated_runtime = o.runtime;
   if (o.api_only) o.runtime = RuntimeChoice::simulated;  // there are no pods
   if (o.name.empty()) o.name = host_name();
   if (o.data_dir.empty()) o.data_dir = "/var/lib/shoal";

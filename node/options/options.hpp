@@ -98,7 +98,9 @@ struct Options {
   bool no_guard = false;                    // run without shoal-guard, which restarts this program
   std::string scheduler_config;             // a file; empty: the default profile
   bool api_only = false;  // only run the API: no scheduler, agent or other controllers
-  bool dev = false;       // one node in the foreground, with defaults for trying shoal out
+  // With `api_only`: clients get the warnings of a cluster with this runtime; simulated: none.
+  RuntimeChoice imitated_runtime = RuntimeChoice::simulated;
+  bool dev = false;  // one node in the foreground, with defaults for trying shoal out
   Duration not_ready_toleration = std::chrono::minutes(5);
   Duration unreachable_toleration = std::chrono::minutes(5);
   Duration early_replacement = std::chrono::seconds(3);

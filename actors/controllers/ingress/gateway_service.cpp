@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/api/writes/obstacles/load_balancer_rules.hpp"
 #include "actors/controllers/endpoint_slice/service_pods.hpp"
 #include "actors/controllers/framework/ownership.hpp"
-#include "actors/routing/node_label.hpp"
 #include "actors/routing/serving_nodes.hpp"
 #include "schema/kinds/core/service.hpp"
 #include "schema/kinds/discovery/discovery.hpp"
@@ -21,13 +21,8 @@ std::vector<int32_t> accepted_ports_of(const routing::Gateway& gateway) {
 }
 
 void describe_gateway_service(const routing::Gateway& gateway, core::Service& service) {
-  service.metadata.labels = gateway.service_labels;
-  service.metadata.labels[routing::gateway_service_label] = "true";
-  service.metadata.annotations = gateway.service_annotations;
+  api::ask_for_address(gateway, service);
   auto& spec = service.spec;
-  spec.type = "LoadBalancer";
-  spec.loadBalancerClass = "shoal.dev/load-balancer";
-  spec.loadBalancerIP = gateway.wanted_address;
   spec.externalTrafficPolicy = "Local";
   spec.allocateLoadBalancerNodePorts = false;
   const auto ports = accepted_ports_of(gateway);

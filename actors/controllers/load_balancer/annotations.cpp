@@ -3,15 +3,9 @@
 #include <algorithm>
 #include <set>
 
-#include "schema/base/text.hpp"
-
 namespace shoal::controllers {
 namespace {
 
-constexpr const char* kube_vip_annotation = "kube-vip.io/loadbalancerIPs";
-constexpr const char* fixed_address_annotations[] = {
-    "metallb.io/loadBalancerIPs", "metallb.universe.tf/loadBalancerIPs", "lbipam.cilium.io/ips",
-    "io.cilium/lb-ipam-ips", kube_vip_annotation};
 // kube-vip has no key: Services share an address if they ask for the same one.
 constexpr const char* sharing_key_annotations[] = {
     "metallb.io/allow-shared-ip", "metallb.universe.tf/allow-shared-ip",
@@ -33,32 +27,12 @@ bool need_same_nodes(const core::ServiceSpec& one, const core::ServiceSpec& othe
 
 }  // namespace
 
-Result<std::string> requested_address(const core::Service& service) {
-  std::string all = service.spec.loadBalancerIP;
-  for (const char* name : fixed_address_annotations)
-    if (const auto* text = service.metadata.annotations.get(name)) all += "," + *text;
-  std::string_view ipv4, ipv6;
-  for (const auto part : split_at(all, ',')) {
-    const std::string_view address = trim(part);
-    if (address.find(':') != address.npos) {
-      ipv6 = address;
-    } else if (ipv4.empty()) {
-      ipv4 = address;
-    } else if (!address.empty() && address != ipv4) {
-      return Status(Code::invalid,
-                    "The annotations and spec.loadBalancerIP name several IPv4 addresses, but a "
-                    "Service can have only one");
-    }
-  }
-  return std::string(ipv4.empty() ? ipv6 : ipv4);
-}
-
 std::string sharing_key(const core::Service& service) {
   const auto& annotations = service.metadata.annotations;
   for (const char* name : sharing_key_annotations)
     if (const auto* key = annotations.get(name); key && !key->empty()) return *key;
-  if (!annotations.contains(kube_vip_annotation)) return "";
-  const auto address = requested_address(service);
+  if (!annotations.contains(api::kube_vip_annotation)) return "";
+  const auto address = api::requested_address(service);
   return address.ok() ? *address : "";
 }
 

@@ -5,12 +5,8 @@
 
 #include "actors/cluster/rules/member.hpp"
 #include "actors/controllers/load_balancer/load_balancer.hpp"
-#include "actors/routing/node_label.hpp"
-#include "schema/base/text.hpp"
 #include "schema/kinds/common/conditions.hpp"
-#include "schema/kinds/core/service_limits.hpp"
 #include "schema/kinds/discovery/discovery.hpp"
-#include "schema/kinds/replicated/replicated_names.hpp"
 #include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
@@ -20,24 +16,9 @@ using objects::View;
 using Entries = std::vector<core::LoadBalancerIngress>;
 
 constexpr const char* served_condition = "shoal.dev/ServedAtNodes";
-constexpr const char* cloud_finalizer = "service.kubernetes.io/load-balancer-cleanup";
 constexpr const char* excluded_label = "node.kubernetes.io/exclude-from-external-load-balancers";
 constexpr const char* slice_service_label = "kubernetes.io/service-name";
 constexpr size_t published_nodes_max = 32, ports_at_nodes_max = 100;
-
-// These ports are refused even while nothing listens there.
-struct ReservedPorts {
-  std::string_view protocol;  // empty: all
-  int32_t first, last;
-  const char* user;
-};
-constexpr ReservedPorts reserved_ports[] = {
-    {"TCP", 22, 22, "ssh"},
-    {"UDP", 4789, 4789, "VXLAN"},
-    {"UDP", 51820, 51820, "WireGuard"},
-    {"TCP", replicated::monitor_port, replicated::monitor_port, "Ceph"},
-    {"TCP", replicated::disk_port_min, replicated::disk_port_max, "Ceph"},
-    {"", node_port_first, node_port_last, "node ports"}};
 
 // Another controller may replace the entries, and leave the condition.
 bool has_own_entries(const core::Service& service) {
@@ -45,12 +26,6 @@ bool has_own_entries(const core::Service& service) {
          std::ranges::all_of(service.status.loadBalancer.ingress, [](const auto& entry) {
            return entry.ipMode == "Proxy" && !entry.ports.empty();
          });
-}
-
-// MetalLB would remove the addresses of nodes from a status again and again.
-bool has_other_controller(const View& view, const core::Service& service) {
-  return std::ranges::count(service.metadata.finalizers, cloud_finalizer) > 0 ||
-         view.find_stored_kind("metallb.io", "ipaddresspools");
 }
 
 std::optional<BalancingNode> balancing_node(const core::Node& node) {
@@ -115,18 +90,15 @@ Status refusal(const std::string& why) {
 
 Status check_port(const core::ServicePort& port, const AtNodes& observed) {
   const std::string name = port_text(port.port, port.protocol);
-  for (const auto& [protocol, first, last, user] : reserved_ports)
-    if ((protocol.empty() || protocol == port.protocol) && port.port >= first && port.port <= last)
-      return refusal(fmt::format("The nodes reserve port {} for {}", name, user));
+  if (const char* user = api::reserved_for(port))
+    return refusal(fmt::format("The nodes reserve port {} for {}", name, user));
   if (const auto holder = observed.taken.find(name); holder != observed.taken.end())
     return refusal(fmt::format("The Service {} has port {} of the nodes", holder->second, name));
   return {};
 }
 
 Status check_service(const core::Service& service) {
-  const auto asked = requested_address(service);
-  if (!asked.ok() || !asked->empty() ||
-      service.metadata.labels.contains(routing::gateway_service_label))
+  if (api::needs_own_address(service))
     return {Code::conflict,
             "The Service needs an address of its own, but the cluster has no pool. Create the "
             "ConfigMap kube-system/shoal-load-balancers"};
@@ -222,10 +194,6 @@ void enqueue_for_slice(const ObjectChange& seen, const View& view, std::vector<O
 
 }  // namespace
 
-std::string port_text(int32_t number, std::string_view protocol) {
-  return fmt::format("{}/{}", number, protocol.empty() ? "TCP" : protocol);
-}
-
 PortSet granted_ports(const core::Service& service) {
   PortSet ports;
   const auto& entries = service.status.loadBalancer.ingress;
@@ -243,20 +211,10 @@ PortSet wanted_ports(const core::Service& service) {
   return ports;
 }
 
-PortSet used_ports(const core::Node& node) {
-  PortSet ports;
-  const auto* listed = node.metadata.annotations.get(cluster::used_ports_annotation);
-  if (!listed || listed->empty()) return ports;
-  for (const auto port : split_at(*listed, ',')) ports.emplace(port);
-  return ports;
-}
-
 // A worker is published only for a Service whose traffic it gets anyway, because it has a pod.
 AtNodes observe_at_nodes(const View& view, const core::Service& service, bool has_config) {
   const PortSet ports = wanted_ports(service);
-  if (ports.empty() ||
-      (!service.spec.loadBalancerClass && (has_config || has_other_controller(view, service))))
-    return {};
+  if (ports.empty() || api::has_other_controller(view, service, has_config)) return {};
   const auto nodes = view.derived<BalancingNodes>();
   AtNodes observed{.applies = true, .nodes = nodes->replicas, .replicas = nodes->replicas};
   if (service.spec.externalTrafficPolicy == "Local") {

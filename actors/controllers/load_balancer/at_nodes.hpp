@@ -9,22 +9,21 @@
 #include <map>
 #include <set>
 
+#include "actors/api/writes/obstacles/load_balancer_rules.hpp"
 #include "actors/cluster/rules/node_addresses.hpp"
 #include "actors/controllers/framework/controller.hpp"
 #include "schema/kinds/core/service.hpp"
 
 namespace shoal::controllers {
 
-// Each port has the form "80/TCP".
-using PortSet = std::set<std::string>;
-std::string port_text(int32_t number, std::string_view protocol);
+using api::port_text;
+using api::PortSet;
+using api::used_ports;
 
 // Returns the ports that the nodes open for the Service.
 PortSet granted_ports(const core::Service& service);
 // Returns the ports of its spec, if it could be served at the nodes.
 PortSet wanted_ports(const core::Service& service);
-// Returns the ports that the Node keeps from load balancers.
-PortSet used_ports(const core::Node& node);
 
 // A ready node that serves load balancers.
 struct BalancingNode {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <set>
-#include <sstream>
 
 #include "actors/api/writes/api_settings/api_settings.hpp"
 #include "schema/base/ipv4.hpp"
@@ -18,11 +17,8 @@ namespace {
 using networking::IPAddress;
 using objects::View;
 
-constexpr const char* config_name = "shoal-load-balancers";
-constexpr const char* own_class = "shoal.dev/load-balancer";
 constexpr const char* manager_label = "ipaddress.kubernetes.io/managed-by";
 constexpr const char* manager = "load-balancer.shoal.dev";
-constexpr size_t pool_size_max = 65536;
 constexpr const char* users_annotation = "shoal.dev/services";
 constexpr size_t address_users_max = 64;
 
@@ -85,43 +81,13 @@ std::vector<uint32_t> sharable_addresses(const View& view, const core::Service& 
   return found;
 }
 
-// The value `none` leaves the Services without a class to another controller.
-bool has_pool(const objects::Typed<core::ConfigMap>& config) {
-  const auto* addresses = config ? config->data.get("addresses") : nullptr;
-  return config && !(addresses && trim(*addresses) == "none");
-}
-
-Result<std::vector<uint32_t>> read_pool(const core::ConfigMap& config) {
-  const auto wrong = [](const std::string& why) {
-    return Status(Code::invalid,
-                  "The key addresses of the ConfigMap kube-system/" + (config_name + (" " + why)));
-  };
-  const auto* given = config.data.get("addresses");
-  std::string text = given ? *given : "";
-  std::ranges::replace(text, ',', ' ');
-  std::istringstream words(text);
-  std::vector<uint32_t> pool;
-  for (std::string word; words >> word;) {
-    const size_t dash = word.find('-');
-    const auto first = parse_ipv4(word.substr(0, dash));
-    const auto last = dash == word.npos ? first : parse_ipv4(word.substr(dash + 1));
-    if (!first || !last || *last < *first)
-      return wrong("must list addresses or ranges such as 192.0.2.10-192.0.2.20");
-    if (pool.size() + (*last - *first) >= pool_size_max)
-      return wrong("has more than " + std::to_string(pool_size_max) + " addresses");
-    for (uint64_t ip = *first; ip <= *last; ++ip) pool.push_back(uint32_t(ip));
-  }
-  if (pool.empty()) return wrong("is missing or empty");
-  return pool;
-}
-
 Result<std::string> choose_address(const View& view, const core::Service& service,
                                    const std::string& assigned) {
-  const auto config = view.get<core::ConfigMap>("kube-system", config_name);
-  if (!has_pool(config) || !needs_address(service)) return std::string();
-  SHOAL_ASSIGN(auto pool, read_pool(*config));
+  const auto config = view.get<core::ConfigMap>("kube-system", api::pool_config_name);
+  if (!api::has_pool(config) || !needs_address(service)) return std::string();
+  SHOAL_ASSIGN(auto pool, api::read_pool(*config));
   std::erase(pool, api::api_settings_of(view).address);
-  SHOAL_ASSIGN(const auto asked, requested_address(service));
+  SHOAL_ASSIGN(const auto asked, api::requested_address(service));
   if (!asked.empty())
     std::erase_if(pool, [only = parse_ipv4(asked)](uint32_t ip) { return ip != only; });
   if (std::count(pool.begin(), pool.end(), parse_ipv4(assigned))) return assigned;
@@ -227,11 +193,6 @@ objects::Plan plan_from_pool(const LoadBalancerController::Observed& observed) {
 
 }  // namespace
 
-bool needs_address(const core::Service& service) {
-  return service.spec.type == "LoadBalancer" &&
-         service.spec.loadBalancerClass.value_or(own_class) == own_class;
-}
-
 bool is_load_balancer_address(const IPAddress& address) {
   return holder_of(address) != nullptr;
 }
@@ -279,10 +240,10 @@ LoadBalancerController::Observed LoadBalancerController::observe(const View& vie
   for (const auto& shown : observed.service->status.loadBalancer.ingress)
     if (const auto address = view.get<IPAddress>("", shown.ip))
       observed.shows_lost_address |= shown.ip != ip && is_load_balancer_address(*address);
-  const auto config = view.get<core::ConfigMap>("kube-system", config_name);
+  const auto config = view.get<core::ConfigMap>("kube-system", api::pool_config_name);
   // A Service stays at the nodes until a new pool has an address for it.
-  if (!has_pool(config) || !granted_ports(*observed.service).empty())
-    observed.at_nodes = observe_at_nodes(view, *observed.service, config && !has_pool(config));
+  if (!api::has_pool(config) || !granted_ports(*observed.service).empty())
+    observed.at_nodes = observe_at_nodes(view, *observed.service, config && !api::has_pool(config));
   return observed;
 }
 
@@ -298,7 +259,7 @@ std::vector<Watch> LoadBalancerController::watches() {
       watch<core::ConfigMap>([](const ObjectChange& seen, const View& view, auto& out) {
         const auto& metadata = seen.metadata();
         if (metadata.namespace_ == "kube-system" &&
-            (metadata.name == config_name || metadata.name == api::api_settings_name))
+            (metadata.name == api::pool_config_name || metadata.name == api::api_settings_name))
           enqueue_all(view, out);
       }),
       watch<IPAddress>([](const ObjectChange& seen, const View& view, auto& out) {

@@ -15,8 +15,7 @@
 
 namespace shoal::controllers {
 
-// Whether the Service has the type LoadBalancer, and no class of another controller.
-bool needs_address(const core::Service& service);
+using api::needs_address;
 
 // Whether the object records the address of a load balancer.
 bool is_load_balancer_address(const networking::IPAddress& address);
@@ -50,11 +49,7 @@ struct LoadBalancerController {
 };
 
 // annotations.cpp: reads the annotations with which manifests for MetalLB, Cilium and kube-vip ask
-// for a fixed or a shared address.
-
-// Returns the address that the annotations or spec.loadBalancerIP name; empty: any. Addresses of
-// IPv6 count only if there is no other one. Returns `invalid` if they name several.
-Result<std::string> requested_address(const core::Service& service);
+// for a shared address.
 
 // Services with the same key want to share an address. Empty: the Service shares with none.
 std::string sharing_key(const core::Service& service);

@@ -15,10 +15,6 @@ using objects::View;
 constexpr std::string_view bind_completed_key = "pv.kubernetes.io/bind-completed";
 constexpr std::string_view bound_by_controller_key = "pv.kubernetes.io/bound-by-controller";
 
-bool names_no_class(const Claim& claim) {
-  return !claim.spec.storageClassName && !claim.metadata.annotations.contains(storage_class_key);
-}
-
 bool waits_for_consumer(const Typed<storage::StorageClass>& storage_class) {
   return storage_class && storage_class->volumeBindingMode == "WaitForFirstConsumer";
 }
@@ -119,7 +115,7 @@ Plan bind_together(const Claim& claim, const Volume& volume, WallTime now) {
 
 Plan ask_for_volume(Claim claim, const Typed<storage::StorageClass>& storage_class) {
   const std::string name = storage_class_of(claim);
-  if (names_no_class(claim) && storage_class) {
+  if (api::names_no_class(claim) && storage_class) {
     claim.spec.storageClassName = storage_class->metadata.name;
     return plan_with(
         objects::unit_of(objects::update_of(std::move(claim)), "use the default class"));
@@ -261,7 +257,7 @@ VolumeBinder::Observed VolumeBinder::observe(const View& view, const ObjectName&
     storage_class = view.get<storage::StorageClass>("", storage_class_of(*claim));
     // In this mode, the scheduler chooses among the free volumes.
     volume = best_volume(view, *claim, waits_for_consumer(storage_class));
-    if (names_no_class(*claim)) storage_class = default_class(view);
+    if (api::names_no_class(*claim)) storage_class = default_class(view);
   }
   return observed;
 }

@@ -9,26 +9,9 @@
 namespace shoal::controllers {
 namespace {
 
-constexpr std::string_view driver = "local-path.shoal.dev";
+constexpr std::string_view driver = api::local_path_driver;
 constexpr std::string_view folder_finalizer = "shoal.dev/local-path";
 constexpr std::string_view hostname_label = "kubernetes.io/hostname";
-
-std::string_view unsupported_feature(const core::PersistentVolumeClaim& claim,
-                                     const storage::StorageClass& storage_class) {
-  const auto& spec = claim.spec;
-  if (!claim.metadata.annotations.contains(selected_node_key))
-    return storage_class.volumeBindingMode == "WaitForFirstConsumer"
-               ? ""
-               : "volumeBindingMode Immediate";
-  for (const auto& mode : spec.accessModes)
-    if (mode.ends_with("Many")) return mode;
-  if (spec.volumeMode == "Block") return "volumeMode Block";
-  if (spec.selector) return "selectors";
-  if (spec.dataSource || spec.dataSourceRef) return "data sources";
-  if (!spec.volumeAttributesClassName.value_or("").empty()) return "volume attributes classes";
-  if (!storage_class.parameters.empty()) return "parameters";
-  return storage_class.mountOptions.empty() ? "" : "mount options";
-}
 
 core::PersistentVolume new_volume(const LocalPathProvisioner::Observed& observed) {
   auto volume = local_volume(*observed.claim, *observed.node, provisioned_name(*observed.claim));
@@ -39,9 +22,9 @@ core::PersistentVolume new_volume(const LocalPathProvisioner::Observed& observed
 
 objects::Plan provision(const LocalPathProvisioner::Observed& observed) {
   auto claim = *observed.claim;
-  if (const auto feature = unsupported_feature(claim, *observed.storage_class); !feature.empty())
+  if (const auto all = api::unsupported_features(claim, *observed.storage_class); !all.empty())
     return {.reports = {{true, "ProvisioningFailed",
-                         "local-path volumes do not support " + std::string(feature)}}};
+                         "local-path volumes do not support " + all.front().name}}};
   if (!observed.node) {  // the scheduler chooses again
     if (!claim.metadata.annotations.erase(selected_node_key)) return {};
     return plan_with(

@@ -4,15 +4,9 @@
 
 namespace shoal::controllers {
 
-std::string storage_class_of(const core::PersistentVolumeClaim& claim) {
-  const auto* annotated = claim.metadata.annotations.get(storage_class_key);
-  return annotated ? *annotated : claim.spec.storageClassName.value_or("");
-}
-
 bool has_same_class(const core::PersistentVolume& volume,
                     const core::PersistentVolumeClaim& claim) {
-  const auto* annotated = volume.metadata.annotations.get(storage_class_key);
-  return (annotated ? *annotated : volume.spec.storageClassName) == storage_class_of(claim);
+  return storage_class_of(volume) == storage_class_of(claim);
 }
 
 std::string provisioned_name(const core::PersistentVolumeClaim& claim) {

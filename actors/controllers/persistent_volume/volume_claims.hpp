@@ -1,21 +1,21 @@
 #pragma once
 // The relations between pods, claims and volumes. Pure.
 
+#include "actors/api/writes/obstacles/claim_rules.hpp"
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers {
 
-// Annotations of claims: the scheduler's choice, and who must create the volume.
-inline constexpr std::string_view selected_node_key = "volume.kubernetes.io/selected-node";
+using api::selected_node_key;
+using api::storage_class_of;
+
+// Annotation of claims: who must create the volume.
 inline constexpr std::string_view provisioner_key = "volume.kubernetes.io/storage-provisioner";
 // Annotation of volumes: who created the volume, and must delete it.
 inline constexpr std::string_view provisioned_by_key = "pv.kubernetes.io/provisioned-by";
-// The predecessor of storageClassName. It takes precedence.
-inline constexpr std::string_view storage_class_key = "volume.beta.kubernetes.io/storage-class";
 
-std::string storage_class_of(const core::PersistentVolumeClaim& claim);
 // The name that provisioners give to the volume of a claim.
 std::string provisioned_name(const core::PersistentVolumeClaim& claim);
 core::ObjectReference reference_to(const core::PersistentVolumeClaim& claim);

@@ -31,18 +31,6 @@ Plan provisioning_failed(const std::string& message) {
   return warning("ProvisioningFailed", message);
 }
 
-std::string unsupported_feature(const Claim& claim, const storage::StorageClass& storage_class) {
-  const auto& spec = claim.spec;
-  for (const auto& mode : spec.accessModes)
-    if (mode.ends_with("Many")) return mode;
-  if (spec.volumeMode == "Block") return "volumeMode Block";
-  if (spec.selector) return "selectors";
-  if (!spec.volumeAttributesClassName.value_or("").empty()) return "volume attributes classes";
-  if (!storage_class.parameters.empty()) return "parameters";
-  if (!storage_class.allowedTopologies.empty()) return "allowed topologies";
-  return storage_class.mountOptions.empty() ? "" : "mount options";
-}
-
 Result<ReplicatedVolume> data_source_of(const View& view, const Claim& claim) {
   const auto& source = *claim.spec.dataSource;
   const std::string group = source.apiGroup.value_or("");
@@ -90,8 +78,8 @@ Plan provision(const View& view, const Claim& claim) {
       is_terminating(claim.metadata) || !claim.metadata.annotations.contains(provisioner_key) ||
       view.get<PersistentVolume>("", provisioned_name(claim)))
     return {};
-  if (const auto feature = unsupported_feature(claim, *storage_class); !feature.empty())
-    return provisioning_failed("replicated volumes do not support " + feature);
+  if (const auto all = api::unsupported_features(claim, *storage_class); !all.empty())
+    return provisioning_failed("replicated volumes do not support " + all.front().name);
   const auto space = view.derived<Space>();
   if (const auto problem = space->pool_problem(); !problem.empty())
     return provisioning_failed(problem);

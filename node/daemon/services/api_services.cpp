@@ -44,9 +44,9 @@ void set_admission(const Parts& node, api::ApiSetup& setup) {
   setup.disabled_plugins = node.disabled_plugins;
   setup.not_ready_toleration = node.options.not_ready_toleration;
   setup.unreachable_toleration = node.options.unreachable_toleration;
-  if (node.options.runtime == options::RuntimeChoice::simulated)
-    setup.pod_runtime = PodRuntime::none;
-  if (node.options.runtime == options::RuntimeChoice::cri) setup.pod_runtime = PodRuntime::cri;
+  const auto runtime = node.options.api_only ? node.options.imitated_runtime : node.options.runtime;
+  if (runtime == options::RuntimeChoice::simulated) setup.pod_runtime = PodRuntime::none;
+  if (runtime == options::RuntimeChoice::cri) setup.pod_runtime = PodRuntime::cri;
   setup.webhooks = node.webhooks;
   setup.shortage = std::bind_front(&Parts::shortage, &node);
   setup.held_state = [&node]() -> std::optional<api::HeldState> {
@@ -71,8 +71,11 @@ void measure_api_services(Parts& node) {
 
 Status choose_admission_plugins(Parts& node) {
   const options::Options& options = node.options;
-  SHOAL_ASSIGN(node.disabled_plugins,
-               api::choose_plugins(options.enabled_plugins, options.disabled_plugins));
+  auto disabled = options.disabled_plugins;
+  // Tests of the API alone expect only the warnings of kube-apiserver.
+  if (options.api_only && options.imitated_runtime == options::RuntimeChoice::simulated)
+    disabled.emplace_back("Obstacles");
+  SHOAL_ASSIGN(node.disabled_plugins, api::choose_plugins(options.enabled_plugins, disabled));
   for (const auto& name : options.disabled_plugins)
     if (!api::has_plugin(name)) log_warning("unknown_admission_plugin", {{"name", name}});
   return {};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/kinds/common/obstacle.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/model/descriptor/equal.hpp"
 #include "schema/model/walk/element_access.hpp"
@@ -401,9 +402,17 @@ class Walk {
 
  private:
   void report(const PodField& row, const std::string& path) {
-    const char* what =
-        row.support == Support::refused ? ": the pod will not start: " : ": has no effect: ";
-    warnings_.push_back(path + what + std::string(row.by));
+    if (row.support != Support::refused)
+      return warnings_.push_back(path + ": has no effect: " + std::string(row.by));
+    Obstacle obstacle{fails_as_written, path, "the pod will not start: " + std::string(row.by),
+                      "Remove it"};
+    if (find_pod_field(PodRuntime::cri, row.name)->support != Support::refused) {
+      obstacle.verdict = fails_in_this_cluster;
+      obstacle.remedy = "Use nodes with containerd, or remove it";
+    } else if (row.name.starts_with("Volume.")) {
+      obstacle.remedy = "Use another type of volume, such as a persistentVolumeClaim";
+    }
+    warnings_.push_back(obstacle.warning());
   }
   const PodRuntime runtime_;
   std::vector<std::string>& warnings_;

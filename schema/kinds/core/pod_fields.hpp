@@ -2,6 +2,7 @@
 // Lists how the process and CRI runtimes treat each field of a pod's spec, so that no field is
 // silently ignored. The simulated runtime runs nothing and accepts every field. Pure.
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -46,6 +47,10 @@ bool needs_selinux(const core::SELinuxOptions& options);
 // set. `path` is that of the specification: "spec", "spec.template.spec".
 void warn_of_pod_fields(PodRuntime runtime, const core::PodSpec& spec, const std::string& path,
                         std::vector<std::string>& warnings);
+
+// Calls `visit` with the spec and its path if `object` is a pod or has a pod template.
+using PodSpecVisitor = std::function<void(const core::PodSpec&, const std::string& path)>;
+void each_pod_spec(const schema::Box& object, const PodSpecVisitor& visit);
 
 // Adds warnings about unsupported fields if `object` is a pod or has a pod template.
 void warn_of_runtime(PodRuntime runtime, const schema::Box& object,

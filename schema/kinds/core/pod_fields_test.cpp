@@ -111,9 +111,11 @@ containers:
 )"),
             (std::vector<std::string>{
                 "spec.volumes[1].emptyDir.medium: has no effect: the volume is on the disk",
-                "spec.volumes[2].nfs: the pod will not start: NFS needs --runtime cri",
+                "will not work in this cluster: spec.volumes[2].nfs: the pod will not start: NFS "
+                "needs --runtime cri. Use nodes with containerd, or remove it.",
+                "will not work in this cluster: "
                 "spec.containers[1].securityContext.appArmorProfile.type: the pod will not start: "
-                "AppArmor needs --runtime cri",
+                "AppArmor needs --runtime cri. Use nodes with containerd, or remove it.",
                 "spec.containers[1].tty: has no effect: there is no terminal"}));
 }
 

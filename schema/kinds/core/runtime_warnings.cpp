@@ -30,15 +30,21 @@ void warn_of_spec(PodRuntime runtime, const core::PodSpec& spec, const std::stri
 
 }  // namespace
 
-void warn_of_runtime(PodRuntime runtime, const schema::Box& object,
-                     std::vector<std::string>& warnings) {
-  if (runtime == PodRuntime::none) return;
+void each_pod_spec(const schema::Box& object, const PodSpecVisitor& visit) {
   for (const char* path : {"spec", "spec.template.spec", "spec.jobTemplate.spec.template.spec"}) {
     schema::each_at(object.type(), object.get(), path, [&](const schema::PathTarget& found) {
       if (found.field->structure == &core::PodSpec::descriptor())
-        warn_of_spec(runtime, *static_cast<const core::PodSpec*>(found.held), path, warnings);
+        visit(*static_cast<const core::PodSpec*>(found.held), path);
     });
   }
+}
+
+void warn_of_runtime(PodRuntime runtime, const schema::Box& object,
+                     std::vector<std::string>& warnings) {
+  if (runtime == PodRuntime::none) return;
+  each_pod_spec(object, [&](const core::PodSpec& spec, const std::string& path) {
+    warn_of_spec(runtime, spec, path, warnings);
+  });
 }
 
 }  // namespace shoal

@@ -2,6 +2,7 @@
 // to write the results.
 //
 //   METHOD PATH [FIELD ...]    then the body in YAML
+//   client METHOD PATH ...     the same as the request of a client, not of a controller
 //
 // The result is the HTTP status, warnings, the message of an error, and the fields of the object.
 
@@ -37,6 +38,8 @@ class Requests {
     const std::string first = block.command(), body = block.body();
     std::istringstream words(first);
     std::string method, path;
+    const bool by_client = first.starts_with("client ");
+    if (by_client) words >> method;
     words >> method >> path;
     Query query;
     if (const size_t mark = path.find("?dryRun=All"); mark != std::string::npos) {
@@ -47,7 +50,7 @@ class Requests {
     for (const auto& part : call.kind->subresources)
       if (part.name == call.target.subresource) call.subresource = &part;
     if (method != "PATCH") call.content_type = "application/yaml";
-    const Answer answer = log_.write(std::move(call));
+    const Answer answer = log_.write(std::move(call), by_client);
     std::ostringstream out;
     out << answer.status << "\n";
     for (const auto& warning : answer.warnings) out << "warning: " << warning << "\n";

@@ -2,6 +2,7 @@
 // get the one that an annotation marks as the default.
 
 #include "actors/api/writes/admission/plugins.hpp"
+#include "actors/api/writes/obstacles/claim_rules.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "schema/kinds/networking/networking.hpp"
@@ -57,9 +58,7 @@ Status set_ingress_class(AdmissionRequest& request) {
 Status set_storage_class(AdmissionRequest& request) {
   if (!request.creates<core::PersistentVolumeClaim>()) return {};
   auto& claim = request.object->as<core::PersistentVolumeClaim>();
-  if (claim.spec.storageClassName ||
-      claim.metadata.annotations.contains("volume.beta.kubernetes.io/storage-class"))
-    return {};
+  if (!names_no_class(claim)) return {};
   const auto name = default_storage_class(request.view);
   if (!name.empty()) claim.spec.storageClassName = name;
   return {};

@@ -1,7 +1,6 @@
 // The plugin HostOwnership, which Kubernetes does not have. The oldest object gets a
 // host, so an update of an old object could otherwise take any host from another namespace. It also
-// checks the limits of an Ingress, and warns of annotations that close one and of Gateways that
-// share their addresses.
+// checks the limits of an Ingress, and warns of Gateways that share their addresses.
 //
 // A route gets a host through a listener without a host name. Concurrent updates of the route and
 // of the Gateway could each pass on a view without the other one, and take a host together. Each
@@ -10,10 +9,10 @@
 #include <limits>
 
 #include "actors/api/writes/admission/plugins.hpp"
-#include "actors/routing/annotations.hpp"
 #include "actors/routing/hosts.hpp"
 #include "actors/routing/reuse.hpp"
 #include "actors/routing/serving_nodes.hpp"
+#include "schema/kinds/common/obstacle.hpp"
 #include "schema/kinds/networking/networking.hpp"
 
 namespace shoal::api {
@@ -21,19 +20,19 @@ namespace {
 
 Status check_served_ingress(AdmissionRequest& request) {
   const auto& ingress = request.object->as<networking::Ingress>();
-  const auto closed_because = routing::read_annotations(ingress.metadata).closed_because;
   const std::string limit = routing::exceeded_limit(ingress.spec);
-  if (closed_because.empty() && limit.empty()) return {};
+  if (limit.empty()) return {};
   routing::Hosts alone;
   alone.add(request.view, *request.object);
   if (alone.ingresses.empty() || !request.view.derived<routing::ServingNodes>()->exist) return {};
   // The finalizers of a stored Ingress must remain removable.
   const bool keeps_spec =
       request.old && request.old->as<networking::Ingress>().spec == ingress.spec;
-  if (!limit.empty() && !keeps_spec)
-    return refuse(request, limit + "; split it into several Ingresses");
-  request.planned.warnings.push_back("all requests for this Ingress get status 503, because " +
-                                     (limit.empty() ? closed_because[0] : limit));
+  if (!keeps_spec) return refuse(request, limit + "; split it into several Ingresses");
+  const Obstacle closed{fails_as_written, "spec",
+                        "all requests for this Ingress get status 503, because " + limit,
+                        "Split it into several Ingresses"};
+  request.planned.warnings.push_back(closed.warning());
   return {};
 }
 

@@ -125,6 +125,20 @@ TEST_F(HostAdmission, refuses_an_ingress_beyond_its_limits) {
   EXPECT_EQ(status_with(1001, "other"), 201);
 }
 
+TEST_F(HostAdmission, warns_of_a_gateway_without_a_class_or_a_pool) {
+  const auto warnings_for = [&](const std::string& spec) {
+    const auto path = gateway_api_ + "namespaces/default/gateways/main";
+    return log_.write(call("PATCH", path, R"({"spec":)" + spec + "}"), true).warnings;
+  };
+  EXPECT_TRUE(warnings_for("{}").empty());
+  EXPECT_TRUE(warnings_for(R"({"addresses":[{"value":"192.0.2.1"}]})")
+                  .at(0)
+                  .starts_with("will not work in this cluster: spec.addresses: "));
+  EXPECT_EQ(warnings_for(R"({"gatewayClassName":"other"})"),
+            std::vector<std::string>{"will not work as written: spec.gatewayClassName: the "
+                                     "GatewayClass other does not exist. Set it to shoal."});
+}
+
 TEST_F(HostAdmission, warns_of_a_second_gateway_at_the_addresses_of_the_nodes) {
   const auto warnings_for = [&](const std::string& name, const std::string& addresses) {
     const auto body = fmt::format(

@@ -40,6 +40,7 @@ constexpr Plugin table[] = {
     {.name = "BackupSettings", .validate = check_backup_settings},
     {.name = "ReplicatedData", .validate = protect_replicated_data},
     {.name = "Devices", .validate = check_devices},
+    {.name = "Obstacles", .validate = warn_of_obstacles},
     // Policies and webhooks come here: they see what the plugins above have set.
     {.name = "MutatingAdmissionPolicy", .mutate = apply_mutating_policies},
     {.name = "MutatingAdmissionWebhook", .mutate = ask_mutating_webhooks},

@@ -81,6 +81,8 @@ Status check_backup_settings(AdmissionRequest& request);
 Status protect_replicated_data(AdmissionRequest& request);
 // devices.cpp
 Status check_devices(AdmissionRequest& request);
+// obstacle_warnings.cpp
+Status warn_of_obstacles(AdmissionRequest& request);
 // mutating_policies.cpp
 Status apply_mutating_policies(AdmissionRequest& request);
 // validating_policies.cpp

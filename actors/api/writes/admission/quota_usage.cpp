@@ -4,6 +4,7 @@
 #include <map>
 
 #include "actors/api/writes/admission/pod_resources.hpp"
+#include "actors/api/writes/obstacles/claim_rules.hpp"
 #include "schema/base/contains.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/core/pod.hpp"
@@ -247,12 +248,6 @@ bool is_in_scope(const core::ResourceQuotaSpec& quota, const schema::Box& object
     return object.is<core::PersistentVolumeClaim>() &&
            selects_claim(scope, object.as<core::PersistentVolumeClaim>());
   });
-}
-
-// The annotation is older than the field, and takes precedence.
-std::string storage_class_of(const core::PersistentVolumeClaim& claim) {
-  const auto* name = claim.metadata.annotations.get("volume.beta.kubernetes.io/storage-class");
-  return name ? *name : claim.spec.storageClassName.value_or("");
 }
 
 std::string quota_counter(const core::ResourceQuota& quota, std::string_view resource) {

@@ -17,7 +17,6 @@
 #include "storage/store/snapshot.hpp"
 
 namespace shoal::core {
-struct PersistentVolumeClaim;
 struct ResourceQuota;
 struct ResourceQuotaSpec;
 }  // namespace shoal::core
@@ -33,8 +32,6 @@ StringMap<Quantity> quota_usage(const schema::Kind& kind, const schema::Box& obj
 
 // Returns whether all scopes of the quota select the object.
 bool is_in_scope(const core::ResourceQuotaSpec& quota, const schema::Box& object);
-
-std::string storage_class_of(const core::PersistentVolumeClaim& claim);
 
 // Returns the name of a quota's counter for a resource. The counter counts CPU in thousandths, and
 // everything else in units.

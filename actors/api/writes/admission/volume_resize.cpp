@@ -1,7 +1,7 @@
 // The plugin PersistentVolumeClaimResize. A claim can only grow if its class allows it.
 
 #include "actors/api/writes/admission/plugins.hpp"
-#include "actors/api/writes/admission/quota_usage.hpp"
+#include "actors/api/writes/obstacles/claim_rules.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/storage/storage.hpp"
 
