@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "actors/api/writes/obstacles/load_balancer_rules.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -25,6 +26,14 @@ Result<bool> copy_controllers(const GetBody& get, advice::ObjectCopies& copies) 
   if (status.ok() || status.code() == Code::not_found) return true;
   if (status.code() == Code::forbidden) return false;
   return status;
+}
+
+Status copy_address_pool(const GetBody& get, advice::ObjectCopies& copies) {
+  SHOAL_ASSIGN(
+      const auto list,
+      get(fmt::format("/api/v1/namespaces/kube-system/configmaps?fieldSelector=metadata.name%3D{}",
+                      api::pool_config_name)));
+  return copies.add_page(objects::View::kind_of<core::ConfigMap>(), list).status();
 }
 
 // Finds a kind by one of the names that kubectl accepts.
@@ -109,8 +118,13 @@ Result<advice::Diagnosis> ask_why(const GetBody& get, const schema::Kind& kind,
     std::ranges::copy(advice::scheduling_kinds(), std::inserter(more, more.end()));
   if (needs_pool) std::ranges::copy(replicated::overview_kinds(), std::inserter(more, more.end()));
   if (more.empty()) return first;
+  const auto* pool_kind = &objects::View::kind_of<core::ConfigMap>();
+  const bool is_service = &kind == &objects::View::kind_of<core::Service>();
+  if (is_service) more = {pool_kind, &objects::View::kind_of<core::Node>()};
   for (const auto* needed : more) {
-    const Status status = copy_objects(get, *needed, "", copies);
+    const Status status = is_service && needed == pool_kind
+                              ? copy_address_pool(get, copies)
+                              : copy_objects(get, *needed, "", copies);
     if (status.ok()) continue;
     if (status.code() != Code::forbidden) return status;
     first.details.push_back(
@@ -127,14 +141,15 @@ Command why_command() {
   return {
       "why",
       "KIND/NAME [-n NAMESPACE] [-o json]",
-      "Explains why a pod, a workload, a claim or a controller is not ready",
-      "KIND is pod, deployment, statefulset, daemonset, job, pvc, controller, or a kind that\n"
-      "an external controller reconciles.\n"
+      "Explains why a pod, a workload, a claim, a Service or an Ingress is not ready",
+      "KIND is pod, deployment, statefulset, daemonset, job, pvc, service, ingress, controller,\n"
+      "or a kind that an external controller reconciles.\n"
       "The first line names the most likely cause. The evidence follows, then the reason for\n"
       "each node if a pod fits on none, and then what would fix it. The command only reads.\n"
       "The exit code is 0 whenever there is an answer; scripts can test the fields \"healthy\"\n"
       "and \"cause\" of the JSON output.\n\n"
       "  shoal why deployment/web\n"
+      "  shoal why ingress/shop\n"
       "  shoal why controller/website\n"
       "  shoal why pvc/data -n shop -o json\n",
       with_cluster_options({{"namespace,n", "NAME", "the default is that of the context"}}),

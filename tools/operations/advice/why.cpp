@@ -2,6 +2,7 @@
 #include "schema/base/json/writer.hpp"
 #include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
+#include "schema/kinds/discovery/discovery.hpp"
 #include "schema/kinds/storage/storage.hpp"
 #include "tools/operations/advice/why_parts.hpp"
 
@@ -28,6 +29,7 @@ std::vector<DiagnosedKind> diagnosed_kinds() {
   return {diagnosed<core::Pod>(),           diagnosed<apps::Deployment>(),
           diagnosed<apps::StatefulSet>(),   diagnosed<apps::DaemonSet>(),
           diagnosed<batch::Job>(),          diagnosed<core::PersistentVolumeClaim>(),
+          diagnosed<core::Service>(),       diagnosed<networking::Ingress>(),
           diagnosed<external::Controller>()};
 }
 
@@ -81,14 +83,20 @@ Result<const schema::Kind*> diagnosed_kind(std::string name) {
     if (wanted == kind->plural || wanted == to_lower(kind->kind) ||
         std::ranges::count(kind->short_names, wanted) > 0)
       return kind;
-  return Status(Code::bad_request, "cannot explain \"" + name +
-                                       "\"; use pod, deployment, statefulset, daemonset, job, pvc, "
-                                       "controller, or a kind that a controller reconciles");
+  return Status(Code::bad_request,
+                "cannot explain \"" + name +
+                    "\"; use pod, deployment, statefulset, daemonset, job, pvc, "
+                    "service, ingress, controller, or a kind that a controller reconciles");
 }
 
 std::vector<const schema::Kind*> related_kinds(const schema::Kind& kind) {
   if (!kind.namespaced) return {};
-  std::vector related{&View::kind_of<core::Pod>(), &View::kind_of<core::Event>(),
+  const auto *events = &View::kind_of<core::Event>(), *services = &View::kind_of<core::Service>(),
+             *slices = &View::kind_of<discovery::EndpointSlice>();
+  if (&kind == services) return {events, slices};
+  if (&kind == &View::kind_of<networking::Ingress>())
+    return {events, services, slices, &View::kind_of<networking::IngressClass>()};
+  std::vector related{&View::kind_of<core::Pod>(), events,
                       &View::kind_of<core::PersistentVolumeClaim>(),
                       &View::kind_of<storage::StorageClass>()};
   if (&kind == &View::kind_of<apps::Deployment>())

@@ -1,5 +1,6 @@
 // Diagnoses a PersistentVolumeClaim that is not bound, or whose data is out of reach.
 
+#include "actors/api/writes/obstacles/obstacles.hpp"
 #include "actors/cluster/backup/rules/volume_names.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "schema/kinds/storage/storage.hpp"
@@ -82,15 +83,18 @@ std::optional<Diagnosis> problem_of(const objects::View& view, const Claim& clai
   if (claim.status.phase == "Lost")
     return unbound("its volume " + volume + " is lost",
                    "Create the claim again, or restore the volume: " + restore_command(claim));
+  if (const auto findings = api::examine_claim(view, claim, ""); !findings.obstacles.empty()) {
+    auto diagnosis = diagnosis_of("VolumeUnbound", findings.obstacles);
+    diagnosis.summary = "claim " + metadata.name + " is not bound: " + diagnosis.summary;
+    diagnosis.fixes.push_back("To change the claim, delete it and create it again.");
+    diagnosis.needs_nodes = view.list<core::Node>("").empty();  // the volumes come with them
+    return diagnosis;
+  }
   if (!volume.empty())
-    return unbound("volume " + volume + " is missing, in use or does not match",
+    return unbound("volume " + volume + " is in use or does not match",
                    "Compare it with the claim: kubectl describe pv " + volume);
   const std::string name = claim.spec.storageClassName.value_or("");
   const auto storage = view.get<storage::StorageClass>("", name);
-  if (!name.empty() && !storage)
-    return unbound(
-        "StorageClass " + name + " was not found",
-        "Create the class, or create the claim again with one from: kubectl get storageclass");
   if (storage && storage->volumeBindingMode == "WaitForFirstConsumer" &&
       !metadata.annotations.get("volume.kubernetes.io/selected-node"))
     return std::nullopt;

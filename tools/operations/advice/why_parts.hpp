@@ -12,8 +12,11 @@
 #include "schema/kinds/apps/daemon_set.hpp"
 #include "schema/kinds/apps/stateful_set.hpp"
 #include "schema/kinds/batch/batch.hpp"
+#include "schema/kinds/common/obstacle.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
+#include "schema/kinds/core/service.hpp"
 #include "schema/kinds/external/controller.hpp"
+#include "schema/kinds/networking/networking.hpp"
 #include "storage/objects/quarantine.hpp"
 #include "tools/operations/advice/why.hpp"
 
@@ -26,7 +29,11 @@ Diagnosis why(const objects::View& view, const apps::StatefulSet& set);
 Diagnosis why(const objects::View& view, const apps::DaemonSet& set);
 Diagnosis why(const objects::View& view, const batch::Job& job);
 Diagnosis why(const objects::View& view, const external::Controller& controller);
+Diagnosis why(const objects::View& view, const core::Service& service);
+Diagnosis why(const objects::View& view, const networking::Ingress& ingress);
 
+// Repeats the warnings of admission. `obstacles` must not be empty.
+Diagnosis diagnosis_of(std::string cause, const std::vector<Obstacle>& obstacles);
 Diagnosis why_unscheduled(const objects::View& view, const core::Pod& pod);
 // Returns nothing if none of the pod's claims keeps it from being scheduled.
 std::optional<Diagnosis> why_claims_block(const objects::View& view, const core::Pod& pod);
@@ -53,6 +60,10 @@ template <class T>
 Diagnosis first_cause(const objects::View& view, const T& object) {
   auto quarantined = why_quarantined(object);
   return quarantined ? std::move(*quarantined) : why(view, object);
+}
+// An Ingress has no conditions.
+inline Diagnosis first_cause(const objects::View& view, const networking::Ingress& ingress) {
+  return why(view, ingress);
 }
 // Records that the cause was found in another object, such as "pod/web-1".
 inline Diagnosis found_in(std::string object, Diagnosis diagnosis) {

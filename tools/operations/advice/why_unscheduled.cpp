@@ -7,14 +7,14 @@
 namespace shoal::advice {
 namespace {
 
-struct Obstacle {
+struct Rejection {
   std::string_view words;  // a part of the scheduler's reason
   std::string_view cause, lack, fix;
 };
 
 // A node is refused by the first filter that it fails. Those that get furthest are the closest to
-// fitting, so the obstacles are listed in the reverse order of the filters.
-constexpr Obstacle obstacles[] = {
+// fitting, so the rejections are listed in the reverse order of the filters.
+constexpr Rejection rejections[] = {
     {"cannot allocate all claims", "DevicesUnavailable", "has the devices for its ResourceClaims",
      "Compare the requests with kubectl get resourceslices -o yaml, or stop a pod that has a "
      "device."},
@@ -52,15 +52,15 @@ Diagnosis from_scheduler_message(const std::string& message) {
   const std::string filters = message.substr(0, message.find(" preemption:"));
   Diagnosis diagnosis{"Unschedulable", "it cannot be scheduled: " + filters};
   const bool several = mentions(filters, ", ");
-  for (const auto& obstacle : obstacles) {
-    if (!mentions(filters, obstacle.words)) continue;
-    if (obstacle.cause == "InsufficientResource" && !diagnosis.fixes.empty()) continue;
+  for (const auto& rejection : rejections) {
+    if (!mentions(filters, rejection.words)) continue;
+    if (rejection.cause == "InsufficientResource" && !diagnosis.fixes.empty()) continue;
     if (diagnosis.fixes.empty())
-      diagnosis = {std::string(obstacle.cause),
-                   fmt::format("no {}node {}", several ? "suitable " : "", obstacle.lack),
+      diagnosis = {std::string(rejection.cause),
+                   fmt::format("no {}node {}", several ? "suitable " : "", rejection.lack),
                    {},
                    {filters}};
-    diagnosis.fixes.emplace_back(obstacle.fix);
+    diagnosis.fixes.emplace_back(rejection.fix);
   }
   return diagnosis;
 }
