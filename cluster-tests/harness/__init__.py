@@ -4,6 +4,7 @@
     containers      ContainerCluster: a LocalCluster with containerd, and manifests of pods
     pod_cluster     PodCluster: a LocalCluster whose tests act from inside its nodes and pods
     local_nodes     a base class for tests that start a LocalCluster each
+    kubernetes      KubernetesCluster: a real Kubernetes with one node, in namespaces of its own
     shoald_node     Node: one shoald, started with flags as on a real machine
     group           Group: a base class for tests that kill, stop and damage several such nodes
     controllers     creates, registers and starts controllers that run in their own processes
