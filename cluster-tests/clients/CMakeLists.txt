@@ -121,6 +121,11 @@ add_test(NAME pod_security_fixtures CONFIGURATIONS Clients
          COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/pod_security_test.py $<TARGET_FILE:shoald>)
 set_tests_properties(pod_security_fixtures PROPERTIES TIMEOUT 900)
 
+# `shoal check` and `shoal import`, against a real Kubernetes. It runs alone, because it judges the downtime.
+add_test(NAME moving CONFIGURATIONS Clients
+         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/moving/run --programs $<TARGET_FILE_DIR:shoald>)
+set_tests_properties(moving PROPERTIES TIMEOUT 3600 RUN_SERIAL TRUE)
+
 shoal_long_tests(bundles leader_kills recorded_behaviour workloads_autoscaler workloads_moves workloads_why
                  kubectl_apply_more kubectl_certificates kubectl_daemon_sets kubectl_delete_and_wait kubectl_describe
                  kubectl_events kubectl_faults kubectl_late_termination kubectl_many_objects
