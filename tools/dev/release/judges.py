@@ -242,8 +242,8 @@ SCHEDULED = [
     ),
     Judge(
         "clients",
-        26,
-        "the default tests, and Helm, client libraries, drivers and a browser",
+        36,
+        "the default tests, and Helm, client libraries, drivers, a browser and imports",
         "tools/test --clients",
         CTEST,
     ),
@@ -314,6 +314,14 @@ SCHEDULED = [
             rf"^{name}: passed",
         )
         for name in ADDONS
+    ),
+    Judge(
+        "moving",
+        10,
+        "applications move from a real Kubernetes: PostgreSQL and 1 GB under load, "
+        "and imports that are interrupted or refused",
+        "tools/setup --for clients; " + on_package("cluster-tests/clients/moving/run"),
+        r"^moved \d+ MB with [1-9]\d* orders and [1-9]\d* uploads; the clients waited [\d.]+ s",
     ),
     Judge(
         "soak",
