@@ -1,3 +1,4 @@
+#include <fmt/format.h>
 
 #include "schema/compiler/emit.hpp"
 #include "schema/compiler/names.hpp"
@@ -177,11 +178,15 @@ std::string kind_text(const StructModel& type) {
 
 std::string special_members_text(const StructModel& type) {
   if (!has_out_of_line_members(type)) return "";
-  const std::string &n = type.name, scope = n + "::";
-  return scope + n + "() = default;\n" + scope + "~" + n + "() = default;\n" + scope + n +
-         "(const " + n + "&) = default;\n" + scope + n + "(" + n + "&&) noexcept = default;\n" + n +
-         "& " + scope + "operator=(const " + n + "&) = default;\n" + n + "& " + scope +
-         "operator=(" + n + "&&) noexcept = default;\n";
+  // A defaulted copy assignment would compile that of each member's type, too.
+  return fmt::format(
+      "{0}::{0}() = default;\n"
+      "{0}::~{0}() = default;\n"
+      "{0}::{0}(const {0}&) = default;\n"
+      "{0}::{0}({0}&&) noexcept = default;\n"
+      "{0}& {0}::operator=(const {0}& other) {{ return *this = {0}(other); }}\n"
+      "{0}& {0}::operator=({0}&&) noexcept = default;\n",
+      type.name);
 }
 
 }  // namespace
