@@ -3,8 +3,6 @@
 // value of the type, wherever it occurs in an object. schema/kinds/common/rules.hpp lists all
 // rules. They are pure functions of the value.
 
-#include <algorithm>
-#include <functional>
 #include <span>
 #include <string>
 #include <vector>
@@ -27,10 +25,7 @@ struct Rules {
 };
 
 // The rules of one type; nullptr when it has none. The list is sorted by type.
-inline const Rules* find_rules(std::span<const Rules> rules, const Struct& type) {
-  const auto at = std::ranges::lower_bound(rules, &type, std::less(), &Rules::type);
-  return at != rules.end() && at->type == &type ? &*at : nullptr;
-}
+const Rules* find_rules(std::span<const Rules> rules, const Struct& type);
 
 // join_path("spec", "selector") returns "spec.selector". The path of the object itself is empty.
 inline std::string join_path(const std::string& path, std::string_view member) {
