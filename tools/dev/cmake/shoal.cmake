@@ -57,12 +57,36 @@ set(SHOAL_BATCH_KB 512 CACHE STRING "Sources compiled together, in KiB; 0: each 
 
 add_compile_options(-Wall -Wextra -Werror=switch -Wno-unused-parameter -Wno-missing-field-initializers
                     -ffunction-sections -fdata-sections)
+# g++ collects its garbage when its heap has twice this size. The largest batches then need 1.8 GB. Where each core has
+# 3 GiB, they may keep their garbage instead, which takes about 6% less time.
+function(shoal_compiler_heap_kb VARIABLE)
+  cmake_host_system_information(RESULT mib QUERY TOTAL_PHYSICAL_MEMORY)
+  cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
+  foreach(file /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes)  # the limit of a container
+    if(EXISTS ${file})
+      file(STRINGS ${file} bytes REGEX "^[0-9]+$")
+      if(bytes)
+        math(EXPR limit "${bytes} / 1048576")
+        if(limit LESS mib)
+          set(mib ${limit})
+        endif()
+      endif()
+    endif()
+  endforeach()
+  math(EXPR ample "${cores} * 3072")
+  if(mib LESS ample)
+    set(${VARIABLE} 524288 PARENT_SCOPE)
+  else()
+    set(${VARIABLE} 1310720 PARENT_SCOPE)
+  endif()
+endfunction()
+shoal_compiler_heap_kb(heap_kb)
 # Only g++ knows these options. The preset "editor" has no batches, so clangd accepts its commands.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT SHOAL_BATCH_KB EQUAL 0)
   add_compile_options(-Wno-subobject-linkage  # private types in a batch: the compiler takes its sources for headers
                       -fno-semantic-interposition
                       -fpch-preprocess  # names the precompiled header in preprocessed text, which ccache reads
-                      --param=ggc-min-heapsize=524288)  # KiB before g++ collects its garbage: 4 % less time
+                      --param=ggc-min-heapsize=${heap_kb})
 endif()
 add_link_options(-Wl,--gc-sections -Wl,-z,relro,-z,now)
 include_directories(${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/generated)
