@@ -33,7 +33,8 @@ class Shop(Story):
         command, orders, uploads = self.move_under_load()
         downtime_s = max(orders.longest_gap_s(), uploads.longest_gap_s())
         print(
-            f"\n{command.timeline}moved {data_bytes // files.MEGABYTE} MB with {len(orders.receipts)} orders"
+            f"\n{command.timeline}"
+            f"moved {data_bytes // files.MEGABYTE} MB with {len(orders.receipts)} orders"
             f" and {len(uploads.receipts)} uploads; the clients waited {downtime_s:.1f} s",
             flush=True,
         )
