@@ -108,7 +108,7 @@ def read_target(target: Api) -> list[Object]:
     """Returns what the verdicts depend on: the classes, definitions, nodes and addresses."""
     if not any(kind.endswith("shoal.dev") for kind in target.discovery.kinds):
         raise Failure(f"the target {target.name} is not a shoal cluster; choose one with --to")
-    kinds = [kind for kind in (*trial.STORED_KINDS, "Node") if kind != "LimitRange"]
+    kinds = [kind for kind in (*trial.STORED_KINDS, "ClusterRole", "Node") if kind != "LimitRange"]
     objects = [each for listed in in_parallel(target.list_of, kinds) for each in listed]
     return objects + list(filter(None, [target.get(trial.LOAD_BALANCER_POOL)]))
 

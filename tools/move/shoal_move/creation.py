@@ -7,13 +7,21 @@ from typing import NamedTuple
 
 from . import selection
 from .api import Api, Refused, ignoring, in_parallel
-from .objects import Failure, Json, Key, Object, at, is_built_in, of_kind, qualified_kind, values_at
-from .plan import LAST_KINDS, PASSIVE_KINDS, SHARED_KINDS, Plan, rank
+from .objects import (
+    Failure,
+    Json,
+    Key,
+    Object,
+    at,
+    is_built_in,
+    new_object,
+    of_kind,
+    qualified_kind,
+    values_at,
+)
+from .plan import LAST_KINDS, ORIGIN_ANNOTATION, PASSIVE_KINDS, SHARED_KINDS, Plan, rank
 from .terminal import listed
 
-# On each object that an import has created: the uid of its namespace at the source. A repeated
-# import recognizes its own objects by it.
-ORIGIN_ANNOTATION = "shoal.dev/imported-from"
 # On each namespace, from the moment at which the application may run at the target. The volumes
 # there may then have newer data than those of the source, so they are never copied again.
 STATE_ANNOTATION = "shoal.dev/import"
@@ -83,7 +91,7 @@ class Creation:
         if taken := [str(each) for each in existing if not self._is_ours(each)]:
             raise Failure(
                 f"{self._target.name} already has {listed(taken, 20)}. Nothing was changed. "
-                "Delete them there, or keep them with --skip KIND/NAME"
+                "Delete each such object there, or keep it with --skip KIND/NAME"
             )
 
     def _create(self, each: Object) -> Object | None:
@@ -144,6 +152,10 @@ class Creation:
     def create_passive(self) -> None:
         """Creates or updates what starts nothing."""
         self._restore_all([each for each in self._plan.objects if each.kind in PASSIVE_KINDS])
+        # Pods are refused until it exists, and its controller may be slower than we are.
+        for namespace in self._plan.namespaces:
+            with ignoring(409):
+                self._target.create(new_object("v1", "ServiceAccount", "default", namespace))
 
     def _active(self) -> list[Object]:
         return [each for each in self._plan.objects if each.kind not in PASSIVE_KINDS]

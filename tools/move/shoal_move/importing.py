@@ -257,7 +257,7 @@ def stop_new_copy(source: Cluster, target: Cluster, options: Options) -> None:
     step(f"stopping the application in {target.name}")
     creation.write_state(target, state._replace(phase="undone"))
     objects = inventory.read(target, options.namespaces).objects
-    imported = [each for each in objects if creation.ORIGIN_ANNOTATION in each.annotations]
+    imported = [each for each in objects if plan.ORIGIN_ANNOTATION in each.annotations]
     workloads = plan.stoppable(imported, objects)
     # Going back is urgent, and the Jobs write only to the copy that is given up.
     for job in of_kind(objects, "Job"):

@@ -56,6 +56,9 @@ SHARED_KINDS = (
     "PriorityClass",
     "ClusterRole",
 )
+# On each object that an import has created: the uid of its namespace at the source. A repeated
+# import recognizes its own objects by it.
+ORIGIN_ANNOTATION = "shoal.dev/imported-from"
 DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class"
 OLD_STORAGE_CLASS = "volume.beta.kubernetes.io/storage-class"
 OLD_INGRESS_CLASS = "kubernetes.io/ingress.class"
@@ -78,6 +81,8 @@ class Plan:
     # The same objects as the source has them. The classes that the import adds are not among them.
     originals: dict[Key, Object]
     left_out: dict[Key, str]
+    # Those of the objects that the target has of its own, and that the application can share.
+    reused: list[Key]
     changes: list[Change]
     findings: list[Finding]
     # The claims at the source whose files are copied.
@@ -276,7 +281,7 @@ def remarks(objects: list[Object], volumes: list[Object]) -> list[Finding]:
 def make_plan(
     inventory: Inventory, target: list[Object], renamed: dict[str, str], skipped: list[str]
 ) -> Plan:
-    """`target` has its classes. `renamed` maps storage classes of the source to those."""
+    """`target` has its cluster-scoped objects. `renamed` maps storage classes of the source to those."""
     source = {each.key: each for each in inventory.objects}
     for name in skipped:
         if not any(selection.is_skipped(key, [name]) for key in source):
@@ -297,6 +302,7 @@ def make_plan(
     for each in objects:
         adapter.adapt(each)
 
+    native = {each.key for each in target if ORIGIN_ANNOTATION not in each.annotations}
     workloads = stoppable(chosen.objects, inventory.objects)
     # Jobs end by themselves.
     stopped = descendants(workloads + of_kind(inventory.objects, "Job"), inventory.objects)
@@ -306,6 +312,7 @@ def make_plan(
         objects=sorted(objects + adapter.classes, key=lambda each: (rank(each), each.key)),
         originals={each.key: each for each in chosen.objects},
         left_out=chosen.left_out,
+        reused=[each.key for each in objects if each.kind in SHARED_KINDS and each.key in native],
         changes=list(dict.fromkeys(adapter.changes)),
         findings=remarks(objects, volumes),
         volumes=volumes,

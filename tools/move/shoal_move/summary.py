@@ -21,12 +21,17 @@ def by_kind(keys: Iterable[Key]) -> dict[str, list[str]]:
     return names
 
 
+def created_keys(plan: Plan) -> list[Key]:
+    return [each.key for each in plan.objects if each.key not in plan.reused]
+
+
 def plan_json(plan: Plan, report: Report) -> Json:
     def entry(key: Key, **more: str) -> Json:
         return {"object": str(key), "namespace": key.namespace, **more}
 
     return {
-        "create": [entry(each.key) for each in plan.objects],
+        "create": [entry(key) for key in created_keys(plan)],
+        "reuse": [entry(key) for key in plan.reused],
         "change": [entry(each.object, change=each.text) for each in plan.changes],
         "copy": [entry(each.key) for each in plan.volumes],
         "stop": [entry(each.key) for each in plan.workloads],
@@ -41,9 +46,9 @@ def plan_text(plan: Plan, report: Report, source: str, target: str) -> str:
         reasons[reason].append(key)
     sections = {
         f"Create in {target}": [
-            f"{kind}: {listed(names)}"
-            for kind, names in by_kind(each.key for each in plan.objects).items()
+            f"{kind}: {listed(names)}" for kind, names in by_kind(created_keys(plan)).items()
         ],
+        f"Use as they are in {target}": [str(key) for key in plan.reused],
         "Change": [f"{each.object}: {each.text}" for each in plan.changes],
         "Leave out": [
             f"{kind}: {listed(names, 3)} ({reason})"
@@ -51,7 +56,8 @@ def plan_text(plan: Plan, report: Report, source: str, target: str) -> str:
             for kind, names in by_kind(keys).items()
         ],
         "Copy the files of": [
-            f"{each} ({at(each.body, 'status.capacity.storage')})" for each in plan.volumes
+            f"{each} ({at(each.spec, 'resources.requests.storage')} claimed)"
+            for each in plan.volumes
         ],
         f"Stop in {source}": [str(each) for each in plan.workloads],
         "Stop yourself, after a run with --copy-only": [str(each) for each in plan.unstoppable],

@@ -208,7 +208,9 @@ class Volumes:
 
     def copy_while_running(self) -> None:
         """Files may change and vanish meanwhile, so an incomplete round is no error."""
-        for _ in range(ROUNDS_MAX):
+        for round_ in range(ROUNDS_MAX):
+            if round_ > 0:
+                say("  again, for what has changed meanwhile")
             start = time.monotonic()
             self._copy(self._routes, ["--inplace"])
             if time.monotonic() - start < LONG_ROUND_S:
