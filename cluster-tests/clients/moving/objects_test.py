@@ -94,3 +94,8 @@ class Objects(NotesStory):
         self.install("between")
         self.move("--to", self.new.kubeconfig)
         self.expect_moved()
+
+        # Going back from the wrong cluster would start the old copy beside the new one.
+        wrong = self.start_import("--undo", "--yes", "--to", clusters.kubernetes().kubeconfig)
+        self.assertIn("has not moved to", wrong.finish(1).messages)
+        self.expect_to_run_only_in(self.new)

@@ -1,12 +1,14 @@
 """An import is interrupted, repeated and undone."""
 
+import shlex
 import signal
 
-from notes import WRITTEN_BYTES, NotesStory
+from notes import WRITTEN_BYTES, NotesStory, workload
 from story import COPYING, COPYING_THE_REST, CREATING, STARTING, STOPPING
 
 SLOW_BYTES_PER_S = WRITTEN_BYTES / 6
 INTERRUPTED = 130
+SCRATCH = {"name": "data", "emptyDir": {}}
 
 
 class Repeating(NotesStory):
@@ -77,10 +79,38 @@ class Repeating(NotesStory):
         self.assertEqual(self.wait_for_pods(self.new), pods, "the pod was replaced")
         expect_new_data()
 
-        self.start_import("--undo").finish(1)
+        self.start_import("--undo", "--force").finish(1)  # without consent
         self.expect_to_run_only_in(self.new)
 
         self.move("--undo")
         self.expect_to_run_only_in(self.old)
         self.assertEqual((self.data(self.old) / "first-words").stat().st_size, WRITTEN_BYTES)
         expect_new_data()
+
+        # The message has the command that deletes the new copy. After that, the import works again.
+        refusal = self.start_import("--yes").finish(1)
+        expect_new_data()
+        words = shlex.split(refusal.progress[-1])
+        self.new.kubectl(*words[words.index("delete") :])
+        self.move()
+        self.expect_moved()
+
+    def test_a_later_run_remembers_what_was_skipped_and_does_not_wait_for_what_was_broken(self):
+        self.install("partly")
+        broken, skipped = (
+            workload("Deployment", name, [SCRATCH]) for name in ("broken", "skipped")
+        )
+        broken["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = {
+            "exec": {"command": ["false"]}
+        }
+        self.old.apply("partly", broken, skipped)
+
+        advice = self.move("--copy-only", "--skip", "Deployment/skipped").messages
+        self.assertIn("--skip=Deployment/skipped", advice)
+        self.move("--skip", "Deployment/skipped")
+        self.assertIn("imported already", self.move().messages)
+        moved = [
+            each["metadata"]["name"] for each in self.new.get("partly", "deployments")["items"]
+        ]
+        self.assertEqual(moved, ["broken", "notes"])
+        self.assertEqual(self.old.get("partly", "deployment/skipped")["spec"]["replicas"], 1)

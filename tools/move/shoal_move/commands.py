@@ -8,7 +8,7 @@ import textwrap
 from collections.abc import Callable
 from typing import NamedTuple, NoReturn
 
-from . import check, clusters, importing, inventory, manifests, summary
+from . import check, clusters, importing, inventory, manifests, summary, undoing
 from .objects import Failure, Json
 from .terminal import listed, say, show
 
@@ -102,9 +102,14 @@ def import_options(arguments: argparse.Namespace) -> importing.Options:
 def run_undo(
     arguments: argparse.Namespace, source: clusters.Cluster, options: importing.Options
 ) -> None:
+    undoing.require_old_copy(source, options)
+    options.require_consent(
+        f"Go back to {source.name}? What the new copy has written is not copied back.",
+        "nothing was changed",
+    )
     try:
         with clusters.connect("target", arguments.to, arguments.kubeconfig) as target:
-            importing.stop_new_copy(source, target, options)
+            undoing.stop_new_copy(source, target, options)
     except Failure as failure:
         if not options.force:
             raise Failure(
@@ -112,7 +117,7 @@ def run_undo(
                 "start it nevertheless, add --force"
             ) from None
         say(f"warning: {failure}. The new copy may still run, with its CronJobs")
-    started = [str(each) for each in importing.start_old_copy(source, options)]
+    started = [str(each) for each in undoing.start_old_copy(source, options)]
     text = f"Started in {source.name}: {listed(started, 20)}. Change the DNS records back."
     print_result(arguments, {"started": started}, text if started else "Nothing was stopped.")
 
@@ -192,11 +197,18 @@ After Ctrl-C or a failure, repeat the command to go on.
         Option("copy-only", "", "copy the volumes, but leave the application running"),
         Option("undo", "", "stop the new copy, and start the old one again"),
         Option("yes", "", "do not ask", "y"),
-        Option("force", "", "go on despite the findings of the check"),
+        Option(
+            "force",
+            "",
+            "go on despite findings; with --undo, even if the new copy cannot be stopped",
+        ),
         Option("skip", "KIND/NAME", "neither move nor stop this object", repeated=True),
         Option("storage-class", "OLD=NEW", "give claims another class", repeated=True),
         Option(
-            "image", "IMAGE", "of the pods that copy; needs a shell and tar", default="busybox:1"
+            "image",
+            "IMAGE",
+            "of the pods that copy; needs a shell and tar",
+            default=importing.DEFAULT_IMAGE,
         ),
         Option("timeout", "SECONDS", "the longest wait for a pod, or for data", default="600"),
     ],

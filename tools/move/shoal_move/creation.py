@@ -1,5 +1,6 @@
 """Creates the objects of a plan at the target. Every step can be interrupted and repeated."""
 
+import contextlib
 import copy
 import itertools
 import json
@@ -25,14 +26,17 @@ from .terminal import listed
 # On each namespace, from the moment at which the application may run at the target. The volumes
 # there may then have newer data than those of the source, so they are never copied again.
 STATE_ANNOTATION = "shoal.dev/import"
-# A repeated import updates these. The other passive kinds are immutable or shared.
-UPDATED_KINDS = ("ConfigMap", "Secret", "Role", "RoleBinding", "ServiceAccount")
+# A repeated import replaces these.
+UPDATED_KINDS = ("ConfigMap", "Secret", "Role", "RoleBinding")
 
 
 class State(NamedTuple):
     phase: str  # "starting", "done" or "undone"
     # The uid at the source of each namespace that has moved together.
     origins: dict[str, str]
+    # The values of --skip and --storage-class, with which a later run finishes the start.
+    skipped: list[str]
+    storage_classes: dict[str, str]
     downtime_s: float | None = None
 
 
@@ -56,10 +60,12 @@ def read_state(target: Api, origins: dict[str, str]) -> State | None:
     return min(states, key=lambda state: order.index(state.phase), default=None)
 
 
-def write_state(target: Api, state: State) -> None:
-    patch = {"metadata": {"annotations": {STATE_ANNOTATION: json.dumps(state._asdict())}}}
-    for name in state.origins:
-        target.send("PATCH", f"/api/v1/namespaces/{name}", patch)
+def write_state(target: Api, namespaces: list[str], state: State | None) -> None:
+    text = json.dumps(state._asdict()) if state else None
+    for name in namespaces:
+        namespace = new_object("v1", "Namespace", name)
+        with contextlib.nullcontext() if state else ignoring(404):
+            target.patch(namespace, {"metadata": {"annotations": {STATE_ANNOTATION: text}}})
 
 
 def origins_of(namespaces: list[Object]) -> dict[str, str]:
@@ -94,6 +100,12 @@ class Creation:
                 "Delete each such object there, or keep it with --skip KIND/NAME"
             )
 
+    def remains(self) -> list[Object]:
+        """Returns what the target still has of an import that was undone, and what would keep its
+        old content: the claims, and all that was created at the start."""
+        wanted = self._active() + of_kind(self._plan.objects, "PersistentVolumeClaim")
+        return list(filter(None, in_parallel(self._target.get, [each.key for each in wanted])))
+
     def _create(self, each: Object) -> Object | None:
         """Returns None if the target has an object of its own that serves the purpose."""
         try:
@@ -103,16 +115,27 @@ class Creation:
             if not existing:
                 raise Failure(f"cannot create {each}: {refusal}") from None
         if self._is_ours(existing):
-            if each.kind == "Namespace":
-                return self._target.patch(existing, {"metadata": {"labels": each.labels}})
-            is_updated = (
-                each.kind in UPDATED_KINDS
-                and at(each.body, "type") != selection.SERVICE_ACCOUNT_TOKEN
-            )
-            return self._target.replace(self._marked(each)) if is_updated else existing
+            return self._update(existing, each)
         if each.kind not in SHARED_KINDS:
             raise Failure(f"{self._target.name} already has {each}; delete it there")
         return None
+
+    def _update(self, existing: Object, each: Object) -> Object:
+        """Brings an object of an earlier run up to date."""
+        if each.kind == "Namespace":
+            return self._target.patch(existing, {"metadata": {"labels": each.labels}})
+        if each.kind == "ServiceAccount":
+            secrets = values_at(each.body, "imagePullSecrets[]")
+            secrets += [
+                one for one in values_at(existing.body, "imagePullSecrets[]") if one not in secrets
+            ]
+            return self._target.patch(existing, each.body | {"imagePullSecrets": secrets})
+        # The claim of the earlier run has been deleted, and the new one has another uid.
+        if each.kind == "PersistentVolume" and at(existing.body, "status.phase") == "Released":
+            return self._target.patch(existing, {"spec": {"claimRef": {"uid": None}}})
+        if each.kind in UPDATED_KINDS and at(each.body, "type") != selection.SERVICE_ACCOUNT_TOKEN:
+            return self._target.replace(self._marked(each))
+        return existing
 
     def _restore(self, each: Object) -> None:
         """Creates an object, and adds what a create cannot set."""

@@ -5,21 +5,23 @@ the source has the valid data, and a failure starts the application there again.
 target has the valid data, and only --undo goes back.
 """
 
+import collections
 import contextlib
 import dataclasses
 import shlex
 import time
 
-from . import check, creation, inventory, plan, pods, stopping, summary
+from . import check, creation, inventory, plan, stopping, summary
 from .api import in_parallel
 from .clusters import Cluster
 from .creation import Creation, State
-from .objects import Failure, Json, Object, is_finished, of_kind
+from .objects import Failure, Json, Key, of_kind
 from .plan import Plan
 from .terminal import agrees, counted, listed, say, show, wait_until_none
 from .volumes import Volumes, remove_own_pods
 from .workloads import Workloads
 
+DEFAULT_IMAGE = "busybox:1"
 ADDRESS_TIMEOUT_S = 10
 CLEANUP_TIMEOUT_S = 60
 
@@ -39,12 +41,26 @@ class Options:
     # The flags that name both clusters, for the commands that the user is told.
     cluster_flags: list[str]
 
-    def command(self, *more: str) -> str:
+    def _command(self, flags: list[str]) -> str:
         namespaces = [word for name in self.namespaces for word in ("-n", name)]
-        return shlex.join(["shoal", "import", *self.cluster_flags, *namespaces, *more])
+        return shlex.join(["shoal", "import", *self.cluster_flags, *namespaces, *flags])
 
-    def workloads_in(self, cluster: Cluster) -> Workloads:
-        return Workloads(cluster, self.namespaces, self.skipped, self.timeout_s)
+    def undo_command(self) -> str:
+        return self._command(["--undo"])
+
+    def move_command(self) -> str:
+        return self._command(
+            [f"--skip={name}" for name in self.skipped]
+            + [f"--storage-class={old}={new}" for old, new in self.storage_classes.items()]
+            + ([f"--image={self.image}"] if self.image != DEFAULT_IMAGE else [])
+            + (["--force"] if self.force else [])
+        )
+
+    def workloads_in(self, cluster: Cluster, successor: Cluster | None = None) -> Workloads:
+        system = successor.get(Key("Namespace", "", "kube-system")) if successor else None
+        return Workloads(
+            cluster, self.namespaces, self.skipped, self.timeout_s, system.uid if system else ""
+        )
 
     def require_consent(self, question: str, otherwise: str) -> None:
         if not self.yes and not agrees(question):
@@ -67,7 +83,7 @@ def origins_at(source: Cluster, target: Cluster, namespaces: list[str]) -> dict[
 class Import:
     def __init__(self, source: Cluster, target: Cluster, options: Options):
         self._source, self._target, self._options = source, target, options
-        self._old = options.workloads_in(source)
+        self._old = options.workloads_in(source, successor=target)
         self._new = options.workloads_in(target)
         self._origins = origins_at(source, target, options.namespaces)
         self._at_target = check.read_target(target)
@@ -78,8 +94,8 @@ class Import:
         if is_vital or (found.unread and not self._options.force):
             raise Failure(
                 f"cannot read {listed(found.unread, 10)} in {self._source.name}. Use the "
-                "credentials of an administrator"
-                + ("" if is_vital else ", or go on without these objects with --force")
+                "credentials of an administrator, and check `kubectl get apiservices`"
+                + ("" if is_vital else "; or go on without these objects with --force")
             )
         options = self._options
         return plan.make_plan(found, self._at_target, options.storage_classes, options.skipped)
@@ -97,9 +113,16 @@ class Import:
     def run(self) -> Json:
         """Returns the result, as -o json prints it."""
         state = creation.read_state(self._target, self._origins)
+        for workload in self._old.stopped_for_another_cluster():
+            raise Failure(
+                f"{workload} has moved to another cluster than {self._target.name}, which may have "
+                "newer data. Import it from there, or first use --undo with that cluster as --to"
+            )
+        if state and state.phase != "undone":
+            return self._resume(state)
         made = self._make_plan()
         if state:
-            return self._resume(made, state)
+            self._require_no_remains(made)
 
         shown, works = self._present(made)
         Creation(self._target, made).check_names()
@@ -122,19 +145,21 @@ class Import:
 
         options.require_consent("Create the objects and copy the files?", "nothing was changed")
         try:
-            final = self._move(made, volumes)
+            final = self._move(made, volumes, was_undone=bool(state))
         except BaseException:
             self._recover()
             raise
         if not final:
-            say(f"The files are copied. To move the application, run: {options.command()}")
+            say(f"The files are copied. To move the application, run: {options.move_command()}")
             return {"plan": shown}
         return {"plan": shown} | self._start(final)
 
-    def _move(self, made: Plan, volumes: Volumes) -> Plan | None:
+    def _move(self, made: Plan, volumes: Volumes, was_undone: bool) -> Plan | None:
         """Does all that can be undone. Returns the final plan, or None after --copy-only."""
         options = self._options
         step(f"creating the configuration and the claims in {self._target.name}")
+        if was_undone:
+            creation.write_state(self._target, options.namespaces, None)
         early = Creation(self._target, made)
         early.create_passive()
         early.rehearse()
@@ -150,8 +175,8 @@ class Import:
             f"Stop the application in {self._source.name} now?",
             "the application was not stopped. A later run copies only what has changed",
         )
-        step(f"stopping the application. This starts it again: {options.command('--undo')}")
-        self._old.stop(made.workloads, made.volumes)
+        step(f"stopping the application. This starts it again: {options.undo_command()}")
+        self._old.stop(made.workloads, made.bound_claims)
         # The objects may have changed during the first copy.
         final = self._make_plan()
         for before, after in ((made.volumes, final.volumes), (made.workloads, final.workloads)):
@@ -164,7 +189,7 @@ class Import:
         step("verifying the checksums of all files")
         volumes.verify()
         remove_own_pods(self._target, options.namespaces, options.timeout_s)
-        self._old.require_stopped(final.workloads, final.volumes)
+        self._old.require_stopped(final.workloads, final.bound_claims)
         return final
 
     def _remove_pods(self, *clusters: Cluster) -> None:
@@ -188,41 +213,60 @@ class Import:
                 say(f"The application has been started again in {self._source.name}.")
         except Failure as failure:
             say(f"  warning: {failure}")
-            say(f"If the application is stopped, start it with: {self._options.command('--undo')}")
+            say(f"If the application is stopped, start it with: {self._options.undo_command()}")
         self._remove_pods(self._source, self._target)
         say("No data was lost. Repeat the command to go on; it keeps what has been copied.")
 
-    def _resume(self, made: Plan, state: State) -> Json:
-        """Goes on with an import whose application may have run at the target."""
-        is_stopped = all(map(stopping.is_stopped, made.workloads))
-        if state.phase == "undone" or not is_stopped:
+    def _require_no_remains(self, made: Plan) -> None:
+        remains = collections.defaultdict(list)
+        for each in Creation(self._target, made).remains():
+            remains[each.namespace or made.namespaces[0]].append(str(each))
+        commands = [self._target.command("delete", "-n", name, *remains[name]) for name in remains]
+        if commands:
             raise Failure(
-                f"the application has been started in {self._target.name}, and then again in "
-                f"{self._source.name}, so both may have new data. To import it once more, first "
-                f"run: {self._target.command('delete', 'namespace', *self._options.namespaces)}"
+                f"an earlier import was undone, and {self._target.name} still has its copy. To "
+                "import again, first delete that copy. This erases all that the application has "
+                "written there:\n  " + "\n  ".join(commands)
+            )
+
+    def _resume(self, state: State) -> Json:
+        """Goes on with an import whose application may have run at the target."""
+        options = self._options
+        options.skipped, options.storage_classes = state.skipped, state.storage_classes
+        made = self._make_plan()
+        if running := [str(each) for each in made.workloads if not stopping.is_stopped(each)]:
+            raise Failure(
+                f"the application has moved to {self._target.name}, but {self._source.name} runs "
+                f"{listed(running)}. Stop that, or go back with: {options.undo_command()}"
             )
         if state.phase == "done":
             say("The application has been imported already. Nothing was changed.")
             return self._result(made, state.downtime_s)
-        if self._options.dry_run or self._options.copy_only:
-            raise Failure(f"only the start is left to do; run: {self._options.command()}")
+        if options.dry_run or options.copy_only:
+            raise Failure(f"only the start is left to do; run: {options.move_command()}")
         return self._start(made)
 
     def _start(self, made: Plan) -> Json:
         options = self._options
         step(f"starting the application in {self._target.name}")
+        state = State("starting", self._origins, options.skipped, options.storage_classes)
         try:
             stopped_at = self._old.stopped_at()
-            creation.write_state(self._target, State("starting", self._origins))
+            creation.write_state(self._target, options.namespaces, state)
             Creation(self._target, made).create_active()
-            vital = [each.key for each in made.workloads if pods.was_working(each)]
-            self._new.await_ready(vital, "`shoal why KIND/NAME` tells the reason.")
+            try:
+                self._new.await_ready(made.workloads, "`shoal why KIND/NAME` tells the reason.")
+            except Failure:
+                # The rest of the application may serve.
+                say("\n".join(summary.record_lines(self._result(made, None)["dnsRecords"])))
+                raise
             downtime_s = None if stopped_at is None else round(time.time() - stopped_at, 1)
-            creation.write_state(self._target, State("done", self._origins, downtime_s))
+            state = state._replace(phase="done", downtime_s=downtime_s)
+            creation.write_state(self._target, options.namespaces, state)
         except BaseException:
             say(f"All data is in {self._target.name}, and the old copy is stopped.")
             say("To finish the start, repeat the command.")
-            say(f"To go back, run: {options.command('--undo')}")
+            say(f"To go back, run: {options.undo_command()}")
             raise
         finally:
             self._remove_pods(self._source)
@@ -240,38 +284,5 @@ class Import:
 
         with contextlib.suppress(Failure):
             wait_until_none(pending, ADDRESS_TIMEOUT_S, "")
-        undo = self._options.command("--undo")
+        undo = self._options.undo_command()
         return {"downtimeSeconds": downtime_s, "dnsRecords": records, "undo": undo}
-
-
-def stop_new_copy(source: Cluster, target: Cluster, options: Options) -> None:
-    origins = origins_at(source, target, options.namespaces)
-    state = creation.read_state(target, origins)
-    remove_own_pods(target, options.namespaces, options.timeout_s)
-    if not state:
-        return
-    options.require_consent(
-        f"Stop the application in {target.name}? What it has written there is not copied back.",
-        "nothing was changed",
-    )
-    step(f"stopping the application in {target.name}")
-    creation.write_state(target, state._replace(phase="undone"))
-    objects = inventory.read(target, options.namespaces).objects
-    imported = [each for each in objects if plan.ORIGIN_ANNOTATION in each.annotations]
-    workloads = plan.stoppable(imported, objects)
-    # Going back is urgent, and the Jobs write only to the copy that is given up.
-    for job in of_kind(objects, "Job"):
-        if not is_finished(job):
-            target.patch(job, {"spec": {"suspend": True}})
-    options.workloads_in(target).stop(workloads, [])
-
-
-def start_old_copy(source: Cluster, options: Options) -> list[Object]:
-    """Returns the workloads that were stopped."""
-    step(f"starting the application in {source.name}")
-    old = options.workloads_in(source)
-    started = old.start_again()
-    remove_own_pods(source, options.namespaces, options.timeout_s)
-    vital = [each.key for each in started if each.kind != "CronJob"]
-    old.await_ready(vital, f"See {source.command('get', 'events', '-A')}")
-    return started

@@ -99,7 +99,8 @@ def read_namespaces(source: Api, names: list[str]) -> list[Object]:
 
 def read(source: Api, names: list[str]) -> Inventory:
     """Without names, reads all namespaces but SYSTEM_NAMESPACES."""
-    unread = set(source.discovery.unavailable)
+    # The APIs of metrics have no objects to move.
+    unread = {name for name in source.discovery.unavailable if "metrics.k8s.io/" not in name}
 
     def list_of(kind: str, namespace: str = "", api_version: str = "") -> list[Object]:
         try:

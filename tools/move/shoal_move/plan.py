@@ -85,11 +85,12 @@ class Plan:
     reused: list[Key]
     changes: list[Change]
     findings: list[Finding]
-    # The claims at the source whose files are copied.
+    # The claims at the source that have data, and those of them whose files are copied.
+    bound_claims: list[Object]
     volumes: list[Object]
     # The workloads at the source that are stopped, including those of operators.
     workloads: list[Object]
-    # The pods at the source that use one of the volumes, and that only the user can stop.
+    # The pods at the source that use one of the claims, and that only the user can stop.
     unstoppable: list[Object]
 
     @property
@@ -253,10 +254,10 @@ def users_of(volumes: list[Object], pods: list[Object]) -> list[Object]:
     ]
 
 
-def remarks(objects: list[Object], volumes: list[Object]) -> list[Finding]:
+def remarks(originals: list[Object], volumes: list[Object]) -> list[Finding]:
     """Returns what a user must know about an import, beyond the findings of a check."""
     found = []
-    for each in objects:
+    for each in originals:
         if each.kind == "Pod":
             text = "It has no controller, so it keeps running at the source. Delete it there."
             found.append(Finding(Level.NOTE, each.key, "", text))
@@ -266,6 +267,15 @@ def remarks(objects: list[Object], volumes: list[Object]) -> list[Finding]:
         elif each.kind == "PersistentVolume":
             text = "Its files stay on the NFS server, which the new nodes must be able to mount."
             found.append(Finding(Level.NOTE, each.key, "", text))
+            if each.spec.get("persistentVolumeReclaimPolicy") != "Retain":
+                text = (
+                    "The old cluster would erase these files when you delete the claim there. "
+                    f"Prevent that there first: kubectl patch pv {each.name} -p "
+                    """'{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'"""
+                )
+                found.append(
+                    Finding(Level.CHANGE, each.key, "spec.persistentVolumeReclaimPolicy", text)
+                )
         elif each.template and any(
             "fluxcd.io/" in key or "argoproj.io/" in key for key in each.labels | each.annotations
         ):
@@ -281,17 +291,15 @@ def remarks(objects: list[Object], volumes: list[Object]) -> list[Finding]:
 def make_plan(
     inventory: Inventory, target: list[Object], renamed: dict[str, str], skipped: list[str]
 ) -> Plan:
-    """`target` has its cluster-scoped objects. `renamed` maps storage classes of the source to those."""
+    """`target` has its cluster-scoped objects. `renamed` maps old storage classes to new ones."""
     source = {each.key: each for each in inventory.objects}
     for name in skipped:
         if not any(selection.is_skipped(key, [name]) for key in source):
             raise Failure(f"the source has no {name}; give --skip a value such as Deployment/web")
     chosen = selection.select(inventory, skipped)
-    volumes = [
-        claim
-        for claim in of_kind(chosen.objects, "PersistentVolumeClaim")
-        if at(claim.body, "status.phase") == "Bound" and not selection.network_volume(claim, source)
-    ]
+    claims = of_kind(chosen.objects, "PersistentVolumeClaim")
+    bound = [claim for claim in claims if at(claim.body, "status.phase") == "Bound"]
+    volumes = [claim for claim in bound if not selection.network_volume(claim, source)]
     for claim in volumes:
         if claim.spec.get("volumeMode") == "Block":
             raise Failure(f"{claim} is a block device, which cannot be copied; use --skip {claim}")
@@ -306,7 +314,7 @@ def make_plan(
     workloads = stoppable(chosen.objects, inventory.objects)
     # Jobs end by themselves.
     stopped = descendants(workloads + of_kind(inventory.objects, "Job"), inventory.objects)
-    users = users_of(volumes, of_kind(inventory.objects, "Pod"))
+    users = users_of(bound, of_kind(inventory.objects, "Pod"))
     return Plan(
         inventory=inventory,
         objects=sorted(objects + adapter.classes, key=lambda each: (rank(each), each.key)),
@@ -314,7 +322,8 @@ def make_plan(
         left_out=chosen.left_out,
         reused=[each.key for each in objects if each.kind in SHARED_KINDS and each.key in native],
         changes=list(dict.fromkeys(adapter.changes)),
-        findings=remarks(objects, volumes),
+        findings=remarks(chosen.objects, volumes),
+        bound_claims=bound,
         volumes=volumes,
         workloads=workloads,
         unstoppable=[pod for pod in users if pod.uid not in stopped],

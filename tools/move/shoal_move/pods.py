@@ -7,6 +7,7 @@ images before the downtime begins. If the pod has claims, the stand-in also rece
 """
 
 import copy
+import hashlib
 from typing import NamedTuple
 
 from . import selection, stopping
@@ -44,6 +45,18 @@ class StandIn(NamedTuple):
     is_vital: bool
 
 
+def volume_name(claim: str) -> str:
+    """The name of a claim may be too long for a volume, and may contain dots."""
+    return hashlib.sha256(claim.encode()).hexdigest()[:16]
+
+
+def mounts(claims: list[str], read_only: bool) -> list[Json]:
+    return [
+        {"name": volume_name(name), "mountPath": f"/volumes/{name}", "readOnly": read_only}
+        for name in claims
+    ]
+
+
 def copy_container(image: str, claims: list[str], read_only: bool) -> Json:
     return {
         "name": CONTAINER,
@@ -52,17 +65,14 @@ def copy_container(image: str, claims: list[str], read_only: bool) -> Json:
         "command": ["sh", "-c", f"trap exit TERM; sleep {LIFETIME_S} & wait"],
         # Only root can read all files and set their owners. It needs no further privileges.
         "securityContext": {"runAsUser": 0, "runAsGroup": 0, "runAsNonRoot": False},
-        "volumeMounts": [
-            {"name": f"claim-{index}", "mountPath": f"/volumes/{name}", "readOnly": read_only}
-            for index, name in enumerate(claims)
-        ],
+        "volumeMounts": mounts(claims, read_only),
     }
 
 
 def own_pod(name: str, namespace: str, labels: Json, claims: list[str], spec: Json) -> Object:
     volumes = [
-        {"name": f"claim-{index}", "persistentVolumeClaim": {"claimName": claim}}
-        for index, claim in enumerate(claims)
+        {"name": volume_name(claim), "persistentVolumeClaim": {"claimName": claim}}
+        for claim in claims
     ]
     pod = new_object("v1", "Pod", name, namespace)
     pod.body["spec"] = spec | {
@@ -121,11 +131,7 @@ def claims_of_each_pod(workload: Object) -> list[list[str]]:
 
 
 def was_working(workload: Object) -> bool:
-    """Whether a workload of the source was meant to serve, and did. A broken one stays broken."""
-    if workload.kind not in (*stopping.SCALED_KINDS, "DaemonSet"):
-        return False
-    ready = at(workload.body, "status.readyReplicas") or at(workload.body, "status.numberReady")
-    return bool(stopping.record_of(workload) or (ready and not stopping.is_stopped(workload)))
+    return stopping.ready_before(workload) > 0
 
 
 def stand_ins(plan: Plan, image: str) -> list[StandIn]:
@@ -141,6 +147,7 @@ def stand_ins(plan: Plan, image: str) -> list[StandIn]:
     future_pods += [(claim, [claim.name]) for claim in plan.volumes]
 
     copied = {(claim.namespace, claim.name) for claim in plan.volumes}
+    on_nfs = {(claim.namespace, claim.name) for claim in plan.bound_claims} - copied
     assigned: set[tuple[str, str]] = set()
     result: list[StandIn] = []
     for each, claims in future_pods:
@@ -161,12 +168,18 @@ def stand_ins(plan: Plan, image: str) -> list[StandIn]:
         if each.owners:
             drop(spec, "serviceAccountName", "nodeName")
         spec["containers"] = idle_containers(each, with_requests=is_vital)
+        # An NFS server that does not admit the new nodes must show before the downtime.
+        shared = [name for name in dict.fromkeys(claims) if (each.namespace, name) in on_nfs]
+        for container in spec["containers"]:
+            container["volumeMounts"] = mounts(shared, read_only=True)
         if received:
             spec["containers"].insert(0, copy_container(image, mounted, read_only=False))
         else:
             spec["securityContext"] = map_at(template, "spec.securityContext")
         name = f"shoal-import-pod{len(result)}"
-        pod = own_pod(name, each.namespace, each.pod_labels, mounted if received else [], spec)
+        pod = own_pod(
+            name, each.namespace, each.pod_labels, shared + (mounted if received else []), spec
+        )
         result.append(StandIn(pod, each.key, received, is_vital))
     return result
 

@@ -5,6 +5,7 @@ cluster thus has all that a repeated or undone import needs, and the workstation
 """
 
 import json
+from typing import NamedTuple
 
 from .objects import Json, Object, at, merged
 
@@ -29,15 +30,39 @@ def is_stopped(workload: Object) -> bool:
     return workload.spec.get("replicas") == 0
 
 
-def record_of(workload: Object) -> Json | None:
-    """Returns {"at": seconds since 1970, "spec": patch} if an import has stopped the workload, and
-    nobody has started it since."""
+class Record(NamedTuple):
+    """The content of BEFORE_ANNOTATION."""
+
+    at: float  # in seconds since 1970
+    spec: Json  # the patch that starts the workload again
+    ready: int  # how many pods were ready
+    # The uid of the namespace kube-system in the cluster that takes over. Empty after --undo.
+    successor: str
+
+
+def record_of(workload: Object) -> Record | None:
+    """Returns a record if an import has stopped the workload, and nobody has started it since."""
     if workload.kind not in STOPPABLE_KINDS or BEFORE_ANNOTATION not in workload.annotations:
         return None
-    return json.loads(workload.annotations[BEFORE_ANNOTATION]) if is_stopped(workload) else None
+    record = Record(**json.loads(workload.annotations[BEFORE_ANNOTATION]))
+    return record if is_stopped(workload) else None
 
 
-def stop_patch(workload: Object, now: float) -> Json:
+def ready_pods(workload: Object) -> int:
+    if workload.kind not in STOPPABLE_KINDS or is_stopped(workload):
+        return 0
+    return int(
+        at(workload.body, "status.readyReplicas") or at(workload.body, "status.numberReady") or 0
+    )
+
+
+def ready_before(workload: Object) -> int:
+    """As many pods must become ready elsewhere. A workload that was broken may stay broken."""
+    record = record_of(workload)
+    return record.ready if record else ready_pods(workload)
+
+
+def stop_patch(workload: Object, now: float, successor: str) -> Json:
     """The workload must not be stopped already."""
     stop: Json
     start: Json
@@ -54,14 +79,14 @@ def stop_patch(workload: Object, now: float) -> Json:
     if at(workload.spec, f"{retention}.whenScaled") == "Delete":
         stop |= {retention: {"whenScaled": "Retain"}}
         start |= {retention: {"whenScaled": "Delete"}}
-    record = json.dumps({"at": now, "spec": start})
+    record = json.dumps(Record(now, start, ready_pods(workload), successor)._asdict())
     return {"metadata": {"annotations": {BEFORE_ANNOTATION: record}}, "spec": stop}
 
 
 def start_patch(workload: Object) -> Json:
     record = record_of(workload)
     patch: Json = {"metadata": {"annotations": {BEFORE_ANNOTATION: None}}}
-    return patch | {"spec": record["spec"]} if record else patch
+    return patch | {"spec": record.spec} if record else patch
 
 
 def as_before(each: Object) -> Object:

@@ -108,10 +108,14 @@ def result_text(result: Json, source: str, target: str) -> str:
         lines.append(
             f"Downtime: {downtime:.1f} s, plus the time until clients use the new addresses."
         )
-    if result["dnsRecords"]:
-        lines += ["", "Change these DNS records:"]
-    for record in result["dnsRecords"]:
+    lines += record_lines(result["dnsRecords"])
+    return "\n".join([*lines, "", "To start the old copy again:", f"  {result['undo']}"])
+
+
+def record_lines(records: list[Json]) -> list[str]:
+    lines = ["", "Change these DNS records:"] if records else []
+    for record in records:
         old = f" (was {', '.join(record['from'])})" if record["from"] else ""
         new = ", ".join(record["to"]) or "no address yet; `shoal why` tells the reason"
         lines.append(f"  {record['host']} -> {new}{old}")
-    return "\n".join([*lines, "", "To start the old copy again:", f"  {result['undo']}"])
+    return lines

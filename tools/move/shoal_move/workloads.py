@@ -5,20 +5,26 @@ import time
 from . import plan, selection, stopping
 from .api import FIELD_MANAGER, in_parallel
 from .clusters import Cluster
-from .objects import Failure, Key, Object, at, is_finished, of_kind, values_at
+from .objects import Failure, Object, at, is_finished, of_kind, values_at
 from .terminal import wait_until_none
 
 RUNNING_KINDS = (*stopping.STOPPABLE_KINDS, "Job", "Pod")
 
 
 class Workloads:
-    """`skipped` has the objects that are neither stopped nor waited for, as KIND/NAME."""
+    """`skipped` has the objects that are neither stopped nor waited for, as KIND/NAME.
+    `successor` goes into the records of the workloads."""
 
     def __init__(
-        self, cluster: Cluster, namespaces: list[str], skipped: list[str], timeout_s: float
+        self,
+        cluster: Cluster,
+        namespaces: list[str],
+        skipped: list[str],
+        timeout_s: float,
+        successor: str,
     ):
         self._cluster, self._namespaces, self._timeout_s = cluster, namespaces, timeout_s
-        self._skipped = skipped
+        self._skipped, self._successor = skipped, successor
 
     def _skipped_uids(self, objects: list[Object]) -> set[str]:
         roots = [each for each in objects if selection.is_skipped(each.key, self._skipped)]
@@ -35,12 +41,11 @@ class Workloads:
         self._patch(workloads, dry_run=True)
 
     def _patch(self, workloads: list[Object], dry_run: bool = False) -> None:
-        now = time.time()
-        running = [each for each in workloads if not stopping.is_stopped(each)]
-        in_parallel(
-            lambda each: self._cluster.patch(each, stopping.stop_patch(each, now), dry_run=dry_run),
-            running,
-        )
+        # One after another, so that no patch is still on its way when the cleanup begins.
+        for each in workloads:
+            if not stopping.is_stopped(each):
+                patch = stopping.stop_patch(each, time.time(), self._successor)
+                self._cluster.patch(each, patch, dry_run=dry_run)
 
     def _stop(self, workloads: list[Object]) -> None:
         keys = {each.key for each in workloads}
@@ -97,10 +102,22 @@ class Workloads:
         for pod in self._still_running(workloads, volumes):
             raise Failure(f"{pod} runs in {self._cluster.name}, although it was stopped")
 
+    def stopped(self) -> list[Object]:
+        """Returns the workloads that an import has stopped."""
+        return [each for each in self.read() if stopping.record_of(each)]
+
+    def stopped_for_another_cluster(self) -> list[Object]:
+        records = [(each, stopping.record_of(each)) for each in self.read()]
+        return [
+            each
+            for each, record in records
+            if record and record.successor not in ("", self._successor)
+        ]
+
     def stopped_at(self) -> float | None:
         """Returns when an import has stopped the first workload that serves, in Unix time."""
         records = [stopping.record_of(each) for each in self.read() if each.kind != "CronJob"]
-        return min((record["at"] for record in records if record), default=None)
+        return min((record.at for record in records if record), default=None)
 
     def start_again(self) -> list[Object]:
         """Starts all that an import has stopped, and returns it."""
@@ -112,24 +129,30 @@ class Workloads:
             others = [entry for entry in entries if entry.get("manager") != FIELD_MANAGER]
             self._cluster.patch(workload, {"metadata": {"managedFields": others}})
 
-        stopped = [each for each in self.read() if stopping.record_of(each)]
+        stopped = self.stopped()
         in_parallel(start, stopped)
         return stopped
 
-    def await_ready(self, keys: list[Key], advice: str) -> None:
+    def await_ready(self, before: list[Object], advice: str) -> None:
+        """Waits until each workload has as many ready pods as it had `before`."""
+
         def pending() -> list[str]:
             current = {each.key: each for each in self.read()}
-            return [f"{key} is not ready" for key in keys if not is_ready(current.get(key))]
+            return [
+                f"{each} is not ready"
+                for each in before
+                if not has_ready_pods(current.get(each.key), stopping.ready_before(each))
+            ]
 
         wait_until_none(pending, self._timeout_s, advice)
 
 
-def is_ready(workload: Object | None) -> bool:
-    if not workload:
-        return False
+def has_ready_pods(workload: Object | None, count: int) -> bool:
+    """The workload may want fewer, as a DaemonSet does in a smaller cluster."""
+    if not workload or count == 0:
+        return count == 0
     status = workload.body.get("status", {})
     if status.get("observedGeneration", 0) < at(workload.body, "metadata.generation"):
         return False
-    if workload.kind == "DaemonSet":
-        return bool(status.get("numberReady", 0) >= status["desiredNumberScheduled"])
-    return bool(status.get("readyReplicas", 0) >= workload.spec["replicas"])
+    wanted = workload.spec.get("replicas", status.get("desiredNumberScheduled"))
+    return stopping.ready_pods(workload) >= min(count, int(wanted))

@@ -7,10 +7,11 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 import yaml
-from shoal_move import creation, pods, stopping
+from shoal_move import creation, pods, stopping, undoing
+from shoal_move.findings import Level
 from shoal_move.inventory import Inventory
-from shoal_move.objects import Failure, Key, Object, at, merged
-from shoal_move.plan import make_plan
+from shoal_move.objects import Failure, Key, Object, at, merged, new_object
+from shoal_move.plan import ORIGIN_ANNOTATION, make_plan
 
 SOURCE = (pathlib.Path(__file__).with_name("testdata") / "cluster.yaml").read_text()
 TARGET = """
@@ -40,7 +41,9 @@ def names(objects):
 def stopped(each):
     if each.kind not in ("Deployment", "StatefulSet", "CronJob"):
         return each
-    return Object(merged(each.body, stopping.stop_patch(each, now=1)) | {"status": {}})
+    return Object(
+        merged(each.body, stopping.stop_patch(each, now=1, successor="new")) | {"status": {}}
+    )
 
 
 class Plans(unittest.TestCase):
@@ -102,6 +105,32 @@ class Plans(unittest.TestCase):
         self.assertEqual(volume.spec["persistentVolumeReclaimPolicy"], "Retain")
         self.assertEqual(volume.spec["claimRef"], {"namespace": "shop", "name": "archive"})
 
+    def test_the_old_cluster_must_not_be_able_to_erase_a_shared_volume(self):
+        [finding] = [each for each in plan_for().findings if each.level > Level.NOTE]
+        self.assertIn("kubectl patch pv archive", finding.message)
+
+    def test_a_pod_that_cannot_be_stopped_also_blocks_an_nfs_volume(self):
+        plan = plan_for(skipped=["Deployment/web", "PersistentVolumeClaim/uploads"])
+        self.assertEqual(names(plan.unstoppable), ["Pod/web-1-a"])
+
+    def test_a_workload_that_was_broken_is_not_waited_for(self):
+        workloads = plan_for(change=stopped).workloads
+        self.assertEqual(list(map(stopping.ready_before, workloads)), [2, 1, 0, 0])
+
+    def test_going_back_also_stops_what_was_added_after_the_import(self):
+        def deployment(name, **annotations):
+            made = new_object("apps/v1", "Deployment", name, "shop")
+            return Object(merged(made.body, {"metadata": {"annotations": annotations}}))
+
+        release, imported = {"meta.helm.sh/release-name": "shop"}, {ORIGIN_ANNOTATION: "uid"}
+        objects = [deployment("web", **release, **imported), deployment("added", **release)]
+        objects += [deployment("replaced"), deployment("foreign")]
+        self.assertEqual(undoing.new_copy(objects, [deployment("replaced")]), objects[:3])
+        objects.append(
+            new_object("v1", "Namespace", "shop").with_annotation(ORIGIN_ANNOTATION, "uid")
+        )
+        self.assertEqual(undoing.new_copy(objects, []), objects)
+
     def test_replicated_volumes_stay_replicated(self):
         made = named(plan_for().objects, "StorageClass/longhorn")
         self.assertEqual(made.body["provisioner"], "replicated.shoal.dev")
@@ -157,6 +186,8 @@ class Pods(unittest.TestCase):
         self.assertEqual(
             [each["image"] for each in db.pod.spec["containers"]], ["busybox", "postgres"]
         )
+        [mount] = web.pod.spec["containers"][1]["volumeMounts"]
+        self.assertEqual((mount["mountPath"], mount["readOnly"]), ("/volumes/archive", True))
         self.assertNotIn("serve", json.dumps(db.pod.body))
 
     def test_a_reader_cannot_write_and_runs_beside_the_application(self):
