@@ -3,7 +3,7 @@
 import collections
 import dataclasses
 
-from . import findings, references, selection, trial
+from . import connections, findings, references, selection, trial
 from .api import Api, ignoring, in_parallel
 from .clusters import temporary_shoald
 from .findings import Finding, Level, Surroundings
@@ -15,7 +15,7 @@ NEVER_CHECKED = [
     "whether the images can be pulled, and exist for the architecture of the nodes",
     "whether the nodes have enough CPU, memory and disk space, and which taints they have",
     "what programs, operators and webhooks do when they run",
-    "addresses in Secrets and NetworkPolicies",
+    "the address ranges in NetworkPolicies, and host names that do not contain .svc",
 ]
 VERDICTS = {
     Level.NOTE: ("works", "works"),
@@ -108,7 +108,11 @@ def read_target(target: Api) -> list[Object]:
     """Returns what the verdicts depend on: the classes, definitions, nodes and addresses."""
     if not any(kind.endswith("shoal.dev") for kind in target.discovery.kinds):
         raise Failure(f"the target {target.name} is not a shoal cluster; choose one with --to")
-    kinds = [kind for kind in (*trial.STORED_KINDS, "ClusterRole", "Node") if kind != "LimitRange"]
+    kinds = [
+        kind
+        for kind in (*trial.STORED_KINDS, "ClusterRole", "Node", "Service")
+        if kind != "LimitRange"
+    ]
     objects = [each for listed in in_parallel(target.list_of, kinds) for each in listed]
     return objects + list(filter(None, [target.get(trial.LOAD_BALANCER_POOL)]))
 
@@ -136,7 +140,9 @@ def examine(
             with ignoring(403):
                 if existing := target.get(key):
                     around.objects[key] = existing
-    return found + findings.examine(objects, around)
+    around.namespaces = {each.namespace for each in objects}
+    rules = findings.RULES + connections.RULES
+    return found + [one for each in objects for rule in rules for one in rule(each, around)]
 
 
 def check_manifests(

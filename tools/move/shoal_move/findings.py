@@ -39,6 +39,8 @@ class Surroundings:
 
     # The checked objects, those that their controllers create, and those of the target.
     objects: dict[Key, Object]
+    # The namespaces of the checked objects.
+    namespaces: set[str] = dataclasses.field(default_factory=set)
     # None if there is no target.
     nodes: list[Object] | None = None
     # Kinds whose objects are unknown, because they could not be read.
@@ -77,9 +79,6 @@ SYSTEM_PATH = re.compile(
     r"|(/var)?/run(/(containerd|udev|dbus|systemd|log|xtables\.lock)(/.*)?)?/?$"
     r"|/etc(/(localtime|timezone|os-release|machine-id|hosts|passwd|group|ssl|pki)(/.*)?)?/?$"
 )
-# A ConfigMap may contain anything, so only the range of k3s' Services counts as a cluster IP.
-K3S_SERVICES = "10.43."
-ADDRESS = re.compile(r"(?<![\d.])\d+\.\d+\.\d+\.\d+(?![\d.]*\d|/\d)")
 REQUIRED_AFFINITY = "affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution"
 
 
@@ -282,23 +281,6 @@ def node_features(each: Object, around: Surroundings) -> Iterator[Finding]:
                 yield Finding(Level.NEEDS, each.key, field, text)
 
 
-def fixed_addresses(each: Object, around: Surroundings) -> Iterator[Finding]:
-    places = list(each.in_pod_spec("containers[].env[].value"))
-    for path in ("containers[].args", "containers[].command", "dnsConfig", "hostAliases"):
-        places += each.in_pod_spec(path)
-    if each.kind == "ConfigMap":
-        places += [(f"data[{key}]", text) for key, text in map_at(each.body, "data").items()]
-    for field, value in places:
-        for address in dict.fromkeys(ADDRESS.findall(str(value))):
-            if service := around.old_addresses.get(address):
-                text = f"{address} is the cluster IP of {service}, which will change."
-            elif address.startswith(K3S_SERVICES):
-                text = f"{address} is in the range of k3s' Services, which shoal does not use."
-            else:
-                continue
-            yield Finding(Level.CHANGE, each.key, field, text + " Use the name of the Service.")
-
-
 def class_without_controller(each: Object, around: Surroundings) -> Iterator[Finding]:
     """Admission trusts a class that exists, but it is only an object."""
     field = {
@@ -325,10 +307,5 @@ RULES = [
     node_selectors,
     host_paths,
     node_features,
-    fixed_addresses,
     class_without_controller,
 ]
-
-
-def examine(objects: list[Object], around: Surroundings) -> list[Finding]:
-    return [finding for each in objects for rule in RULES for finding in rule(each, around)]

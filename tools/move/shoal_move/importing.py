@@ -15,7 +15,7 @@ from . import check, creation, inventory, plan, stopping, summary
 from .api import in_parallel
 from .clusters import Cluster
 from .creation import Creation, State
-from .objects import Failure, Json, Key, of_kind
+from .objects import Failure, Json, Key, is_finished, of_kind
 from .plan import Plan
 from .terminal import agrees, counted, listed, say, show, wait_until_none
 from .volumes import Volumes, remove_own_pods
@@ -134,7 +134,8 @@ class Import:
         if made.unstoppable and not self._options.copy_only:
             raise Failure(
                 f"{made.unstoppable[0]} uses a volume, and the import cannot stop it. Run the "
-                "import with --copy-only, stop the pod, and then run it again without that flag"
+                "import with --copy-only, stop the pod, and then run it again without that flag. A "
+                "pod that you delete is not moved, so save its manifest if it has no controller"
             )
         options = self._options
         volumes = Volumes(self._source, self._target, made, options.image, options.timeout_s)
@@ -285,4 +286,11 @@ class Import:
         with contextlib.suppress(Failure):
             wait_until_none(pending, ADDRESS_TIMEOUT_S, "")
         undo = self._options.undo_command()
-        return {"downtimeSeconds": downtime_s, "dnsRecords": records, "undo": undo}
+        pods = of_kind(self._old.read(), "Pod")
+        running = [str(pod) for pod in pods if not is_finished(pod) and not stopping.is_ours(pod)]
+        return {
+            "downtimeSeconds": downtime_s,
+            "dnsRecords": records,
+            "stillAtSource": running,
+            "undo": undo,
+        }

@@ -33,6 +33,7 @@ def is_stopped(workload: Object) -> bool:
 class Record(NamedTuple):
     """The content of BEFORE_ANNOTATION."""
 
+    uid: str  # of the workload; a Deployment copies its annotations to its ReplicaSets
     at: float  # in seconds since 1970
     spec: Json  # the patch that starts the workload again
     ready: int  # how many pods were ready
@@ -45,7 +46,7 @@ def record_of(workload: Object) -> Record | None:
     if workload.kind not in STOPPABLE_KINDS or BEFORE_ANNOTATION not in workload.annotations:
         return None
     record = Record(**json.loads(workload.annotations[BEFORE_ANNOTATION]))
-    return record if is_stopped(workload) else None
+    return record if record.uid == workload.uid and is_stopped(workload) else None
 
 
 def ready_pods(workload: Object) -> int:
@@ -79,7 +80,7 @@ def stop_patch(workload: Object, now: float, successor: str) -> Json:
     if at(workload.spec, f"{retention}.whenScaled") == "Delete":
         stop |= {retention: {"whenScaled": "Retain"}}
         start |= {retention: {"whenScaled": "Delete"}}
-    record = json.dumps(Record(now, start, ready_pods(workload), successor)._asdict())
+    record = json.dumps(Record(workload.uid, now, start, ready_pods(workload), successor)._asdict())
     return {"metadata": {"annotations": {BEFORE_ANNOTATION: record}}, "spec": stop}
 
 

@@ -101,7 +101,9 @@ def dns_records(originals: list[Object], at_target: dict[Key, Object | None]) ->
 
 def result_text(result: Json, source: str, target: str) -> str:
     downtime = result["downtimeSeconds"]
-    lines = [f"The application runs in {target}, and is stopped in {source}."]
+    lines = [f"The application runs in {target}, and its workloads are stopped in {source}."]
+    if running := result["stillAtSource"]:
+        lines.append(f"These pods STILL RUN in {source}; stop them yourself: {listed(running, 20)}")
     if downtime is None:
         lines.append("There was no downtime, because no workload had to be stopped.")
     else:

@@ -56,7 +56,7 @@ def from_warning(key: Key, warning: str) -> Finding:
     for prefix, level in WARNING_LEVELS.items():
         if warning.startswith(prefix):
             field, _, message = warning.removeprefix(prefix).partition(": ")
-            return Finding(level, key, field, message)
+            return Finding(level, key, field, message[:1].upper() + message[1:])
     return Finding(Level.NOTE, key, "", warning)
 
 

@@ -173,6 +173,12 @@ class Plans(unittest.TestCase):
         again.spec["replicas"] = 7
         self.assertEqual(stopping.as_before(again).spec["replicas"], 7)
 
+    def test_a_replica_set_does_not_inherit_the_record_of_its_deployment(self):
+        deployment = stopped(named(plan_for().workloads, "Deployment/web"))
+        inherited = {"kind": "ReplicaSet", "metadata": {"uid": "web-1"}}
+        self.assertTrue(stopping.record_of(deployment))
+        self.assertIsNone(stopping.record_of(Object(merged(deployment.body, inherited))))
+
     def test_the_status_of_a_custom_resource_follows_its_new_generation(self):
         queue = named(plan_for().originals.values(), "Queue.example.com/queue")
         self.assertEqual(creation.rebased_status(queue, 1), {"observedGeneration": 1, "id": "q7"})
