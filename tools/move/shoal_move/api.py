@@ -13,7 +13,18 @@ import urllib.parse
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, NamedTuple, TypeVar
 
-from .objects import Failure, Json, Key, Object, at, group_of, qualified_kind, text_at, values_at
+from .objects import (
+    Failure,
+    Json,
+    Key,
+    Object,
+    at,
+    defined_kind,
+    group_of,
+    qualified_kind,
+    text_at,
+    values_at,
+)
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -185,7 +196,7 @@ class Api:
     def await_kinds(self, definitions: list[Object]) -> None:
         """Waits until the kinds of new CustomResourceDefinitions are served, for at most 10 s."""
         wanted = [
-            qualified_kind(text_at(each.spec, "group") + "/", text_at(each.spec, "names.kind"))
+            defined_kind(each)
             for each in definitions
             if any(values_at(each.spec, "versions[].served"))
         ]

@@ -8,7 +8,8 @@ from .api import Api, ignoring, in_parallel
 from .clusters import temporary_shoald
 from .findings import Finding, Level, Surroundings
 from .inventory import Inventory
-from .objects import Failure, Json, Key, Object, is_built_in, of_kind, values_at
+from .objects import Failure, Json, Key, Object, group_of, is_built_in, of_kind, values_at
+from .plan import ORIGIN_ANNOTATION
 from .terminal import counted, listed, wrapped
 
 NEVER_CHECKED = [
@@ -110,7 +111,7 @@ def read_target(target: Api) -> list[Object]:
         raise Failure(f"the target {target.name} is not a shoal cluster; choose one with --to")
     kinds = [
         kind
-        for kind in (*trial.STORED_KINDS, "ClusterRole", "Node", "Service")
+        for kind in (*trial.STORED_KINDS, "ClusterRole", "ClusterRoleBinding", "Node", "Service")
         if kind != "LimitRange"
     ]
     objects = [each for listed in in_parallel(target.list_of, kinds) for each in listed]
@@ -124,7 +125,7 @@ def examine(
     default_namespace: str = "default",
 ) -> list[Finding]:
     """Gives the objects their namespaces. Adds them to `around`, with what the target has."""
-    at_target = read_target(target) if target else trial.new_cluster()
+    at_target = around.at_target = read_target(target) if target else trial.new_cluster()
     with temporary_shoald() as api:
         trial.imitate(api, at_target)
         objects[:] = trial.with_namespaces(api, objects, default_namespace)
@@ -157,33 +158,40 @@ def without_target(target: Api | None) -> list[str]:
     return [] if target else [text]
 
 
+def operated_groups(objects: list[Object], namespaces: set[str] | None = None) -> set[str]:
+    """Returns the API groups that service accounts, of any or of these namespaces, may write."""
+    by_key = {each.key: each for each in objects}
+    roles = [
+        by_key.get(Key("ClusterRole", "", binding.body["roleRef"]["name"]))
+        for binding in of_kind(objects, "ClusterRoleBinding")
+        for namespace in values_at(binding.body, "subjects[].namespace")
+        if namespaces is None or namespace in namespaces
+    ]
+    return selection.groups_in_roles(list(filter(None, roles)))
+
+
 def missing_operators(
-    inventory: Inventory, objects: list[Object], target: Api | None
+    inventory: Inventory, objects: list[Object], at_target: list[Object]
 ) -> list[Finding]:
     """Finds custom resources whose definition moves, while their operator stays behind."""
-    by_key = {each.key: each for each in inventory.objects}
-    bound_roles = [
-        by_key[reference.to]
-        for binding in of_kind(inventory.objects, "ClusterRoleBinding")
-        for reference in references.references_of(binding)
-        if reference.field == "roleRef.name" and reference.to in by_key
-    ]
-    # A custom resource that owns something has an operator, too.
-    owned = {owner["uid"] for each in inventory.objects if each.template for owner in each.owners}
-    operated = selection.groups_in_roles(bound_roles)
-    moving = selection.groups_in_roles(objects)
+    # A custom resource that owns a workload has an operator, too.
+    owners = [owner for each in inventory.objects if each.template for owner in each.owners]
+    needed = operated_groups(inventory.objects) | {group_of(each["apiVersion"]) for each in owners}
 
-    found = []
-    for each in objects:
-        if is_built_in(each.group) or each.group in findings.REPLACED_GROUPS:
-            continue
-        if target and target.resource(each.kind):
-            continue
-        has_operator = each.group in operated or by_key[each.key].uid in owned
-        if has_operator and each.group not in moving:
-            text = f"It needs the operator of {each.group}. Install it first, or add its namespace."
-            found.append(Finding(Level.NEEDS, each.key, "kind", text))
-    return found
+    namespaces = {each.name for each in of_kind(at_target, "Namespace")}
+    present = selection.groups_in_roles(objects) | operated_groups(at_target, namespaces)
+    # An earlier import may have brought a definition without its operator.
+    for definition in of_kind(at_target, "CustomResourceDefinition"):
+        if ORIGIN_ANNOTATION not in definition.annotations:
+            present.add(definition.spec["group"])
+
+    missing = needed - present - findings.REPLACED_GROUPS.keys()
+    advice = "Install it first, or add its namespace."
+    return [
+        Finding(Level.NEEDS, each.key, "kind", f"It needs the operator of {each.group}. {advice}")
+        for each in objects
+        if each.group in missing and not is_built_in(each.group)
+    ]
 
 
 def check_inventory(
@@ -211,7 +219,8 @@ def check_inventory(
             if service.key != Key("Service", "default", "kubernetes")
         },
     )
-    found = examine(objects, around, target) + missing_operators(inventory, objects, target)
+    found = examine(objects, around, target)
+    found += missing_operators(inventory, objects, around.at_target)
 
     not_checked = NEVER_CHECKED + without_target(target)
     if inventory.unread:

@@ -39,6 +39,8 @@ class Surroundings:
 
     # The checked objects, those that their controllers create, and those of the target.
     objects: dict[Key, Object]
+    # The cluster-scoped objects and the Services of the target, or of a new cluster.
+    at_target: list[Object] = dataclasses.field(default_factory=list)
     # The namespaces of the checked objects.
     namespaces: set[str] = dataclasses.field(default_factory=set)
     # None if there is no target.
@@ -76,7 +78,7 @@ STANDARD_LABELS = {
 # Paths that every node has, and that contain no data of an application.
 SYSTEM_PATH = re.compile(
     r"/*$|/(proc|sys|dev|boot|lib/modules|usr|var/log|var/lib/kubelet|var/lib/containerd)(/|$)"
-    r"|(/var)?/run(/(containerd|udev|dbus|systemd|log|xtables\.lock)(/.*)?)?/?$"
+    r"|(/var)?/run(/|$)(?!.*(docker|k3s|rancher))"
     r"|/etc(/(localtime|timezone|os-release|machine-id|hosts|passwd|group|ssl|pki)(/.*)?)?/?$"
 )
 REQUIRED_AFFINITY = "affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution"

@@ -11,11 +11,11 @@ import dataclasses
 import shlex
 import time
 
-from . import check, creation, inventory, plan, stopping, summary
+from . import check, creation, inventory, plan, risks, selection, stopping, summary
 from .api import in_parallel
 from .clusters import Cluster
 from .creation import Creation, State
-from .objects import Failure, Json, Key, is_finished, of_kind
+from .objects import Failure, Json, Key, defined_kind, is_finished, of_kind
 from .plan import Plan
 from .terminal import agrees, counted, listed, say, show, wait_until_none
 from .volumes import Volumes, remove_own_pods
@@ -103,9 +103,13 @@ class Import:
     def _present(self, made: Plan) -> tuple[Json, bool]:
         """Shows the plan. Returns it, and whether the application will work."""
         skipped = [key for key, reason in made.left_out.items() if reason == "--skip"]
-        report = check.check_inventory(
-            made.inventory, made.objects, self._target, made.findings, skipped
-        )
+        found = risks.risks_of(made)
+        operated = selection.groups_in_roles(of_kind(made.objects, "ClusterRole"))
+        for each in of_kind(made.objects, "CustomResourceDefinition"):
+            if each.spec["group"] in operated:
+                resources = self._source.list_of(defined_kind(each))
+                found += risks.abandoned(each, resources, made)
+        report = check.check_inventory(made.inventory, made.objects, self._target, found, skipped)
         text = summary.plan_text(made, report, self._source.name, self._target.name)
         (say if self._options.json else show)(text)
         return summary.plan_json(made, report), report.works

@@ -3,7 +3,7 @@
 import dataclasses
 
 from .api import Api, Refused, Resource, in_parallel
-from .objects import Failure, Key, Object, at, qualified_kind, values_at
+from .objects import Failure, Key, Object, defined_kind, values_at
 
 # Records of the past, and state that its writers create again.
 TRANSIENT_KINDS = {
@@ -23,6 +23,7 @@ CLUSTER_KINDS = {
     "GatewayClass",
     "IngressClass",
     "MutatingWebhookConfiguration",
+    "Node",
     "PersistentVolume",
     "PriorityClass",
     "RuntimeClass",
@@ -78,9 +79,7 @@ def is_wanted(resource: Resource) -> bool:
 def storage_versions(definitions: list[Object]) -> dict[str, str]:
     """Maps kinds to the version in which they are stored, which needs no conversion webhook."""
     return {
-        qualified_kind(each.spec["group"] + "/", at(each.spec, "names.kind")): (
-            f"{each.spec['group']}/{version['name']}"
-        )
+        defined_kind(each): (f"{each.spec['group']}/{version['name']}")
         for each in definitions
         for version in values_at(each.spec, "versions[]")
         if version.get("storage") and version.get("served")

@@ -221,6 +221,13 @@ def of_kind(objects: Iterable[Object], *kinds: str) -> list[Object]:
     return [each for each in objects if each.kind in kinds]
 
 
+def defined_kind(definition: Object) -> str:
+    """The kind of a CustomResourceDefinition, as Object.kind has it."""
+    return qualified_kind(
+        text_at(definition.spec, "group") + "/", text_at(definition.spec, "names.kind")
+    )
+
+
 def claims_of(workload: Object) -> list[str]:
     """The claims that the pod template names. Those of volumeClaimTemplates are not among them."""
     return [name for _, name in workload.in_pod_spec("volumes[].persistentVolumeClaim.claimName")]

@@ -4,7 +4,6 @@ import dataclasses
 from typing import NamedTuple
 
 from . import selection, stopping
-from .findings import Finding, Level
 from .inventory import Inventory
 from .objects import (
     Failure,
@@ -84,7 +83,8 @@ class Plan:
     # Those of the objects that the target has of its own, and that the application can share.
     reused: list[Key]
     changes: list[Change]
-    findings: list[Finding]
+    # The classes that an import, this or an earlier one, has made in place of those of the source.
+    substitutes: set[Key]
     # The claims at the source that have data, and those of them whose files are copied.
     bound_claims: list[Object]
     volumes: list[Object]
@@ -254,40 +254,6 @@ def users_of(volumes: list[Object], pods: list[Object]) -> list[Object]:
     ]
 
 
-def remarks(originals: list[Object], volumes: list[Object]) -> list[Finding]:
-    """Returns what a user must know about an import, beyond the findings of a check."""
-    found = []
-    for each in originals:
-        if each.kind == "Pod":
-            text = "It has no controller, so it keeps running at the source. Delete it there."
-            found.append(Finding(Level.NOTE, each.key, "", text))
-        elif each.kind == "Secret" and each.body.get("type") == selection.SERVICE_ACCOUNT_TOKEN:
-            text = "It gets a new token. Give that to the clients that have the old one."
-            found.append(Finding(Level.NOTE, each.key, "", text))
-        elif each.kind == "PersistentVolume":
-            text = "Its files stay on the NFS server, which the new nodes must be able to mount."
-            found.append(Finding(Level.NOTE, each.key, "", text))
-            if each.spec.get("persistentVolumeReclaimPolicy") != "Retain":
-                text = (
-                    "The old cluster would erase these files when you delete the claim there. "
-                    f"Prevent that there first: kubectl patch pv {each.name} -p "
-                    """'{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'"""
-                )
-                found.append(
-                    Finding(Level.CHANGE, each.key, "spec.persistentVolumeReclaimPolicy", text)
-                )
-        elif each.template and any(
-            "fluxcd.io/" in key or "argoproj.io/" in key for key in each.labels | each.annotations
-        ):
-            text = "Suspend Flux or Argo CD for it first. They would start the old copy again."
-            found.append(Finding(Level.NOTE, each.key, "", text))
-    for claim in volumes:
-        if "ReadWriteOncePod" in claim.spec["accessModes"]:
-            text = "Only one pod may use it, so all of it is copied during the downtime."
-            found.append(Finding(Level.NOTE, claim.key, "spec.accessModes", text))
-    return found
-
-
 def make_plan(
     inventory: Inventory, target: list[Object], renamed: dict[str, str], skipped: list[str]
 ) -> Plan:
@@ -311,6 +277,7 @@ def make_plan(
         adapter.adapt(each)
 
     native = {each.key for each in target if ORIGIN_ANNOTATION not in each.annotations}
+    classes = {each.key for each in adapter.classes + target if each.kind.endswith("Class")}
     workloads = stoppable(chosen.objects, inventory.objects)
     # Jobs end by themselves.
     stopped = descendants(workloads + of_kind(inventory.objects, "Job"), inventory.objects)
@@ -322,7 +289,7 @@ def make_plan(
         left_out=chosen.left_out,
         reused=[each.key for each in objects if each.kind in SHARED_KINDS and each.key in native],
         changes=list(dict.fromkeys(adapter.changes)),
-        findings=remarks(chosen.objects, volumes),
+        substitutes=classes - native - {each.key for each in moving_classes},
         bound_claims=bound,
         volumes=volumes,
         workloads=workloads,

@@ -35,6 +35,9 @@ COPY_RESOURCES = {
 }
 
 
+ClaimName = tuple[str, str]  # with the namespace first
+
+
 class StandIn(NamedTuple):
     pod: Object
     # The workload or claim that it stands for.
@@ -93,10 +96,10 @@ def own_pod(name: str, namespace: str, labels: Json, claims: list[str], spec: Js
 
 def reader(plan: Plan, claim: Object, image: str) -> Object:
     container = copy_container(image, [claim.name], read_only=True)
-    if any(
-        each.namespace == claim.namespace
-        for each in of_kind(plan.inventory.objects, "ResourceQuota")
-    ):
+    neighbours = [each for each in plan.inventory.objects if each.namespace == claim.namespace]
+    ranges = of_kind(neighbours, "LimitRange")
+    has_defaults = any(values_at(each.spec, "limits[].default") for each in ranges)
+    if of_kind(neighbours, "ResourceQuota") and not has_defaults:
         container["resources"] = COPY_RESOURCES
     spec: Json = {"containers": [container], "tolerations": [{"operator": "Exists"}]}
     # Most volumes can be attached to only one node at a time.
@@ -134,6 +137,15 @@ def was_working(workload: Object) -> bool:
     return stopping.ready_before(workload) > 0
 
 
+def groups_of_claims(of_each_pod: list[set[ClaimName]]) -> dict[ClaimName, set[ClaimName]]:
+    """Claims must be on one node if any pod, even that of a CronJob, mounts them together."""
+    groups: dict[ClaimName, set[ClaimName]] = {}
+    for claims in of_each_pod:
+        group = claims.union(*(groups.get(claim, ()) for claim in claims))
+        groups |= dict.fromkeys(group, group)
+    return groups
+
+
 def stand_ins(plan: Plan, image: str) -> list[StandIn]:
     operated_pods = [each for each in plan.unstoppable if selection.is_run_by_operator(each)]
     future_pods = [
@@ -141,19 +153,21 @@ def stand_ins(plan: Plan, image: str) -> list[StandIn]:
         for workload in plan.workloads + operated_pods
         for claims in claims_of_each_pod(stopping.as_before(workload))
     ]
-    # Pods with several claims come first, because those claims must end up on one node. The claims
-    # that no pod uses come last.
-    future_pods.sort(key=lambda pair: (not was_working(pair[0]), -len(pair[1])))
+    # The first pod of a claim decides where it goes. The claims that no pod uses come last.
+    future_pods.sort(key=lambda pair: not was_working(pair[0]))
     future_pods += [(claim, [claim.name]) for claim in plan.volumes]
 
     copied = {(claim.namespace, claim.name) for claim in plan.volumes}
     on_nfs = {(claim.namespace, claim.name) for claim in plan.bound_claims} - copied
-    assigned: set[tuple[str, str]] = set()
+    groups = groups_of_claims(
+        [{(each.namespace, name) for name in claims} & copied for each, claims in future_pods]
+    )
+    assigned: set[ClaimName] = set()
     result: list[StandIn] = []
     for each, claims in future_pods:
-        mounted = [name for name in dict.fromkeys(claims) if (each.namespace, name) in copied]
-        received = [name for name in mounted if (each.namespace, name) not in assigned]
-        assigned |= {(each.namespace, name) for name in received}
+        group = {claim for name in claims for claim in groups.get((each.namespace, name), [])}
+        received = sorted(name for _, name in group - assigned)
+        assigned |= group
         is_vital = was_working(each)
         if not received and not is_vital:
             continue
@@ -173,13 +187,11 @@ def stand_ins(plan: Plan, image: str) -> list[StandIn]:
         for container in spec["containers"]:
             container["volumeMounts"] = mounts(shared, read_only=True)
         if received:
-            spec["containers"].insert(0, copy_container(image, mounted, read_only=False))
+            spec["containers"].insert(0, copy_container(image, received, read_only=False))
         else:
             spec["securityContext"] = map_at(template, "spec.securityContext")
         name = f"shoal-import-pod{len(result)}"
-        pod = own_pod(
-            name, each.namespace, each.pod_labels, shared + (mounted if received else []), spec
-        )
+        pod = own_pod(name, each.namespace, each.pod_labels, shared + received, spec)
         result.append(StandIn(pod, each.key, received, is_vital))
     return result
 

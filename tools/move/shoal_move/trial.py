@@ -5,7 +5,18 @@ from collections.abc import Iterator
 
 from .api import Api, Refused, ignoring, in_parallel
 from .findings import Finding, Level, replaced_kind
-from .objects import Json, Key, Object, drop, merged, new_object, of_kind, text_at, values_at
+from .objects import (
+    Json,
+    Key,
+    Object,
+    defined_kind,
+    drop,
+    merged,
+    new_object,
+    of_kind,
+    text_at,
+    values_at,
+)
 
 # The beginnings of the warnings that mean more than a note (docs/compatibility.md).
 WARNING_LEVELS = {
@@ -155,7 +166,7 @@ def create_namespaces(api: Api, names: set[str]) -> None:
 def with_namespaces(api: Api, objects: list[Object], default: str) -> list[Object]:
     """Gives each namespaced object a namespace, and takes it from the others."""
     cluster_scoped = {
-        f"{text_at(each.spec, 'names.kind')}.{text_at(each.spec, 'group')}"
+        defined_kind(each)
         for each in of_kind(objects, "CustomResourceDefinition")
         if each.spec.get("scope") == "Cluster"
     }

@@ -38,6 +38,10 @@ def stop_new_copy(source: Cluster, target: Cluster, options: Options) -> None:
     creation.write_state(target, options.namespaces, state._replace(phase="undone"))
     objects = inventory.read(target, options.namespaces).objects
     ours = new_copy(objects, old.stopped())
+    # Without their servers, these would refuse requests in all namespaces.
+    for each in of_kind(objects, *plan.LAST_KINDS):
+        if each.annotations.get(plan.ORIGIN_ANNOTATION) in origins.values():
+            target.delete(each.key)
     uids = plan.descendants(ours, objects)
     # Going back is urgent, and the Jobs write only to the copy that is given up.
     for job in of_kind(objects, "Job"):

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from . import pods, rsync, stopping
 from .api import Api, Refused, in_parallel
 from .clusters import Cluster
-from .objects import Failure, Key, Object
+from .objects import Failure, Key, Object, text_at
 from .plan import Plan, users_of
 from .terminal import PROGRESS_S, say, size_text, wait_until_none
 
@@ -51,13 +51,13 @@ def create_pod(cluster: Cluster, pod: Object, dry_run: bool = False) -> None:
             return
         if refusal.code != 403:
             raise
-        label = "pod-security.kubernetes.io/enforce=baseline"
-        relax = cluster.command("label", "--overwrite", "namespace", pod.namespace, label)
-        raise Failure(
-            f"{refusal}. The import needs a pod that runs as root in the namespace "
-            f"{pod.namespace}. Check your permissions and its quotas. If Pod Security is the "
-            f"reason, lower it until the import is done: {relax}"
-        ) from None
+        advice = "The import needs this pod. Check your permissions, and the namespace's quotas"
+        # Kubernetes marks these refusals only in their text.
+        if "PodSecurity" in text_at(refusal.status, "message"):
+            label = "pod-security.kubernetes.io/enforce=baseline"
+            relax = cluster.command("label", "--overwrite", "namespace", pod.namespace, label)
+            advice = f"The import needs a pod that runs as root. Until it is done, run: {relax}"
+        raise Failure(f"{refusal}. {advice}") from None
 
 
 def is_exclusive(claim: Object) -> bool:

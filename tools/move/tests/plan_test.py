@@ -7,7 +7,7 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 import yaml
-from shoal_move import creation, pods, stopping, undoing
+from shoal_move import check, creation, pods, risks, stopping, undoing
 from shoal_move.findings import Level
 from shoal_move.inventory import Inventory
 from shoal_move.objects import Failure, Key, Object, at, merged, new_object
@@ -23,8 +23,8 @@ TARGET = """
 """
 
 
-def plan_for(renamed=None, skipped=(), change=lambda each: each):
-    objects = [change(Object(body)) for body in yaml.safe_load(SOURCE)]
+def plan_for(renamed=None, skipped=(), change=lambda each: each, more="[]"):
+    objects = [change(Object(body)) for body in yaml.safe_load(SOURCE) + yaml.safe_load(more)]
     target = [Object(body) for body in yaml.safe_load(TARGET)]
     return make_plan(Inventory(["shop"], objects, []), target, renamed or {}, list(skipped))
 
@@ -106,7 +106,7 @@ class Plans(unittest.TestCase):
         self.assertEqual(volume.spec["claimRef"], {"namespace": "shop", "name": "archive"})
 
     def test_the_old_cluster_must_not_be_able_to_erase_a_shared_volume(self):
-        [finding] = [each for each in plan_for().findings if each.level > Level.NOTE]
+        [finding] = [each for each in risks.risks_of(plan_for()) if each.level > Level.NOTE]
         self.assertIn("kubectl patch pv archive", finding.message)
 
     def test_a_pod_that_cannot_be_stopped_also_blocks_an_nfs_volume(self):
@@ -184,6 +184,59 @@ class Plans(unittest.TestCase):
         self.assertEqual(creation.rebased_status(queue, 1), {"observedGeneration": 1, "id": "q7"})
 
 
+def patching(name, patch):
+    return lambda each: Object(merged(each.body, patch)) if str(each) == name else each
+
+
+class Risks(unittest.TestCase):
+    def expect(self, words, **changes):
+        """Only the changes cause a finding with these words."""
+
+        def messages(plan):
+            return " ".join(each.message for each in risks.risks_of(plan))
+
+        self.assertNotIn(words, messages(plan_for()))
+        self.assertIn(words, messages(plan_for(**changes)))
+
+    def test_a_private_ingress_is_not_published(self):
+        for name in ("tailscale", "nginx-internal"):
+            change = patching("Ingress/web", {"spec": {"ingressClassName": name}})
+            self.expect("may be private", change=change)
+
+    def test_a_pod_on_a_dead_node(self):
+        status = "status: {conditions: [{type: Ready, status: Unknown}]}"
+        node = f"[{{apiVersion: v1, kind: Node, metadata: {{name: old-2}}, {status}}}]"
+        self.expect("Pod/web-1-a cannot be stopped", more=node)
+
+    def test_a_job_that_helm_would_run_again(self):
+        patch = {"metadata": {"annotations": {"meta.helm.sh/release-name": "shop"}}}
+        self.expect("runs it again", change=patching("Job/migrate", patch))
+
+    def test_a_workload_that_k3s_would_start_again(self):
+        patch = {"metadata": {"labels": {"objectset.rio.cattle.io/hash": "1"}}}
+        self.expect("Tell k3s", change=patching("Deployment/web", patch))
+
+    def test_volumes_that_behave_differently_after_the_copy(self):
+        volume = "[{apiVersion: v1, kind: PersistentVolume, metadata: {name: pvc-1}, spec: %s}]"
+        self.expect("file server", more=volume % "{csi: {driver: nfs.csi.k8s.io}}")
+        change = patching("Pod/web-1-a", {"spec": {"securityContext": {"fsGroup": 1000}}})
+        self.expect("fsGroup", more=volume % "{hostPath: {path: /data}}", change=change)
+
+    def test_an_operator_that_other_namespaces_need(self):
+        plan = plan_for()
+        definition = named(plan.objects, "CustomResourceDefinition/queues.example.com")
+        queues = [new_object("example.com/v1", "Queue", "queue", name) for name in ("shop", "blog")]
+        self.assertEqual(risks.abandoned(definition, queues[:1], plan), [])
+        self.assertIn("blog", risks.abandoned(definition, queues, plan)[0].message)
+
+    def test_an_imported_definition_does_not_prove_an_operator(self):
+        plan = plan_for()
+        definition = named(plan.objects, "CustomResourceDefinition/queues.example.com")
+        imported = definition.with_annotation(ORIGIN_ANNOTATION, "uid")
+        self.assertEqual(check.missing_operators(plan.inventory, plan.objects, [definition]), [])
+        self.assertEqual(len(check.missing_operators(plan.inventory, plan.objects, [imported])), 1)
+
+
 class Pods(unittest.TestCase):
     def test_each_volume_is_received_where_its_pod_fits(self):
         web, db = pods.stand_ins(plan_for(), "busybox")
@@ -195,6 +248,25 @@ class Pods(unittest.TestCase):
         [mount] = web.pod.spec["containers"][1]["volumeMounts"]
         self.assertEqual((mount["mountPath"], mount["readOnly"]), ("/volumes/archive", True))
         self.assertNotIn("serve", json.dumps(db.pod.body))
+
+    def test_claims_that_a_cron_job_mounts_together_share_a_node(self):
+        volumes = [
+            {"persistentVolumeClaim": {"claimName": name}} for name in ("uploads", "data-db-0")
+        ]
+        job = {"spec": {"template": {"spec": {"volumes": volumes}}}}
+        plan = plan_for(change=patching("CronJob/report", {"spec": {"jobTemplate": job}}))
+        claims = [each.claims for each in pods.stand_ins(plan, "busybox")]
+        self.assertEqual(claims, [["data-db-0", "uploads"], []])
+
+    def test_a_reader_takes_the_defaults_of_a_limit_range(self):
+        quota = "- {apiVersion: v1, kind: ResourceQuota, metadata: {name: q, namespace: shop}}\n"
+        limits = quota.replace(
+            "ResourceQuota", "LimitRange, spec: {limits: [{default: {cpu: 1m}}]}"
+        )
+        for more, has_own in ((quota, True), (quota + limits, False)):
+            plan = plan_for(more=more)
+            [container] = pods.reader(plan, plan.volumes[0], "busybox").spec["containers"]
+            self.assertEqual("resources" in container, has_own)
 
     def test_a_reader_cannot_write_and_runs_beside_the_application(self):
         plan = plan_for()

@@ -31,7 +31,7 @@ spec:
           envFrom: [{secretRef: {name: generated}}, {configMapRef: {name: absent, optional: true}}, {configMapRef: {name: kube-root-ca.crt}}]
           env: [{name: DAY, valueFrom: {configMapKeyRef: {name: settings, key: day}}}]
           volumeMounts: [{name: data, mountPath: /data}]
-      volumes: [{name: zone, hostPath: {path: /etc/localtime}}]
+      volumes: [{name: zone, hostPath: {path: /etc/localtime}}, {name: run, hostPath: {path: /run/db}}]
   volumeClaimTemplates:
     - metadata: {name: data}
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
