@@ -70,6 +70,8 @@ def run_check(arguments: argparse.Namespace) -> int:
             )
             report = check.check_cluster(inventory.read(source, namespaces), target)
     print_result(arguments, report.to_json(), report.to_text())
+    if source_name and not report.works and arguments.output != "json":
+        show("`shoal import` takes care of classes, access modes and cluster IPs itself.")
     return 0 if report.works else EXIT_FAILED
 
 
