@@ -105,12 +105,19 @@ class Repeating(NotesStory):
         }
         self.old.apply("partly", broken, skipped)
 
+        self.assertIn("has no", self.start_import("--skip", "Deployment/typo").finish(1).messages)
         advice = self.move("--copy-only", "--skip", "Deployment/skipped").messages
         self.assertIn("--skip=Deployment/skipped", advice)
-        self.move("--skip", "Deployment/skipped")
+        self.assertNotIn("STILL RUN", self.move("--skip", "Deployment/skipped").messages)
         self.assertIn("imported already", self.move().messages)
         moved = [
             each["metadata"]["name"] for each in self.new.get("partly", "deployments")["items"]
         ]
         self.assertEqual(moved, ["broken", "notes"])
         self.assertEqual(self.old.get("partly", "deployment/skipped")["spec"]["replicas"], 1)
+
+        # Without its original, the new copy is all that there is.
+        self.old.kubectl("delete", "--namespace=partly", "deployment/notes")
+        refusal = self.start_import("--undo", "--yes", "--force").finish(1)
+        self.assertIn("Deployment/notes no longer exists", refusal.messages)
+        self.wait_for_pods(self.new)

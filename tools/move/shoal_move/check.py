@@ -6,6 +6,7 @@ import dataclasses
 from . import connections, findings, references, selection, trial
 from .api import Api, ignoring, in_parallel
 from .clusters import temporary_shoald
+from .creation import is_idle
 from .findings import Finding, Level, Surroundings
 from .inventory import Inventory
 from .objects import Failure, Json, Key, Object, group_of, is_built_in, of_kind, values_at
@@ -178,7 +179,7 @@ def missing_operators(
     owners = [owner for each in inventory.objects if each.template for owner in each.owners]
     needed = operated_groups(inventory.objects) | {group_of(each["apiVersion"]) for each in owners}
 
-    namespaces = {each.name for each in of_kind(at_target, "Namespace")}
+    namespaces = {each.name for each in of_kind(at_target, "Namespace") if not is_idle(each)}
     present = selection.groups_in_roles(objects) | operated_groups(at_target, namespaces)
     # An earlier import may have brought a definition without its operator.
     for definition in of_kind(at_target, "CustomResourceDefinition"):

@@ -112,6 +112,8 @@ def run_undo(
     try:
         with clusters.connect("target", arguments.to, arguments.kubeconfig) as target:
             undoing.stop_new_copy(source, target, options)
+    except undoing.Unsafe:
+        raise
     except Failure as failure:
         if not options.force:
             raise Failure(

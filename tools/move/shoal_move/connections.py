@@ -85,9 +85,27 @@ def isolates(policy: Object, workload: Object) -> bool:
     )
 
 
-def may_admit_nodes(policy: Object) -> bool:
-    rules = values_at(policy.spec, "ingress[]")
-    return any(not at(rule, "from") or values_at(rule, "from[].ipBlock") for rule in rules)
+def target_ports(service: Object, port: object, workload: Object) -> list[object]:
+    """Returns the number and the name of the container's port behind a port of the Service."""
+    targets = [
+        each.get("targetPort", each.get("port"))
+        for each in values_at(service.spec, "ports[]")
+        if isinstance(each, dict) and port in (each.get("port"), each.get("name"))
+    ]
+    for _, each in workload.in_pod_spec("containers[].ports[]"):
+        names = [at(each, "containerPort"), at(each, "name")]
+        if any(name in targets for name in names):
+            return names
+    return targets
+
+
+def rules_for(policies: list[Object], ports: list[object]) -> Iterator[object]:
+    for rule in (rule for policy in policies for rule in values_at(policy.spec, "ingress[]")):
+        listed = values_at(rule, "ports[]")
+        if not listed or any(
+            at(one, "port") in (None, *ports) or at(one, "endPort") for one in listed
+        ):
+            yield rule
 
 
 def closed_backends(each: Object, around: Surroundings) -> Iterator[Finding]:
@@ -104,12 +122,19 @@ def closed_backends(each: Object, around: Surroundings) -> Iterator[Finding]:
         service = around.objects.get(reference.to) if reference.to.kind == "Service" else None
         for workload in selected_by(service, around.objects.values()) if service else []:
             isolating = [policy for policy in policies if isolates(policy, workload)]
-            if isolating and not any(map(may_admit_nodes, isolating)):
-                text = (
-                    f"{isolating[0]} blocks its requests to {reference.to}, because they come from "
-                    "the nodes. Add an ipBlock with the addresses of the nodes to the policy."
-                )
-                yield Finding(Level.CHANGE, each.key, reference.field, text)
+            ports = target_ports(service, reference.port, workload) if service else []
+            rules = list(rules_for(isolating, ports))
+            if not isolating or not all(at(rule, "from") for rule in rules):
+                continue
+            has_addresses = any(values_at(rule, "from[].ipBlock") for rule in rules)
+            text = (
+                f"Its requests to {reference.to} come from the nodes. {isolating[0]} must admit "
+                "that port from everywhere, or from the address of each node and from the first "
+                "address of each node's podCIDR."
+            )
+            yield Finding(
+                Level.NOTE if has_addresses else Level.CHANGE, each.key, reference.field, text
+            )
 
 
 RULES = [fixed_addresses, services_elsewhere, node_ports, closed_backends]

@@ -40,6 +40,13 @@ class State(NamedTuple):
     downtime_s: float | None = None
 
 
+def is_idle(namespace: Object) -> bool:
+    """Whether an import has prepared this namespace or has been undone, so that nothing runs."""
+    if STATE_ANNOTATION not in namespace.annotations:
+        return ORIGIN_ANNOTATION in namespace.annotations
+    return State(**json.loads(namespace.annotations[STATE_ANNOTATION])).phase == "undone"
+
+
 def read_state(target: Api, origins: dict[str, str]) -> State | None:
     """Returns None if no namespace has been started at the target."""
     states = []
@@ -99,12 +106,6 @@ class Creation:
                 f"{self._target.name} already has {listed(taken, 20)}. Nothing was changed. "
                 "Delete each such object there, or keep it with --skip KIND/NAME"
             )
-
-    def remains(self) -> list[Object]:
-        """Returns what the target still has of an import that was undone, and what would keep its
-        old content: the claims, and all that was created at the start."""
-        wanted = self._active() + of_kind(self._plan.objects, "PersistentVolumeClaim")
-        return list(filter(None, in_parallel(self._target.get, [each.key for each in wanted])))
 
     def _create(self, each: Object) -> Object | None:
         """Returns None if the target has an object of its own that serves the purpose."""

@@ -15,7 +15,7 @@ from . import check, creation, inventory, plan, risks, selection, stopping, summ
 from .api import in_parallel
 from .clusters import Cluster
 from .creation import Creation, State
-from .objects import Failure, Json, Key, defined_kind, is_finished, of_kind
+from .objects import Failure, Json, Key, at, defined_kind, is_built_in, of_kind
 from .plan import Plan
 from .terminal import agrees, counted, listed, say, show, wait_until_none
 from .volumes import Volumes, remove_own_pods
@@ -125,6 +125,11 @@ class Import:
         if state and state.phase != "undone":
             return self._resume(state)
         made = self._make_plan()
+        for name in self._options.skipped:
+            if not any(selection.is_skipped(each.key, [name]) for each in made.inventory.objects):
+                raise Failure(
+                    f"the source has no {name}; give --skip a value such as Deployment/web"
+                )
         if state:
             self._require_no_remains(made)
 
@@ -223,10 +228,19 @@ class Import:
         say("No data was lost. Repeat the command to go on; it keeps what has been copied.")
 
     def _require_no_remains(self, made: Plan) -> None:
-        remains = collections.defaultdict(list)
-        for each in Creation(self._target, made).remains():
-            remains[each.namespace or made.namespaces[0]].append(str(each))
-        commands = [self._target.command("delete", "-n", name, *remains[name]) for name in remains]
+        existing = creation.origins_of(self._at_target).keys() & made.namespaces
+        present = inventory.read(self._target, sorted(existing)).objects
+        remains, commands = collections.defaultdict(list), []
+        for each in plan.remains(made, present):
+            namespace = each.namespace or made.namespaces[0]
+            remains[namespace].append(str(each))
+            # The operator that would remove the finalizers may have been stopped.
+            if at(each.body, "metadata.finalizers") and not is_built_in(each.group):
+                patch = '--patch={"metadata":{"finalizers":null}}'
+                commands.append(
+                    self._target.command("patch", "-n", namespace, str(each), "--type=merge", patch)
+                )
+        commands += [self._target.command("delete", "-n", name, *remains[name]) for name in remains]
         if commands:
             raise Failure(
                 f"an earlier import was undone, and {self._target.name} still has its copy. To "
@@ -290,8 +304,7 @@ class Import:
         with contextlib.suppress(Failure):
             wait_until_none(pending, ADDRESS_TIMEOUT_S, "")
         undo = self._options.undo_command()
-        pods = of_kind(self._old.read(), "Pod")
-        running = [str(pod) for pod in pods if not is_finished(pod) and not stopping.is_ours(pod)]
+        running = list(map(str, self._old.running_pods()))
         return {
             "downtimeSeconds": downtime_s,
             "dnsRecords": records,

@@ -233,6 +233,11 @@ def claims_of(workload: Object) -> list[str]:
     return [name for _, name in workload.in_pod_spec("volumes[].persistentVolumeClaim.claimName")]
 
 
+def is_down(node: Object) -> bool:
+    conditions = values_at(node.body, "status.conditions[]")
+    return any(each["type"] == "Ready" and each["status"] != "True" for each in conditions)
+
+
 def is_finished(pod_or_job: Object) -> bool:
     if pod_or_job.kind == "Pod":
         return at(pod_or_job.body, "status.phase") in ("Succeeded", "Failed")

@@ -18,6 +18,7 @@ from .objects import (
     of_kind,
     values_at,
 )
+from .references import is_claim_of
 
 # These kinds start nothing and attract no traffic, so they are created, in this order, while the
 # application still runs at the source.
@@ -259,9 +260,6 @@ def make_plan(
 ) -> Plan:
     """`target` has its cluster-scoped objects. `renamed` maps old storage classes to new ones."""
     source = {each.key: each for each in inventory.objects}
-    for name in skipped:
-        if not any(selection.is_skipped(key, [name]) for key in source):
-            raise Failure(f"the source has no {name}; give --skip a value such as Deployment/web")
     chosen = selection.select(inventory, skipped)
     claims = of_kind(chosen.objects, "PersistentVolumeClaim")
     bound = [claim for claim in claims if at(claim.body, "status.phase") == "Bound"]
@@ -295,3 +293,24 @@ def make_plan(
         workloads=workloads,
         unstoppable=[pod for pod in users if pod.uid not in stopped],
     )
+
+
+def remains(plan: Plan, at_target: list[Object]) -> list[Object]:
+    """Returns what the target still has of an import that was undone, and what a new import would
+    not replace: the claims, the history of the releases, and all that was created at the start."""
+    keys = {each.key for each in plan.objects if each.kind not in PASSIVE_KINDS}
+    keys |= {each.key for each in of_kind(plan.objects, "PersistentVolumeClaim")}
+    releases = {
+        (each.namespace, each.release) for each in plan.objects if each.release and each.namespace
+    }
+    stateful_sets = of_kind(plan.objects, "StatefulSet")
+
+    def is_left(each: Object) -> bool:
+        if each.kind == "PersistentVolumeClaim" and any(
+            each.namespace == owner.namespace and is_claim_of(each, owner)
+            for owner in stateful_sets
+        ):
+            return True
+        return each.key in keys or ((each.namespace, each.release) in releases and not each.owners)
+
+    return [each for each in at_target if is_left(each) and each.key not in plan.left_out]

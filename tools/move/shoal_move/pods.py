@@ -11,7 +11,19 @@ import hashlib
 from typing import NamedTuple
 
 from . import selection, stopping
-from .objects import Json, Key, Object, at, claims_of, drop, map_at, new_object, of_kind, values_at
+from .objects import (
+    Json,
+    Key,
+    Object,
+    at,
+    claims_of,
+    drop,
+    map_at,
+    new_object,
+    of_kind,
+    text_at,
+    values_at,
+)
 from .plan import Plan, users_of
 
 # The container that runs rsync. It has each claim at /volumes/NAME.
@@ -234,3 +246,17 @@ def obstacle_of(pod: Object | None) -> Obstacle | None:
         if is_ours:
             return Obstacle(f"cannot run a shell in {container['image']}: {state}", is_error=True)
     return None
+
+
+def trouble_with_volumes(pod: Object, events: list[Object]) -> str:
+    """Only Events tell why a volume is not there. Returns the last one in parentheses, or ""."""
+    messages = [
+        text_at(each.body, "message")
+        for each in events
+        if each.body.get("reason") in ("FailedMount", "FailedAttachVolume", "ProvisioningFailed")
+        and (
+            at(each.body, "involvedObject.uid") == pod.uid
+            or at(each.body, "involvedObject.name") in claims_of(pod)
+        )
+    ]
+    return f" ({messages[-1]})" if messages else ""

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from . import selection
 from .findings import Finding, Level
-from .objects import Key, Object, at, claims_of, is_finished, of_kind, text_at, values_at
+from .objects import Key, Object, at, claims_of, is_down, is_finished, of_kind, text_at
 from .plan import OLD_INGRESS_CLASS, Plan, descendants
 
 # Parts of the names of controllers that usually serve the public, as the built-in Ingress does.
@@ -73,7 +73,8 @@ def of_route(each: Object, plan: Plan, source: dict[Key, Object]) -> Iterator[tu
         yield (
             Level.NEEDS,
             f"Its class {key.name} may be private, but everybody who reaches the new nodes would "
-            f"reach it. Install its controller first, or create {key} there for shoal's.",
+            f"reach it. Install its controller first, or create {key} there with the "
+            f"controller shoal.dev/{each.kind.lower()}.",
         )
 
 
@@ -85,8 +86,7 @@ def of_namespace(name: str, plan: Plan, source: dict[Key, Object]) -> Iterator[t
             continue
         if each.kind == "Pod" and each.uid in stopping and not is_finished(each):
             node = source.get(Key("Node", "", text_at(each.spec, "nodeName")))
-            conditions = values_at(node and node.body, "status.conditions[]")
-            if any(one["type"] == "Ready" and one["status"] != "True" for one in conditions):
+            if node and is_down(node):
                 text = f"{each} cannot be stopped, because its node is not ready."
                 yield Level.NEEDS, f"{text} Start that node, or delete it if it is gone."
         is_hook = "helm.sh/hook" in each.annotations

@@ -1,11 +1,35 @@
 """`shoal import --undo`: stops the new copy, and then starts the old one."""
 
-from . import creation, inventory, plan, stopping
+from collections.abc import Iterator
+
+from . import creation, inventory, plan, selection, stopping
 from .clusters import Cluster
+from .findings import Surroundings, node_selectors
 from .importing import Options, origins_at, step
-from .objects import Failure, Object, is_finished, of_kind
+from .objects import Failure, Key, Object, at, is_down, is_finished, of_kind, text_at
 from .terminal import say
 from .volumes import remove_own_pods
+
+
+class Unsafe(Failure):
+    """Going back would do harm. --force does not override this."""
+
+
+def lost_at_source(imported: list[Object], old: list[Object]) -> Iterator[tuple[Object, str]]:
+    """Yields the workloads and claims whose original can no longer take over, with the reason."""
+    originals = {each.key: each for each in old}
+    around = Surroundings({}, nodes=[node for node in of_kind(old, "Node") if not is_down(node)])
+    for each in of_kind(imported, "PersistentVolumeClaim", *stopping.STOPPABLE_KINDS):
+        original = originals.get(each.key)
+        volume = originals.get(
+            Key("PersistentVolume", "", text_at(original and original.spec, "volumeName"))
+        )
+        if not original:
+            yield each, "no longer exists"
+        elif at(original.body, "status.phase") == "Lost":
+            yield each, "has lost its volume"
+        elif volume and any(node_selectors(volume, around)):
+            yield each, "is on a node that is gone or not ready"
 
 
 def new_copy(objects: list[Object], old: list[Object]) -> list[Object]:
@@ -28,15 +52,26 @@ def stop_new_copy(source: Cluster, target: Cluster, options: Options) -> None:
     origins = origins_at(source, target, options.namespaces)
     old = options.workloads_in(source, successor=target)
     for workload in old.stopped_for_another_cluster():
-        raise Failure(f"{workload} has not moved to {target.name}; name its cluster with --to")
+        raise Unsafe(f"{workload} has not moved to {target.name}; name its cluster with --to")
     state = creation.read_state(target, origins)
     remove_own_pods(target, options.namespaces, options.timeout_s)
     if not state:
         return
 
+    objects = inventory.read(target, options.namespaces).objects
+    imported = [each for each in objects if plan.ORIGIN_ANNOTATION in each.annotations]
+    imported = [each for each in imported if not each.owners or not each.template]
+    for each, reason in lost_at_source(
+        imported, inventory.read(source, options.namespaces).objects
+    ):
+        if not selection.is_skipped(each.key, options.skipped):
+            raise Unsafe(
+                f"in {source.name}, {each} {reason}, so nothing was stopped. To go back without "
+                f"it, add --skip {each}"
+            )
+
     step(f"stopping the application in {target.name}")
     creation.write_state(target, options.namespaces, state._replace(phase="undone"))
-    objects = inventory.read(target, options.namespaces).objects
     ours = new_copy(objects, old.stopped())
     # Without their servers, these would refuse requests in all namespaces.
     for each in of_kind(objects, *plan.LAST_KINDS):

@@ -2,11 +2,12 @@
 
 import collections
 import concurrent.futures
+import functools
 import time
 from typing import NamedTuple
 
 from . import pods, rsync, stopping
-from .api import Api, Refused, in_parallel
+from .api import Api, Refused, ignoring, in_parallel
 from .clusters import Cluster
 from .objects import Failure, Key, Object, text_at
 from .plan import Plan, users_of
@@ -87,6 +88,15 @@ class Volumes:
         failing_since: dict[Key, float] = {}
         wanted = list(wanted)
 
+        start = time.monotonic()
+
+        @functools.cache
+        def events(namespace: str, period: int) -> list[Object]:
+            """Reads them once in each period, and not in the first."""
+            with ignoring(403):
+                return cluster.list_of("Event", namespace) if period else []
+            return []
+
         def pending() -> list[str]:
             current = {pod.key: pod for pod in pods_in(cluster, self._plan.namespaces)}
             missing = []
@@ -95,6 +105,11 @@ class Volumes:
                 if not obstacle:
                     continue
                 text = f"in {cluster.name}, the pod for {each.purpose} {obstacle.text}"
+                if not obstacle.is_error:
+                    period = int((time.monotonic() - start) / PROGRESS_S)
+                    text += pods.trouble_with_volumes(
+                        current[each.pod.key], events(each.pod.namespace, period)
+                    )
                 missing.append(text)
                 if not obstacle.is_error:
                     failing_since.pop(each.pod.key, None)

@@ -102,6 +102,13 @@ class Workloads:
         for pod in self._still_running(workloads, volumes):
             raise Failure(f"{pod} runs in {self._cluster.name}, although it was stopped")
 
+    def running_pods(self) -> list[Object]:
+        """Apart from the skipped ones, and those of the import."""
+        objects = self.read()
+        skipped = self._skipped_uids(objects)
+        pods = [pod for pod in of_kind(objects, "Pod") if pod.uid not in skipped]
+        return [pod for pod in pods if not is_finished(pod) and not stopping.is_ours(pod)]
+
     def stopped(self) -> list[Object]:
         """Returns the workloads that an import has stopped."""
         return [each for each in self.read() if stopping.record_of(each)]

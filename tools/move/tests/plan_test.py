@@ -11,7 +11,7 @@ from shoal_move import check, creation, pods, risks, stopping, undoing
 from shoal_move.findings import Level
 from shoal_move.inventory import Inventory
 from shoal_move.objects import Failure, Key, Object, at, merged, new_object
-from shoal_move.plan import ORIGIN_ANNOTATION, make_plan
+from shoal_move.plan import ORIGIN_ANNOTATION, make_plan, remains
 
 SOURCE = (pathlib.Path(__file__).with_name("testdata") / "cluster.yaml").read_text()
 TARGET = """
@@ -131,6 +131,30 @@ class Plans(unittest.TestCase):
         )
         self.assertEqual(undoing.new_copy(objects, []), objects)
 
+    def test_going_back_needs_the_originals_and_their_nodes(self):
+        local = """[{apiVersion: v1, kind: PersistentVolume, metadata: {name: pvc-2}, spec: {
+            nodeAffinity: {required: {nodeSelectorTerms: [{matchFields: [
+                {key: metadata.name, operator: In, values: [old-1]}]}]}}}}]"""
+        plan = plan_for(more=local)
+        old = [each for each in plan.inventory.objects if str(each) != "Deployment/web"]
+
+        def lost(*more):
+            return [str(each) for each, _ in undoing.lost_at_source(plan.objects, [*old, *more])]
+
+        self.assertEqual(lost(), ["PersistentVolumeClaim/data-db-0", "Deployment/web"])
+        self.assertEqual(lost(new_object("v1", "Node", "old-1")), ["Deployment/web"])
+
+    def test_a_second_import_does_not_inherit_later_revisions_or_claims(self):
+        patch = {"metadata": {"annotations": {"meta.helm.sh/release-name": "shop"}}}
+        plan = plan_for(change=patching("Deployment/web", patch))
+        revision = new_object("v1", "Secret", "sh.helm.release.v1.shop.v2", "shop")
+        revision.body["metadata"]["labels"] = {"owner": "helm", "name": "shop"}
+        claims = [
+            new_object("v1", "PersistentVolumeClaim", name, "shop")
+            for name in ("data-db-1", "foreign")
+        ]
+        self.assertEqual(remains(plan, [revision, *claims]), [revision, claims[0]])
+
     def test_replicated_volumes_stay_replicated(self):
         made = named(plan_for().objects, "StorageClass/longhorn")
         self.assertEqual(made.body["provisioner"], "replicated.shoal.dev")
@@ -151,9 +175,6 @@ class Plans(unittest.TestCase):
         )
         self.assertEqual(names(plan.unstoppable), ["Pod/web-1-a"])
         self.assertEqual(plan_for().unstoppable, [])
-        self.assertRaisesRegex(
-            Failure, "has no Deployment/wbe", plan_for, skipped=["Deployment/wbe"]
-        )
 
     def test_a_stopped_application_has_the_same_plan(self):
         before, after = plan_for(), plan_for(change=stopped)
@@ -273,6 +294,12 @@ class Pods(unittest.TestCase):
         spec = pods.reader(plan, plan.volumes[0], "busybox").spec
         self.assertEqual(spec["nodeName"], "old-2")
         self.assertTrue(spec["containers"][0]["volumeMounts"][0]["readOnly"])
+
+    def test_the_reason_for_a_missing_volume_comes_from_an_event(self):
+        pod = pods.stand_ins(plan_for(), "busybox")[0].pod
+        about = {"involvedObject": {"name": "uploads", "uid": "claim"}}
+        event = Object({"reason": "ProvisioningFailed", "message": "the pool is full", **about})
+        self.assertEqual(pods.trouble_with_volumes(pod, [event]), " (the pool is full)")
 
     def test_an_image_that_cannot_be_pulled_is_an_obstacle(self):
         pod = pods.stand_ins(plan_for(), "busybox")[1].pod

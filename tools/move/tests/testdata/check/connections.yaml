@@ -1,4 +1,4 @@
-# Connections that work only in the old cluster. The policy of "open" admits the nodes.
+# Connections that work only in the old cluster. The policy of "open" may admit the nodes.
 apiVersion: v1
 kind: Pod
 metadata: {name: web, labels: {app: web}}
@@ -21,7 +21,7 @@ kind: NetworkPolicy
 metadata: {name: only-traefik}
 spec:
   podSelector: {}
-  ingress: [{from: [{namespaceSelector: {}, podSelector: {matchLabels: {app.kubernetes.io/name: traefik}}}]}]
+  ingress: [{from: [{namespaceSelector: {}, podSelector: {matchLabels: {app.kubernetes.io/name: traefik}}}]}, {ports: [{port: 9090}]}]
 ---
 {apiVersion: v1, kind: Pod, metadata: {name: open, labels: {app: open}}, spec: {containers: [{name: web, image: web}]}}
 ---
