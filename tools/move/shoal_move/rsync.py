@@ -40,6 +40,8 @@ exec dd bs=256k <&3 2>/dev/null 4>&- 5<&-
 FLAGS = [
     *("--archive", "--hard-links", "--acls", "--xattrs", "--sparse", "--numeric-ids"),
     *("--delete", "--blocking-io"),
+    # Otherwise, the holes of sparse files would travel as zeros.
+    *("--compress", "--compress-level=1"),
     # Compares times in nanoseconds. A database writes a file many times within a second.
     "--modify-window=-1",
     # These belong to the file system and to the old node.

@@ -41,7 +41,9 @@ class Copies(unittest.TestCase):
             file.truncate(64 << 20)
         (self.new / "stale").touch()
 
-        self.assertEqual(self.transfer("--inplace").run().incomplete, "")
+        transfer = self.transfer("--inplace")
+        self.assertEqual(transfer.run().incomplete, "")
+        self.assertLess(transfer.moved_bytes, 8 << 20)
         self.assertEqual(sorted(os.listdir(self.new)), sorted(os.listdir(self.old)))
         self.assertEqual((self.new / "hard").read_bytes(), (self.old / "hard").read_bytes())
         self.assertTrue((self.new / "hard").samefile(self.new / "a b\n"))
