@@ -109,12 +109,22 @@ class Repeating(NotesStory):
         advice = self.move("--copy-only", "--skip", "Deployment/skipped").messages
         self.assertIn("--skip=Deployment/skipped", advice)
         self.assertNotIn("STILL RUN", self.move("--skip", "Deployment/skipped").messages)
-        self.assertIn("imported already", self.move().messages)
+        repeated = self.move().messages
+        self.assertIn("imported already", repeated)
+        self.assertNotIn("STILL RUN", repeated)
         moved = [
             each["metadata"]["name"] for each in self.new.get("partly", "deployments")["items"]
         ]
         self.assertEqual(moved, ["broken", "notes"])
         self.assertEqual(self.old.get("partly", "deployment/skipped")["spec"]["replicas"], 1)
+
+        # A repeat says that the application runs only if it does.
+        self.new.kubectl("cordon", "--selector=kubernetes.io/hostname")
+        try:
+            self.new.kubectl("delete", "--namespace=partly", "pods", "--all")
+            self.assertIn("is not ready", self.start_import("--timeout=2").finish(1).messages)
+        finally:
+            self.new.kubectl("uncordon", "--selector=kubernetes.io/hostname")
 
         # Without its original, the new copy is all that there is.
         self.old.kubectl("delete", "--namespace=partly", "deployment/notes")

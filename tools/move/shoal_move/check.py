@@ -205,7 +205,7 @@ def check_inventory(
     """`objects` are the portable ones of the inventory, and `more` has findings of the caller."""
     keys = {each.key for each in objects}
     around = Surroundings(
-        # What a controller has created at the source, it will create at the target.
+        # Controllers will create their objects again at the target.
         objects={
             each.key: each
             for each in inventory.objects

@@ -15,7 +15,7 @@ from . import check, creation, inventory, plan, risks, selection, stopping, summ
 from .api import in_parallel
 from .clusters import Cluster
 from .creation import Creation, State
-from .objects import Failure, Json, Key, at, defined_kind, is_built_in, of_kind
+from .objects import Failure, Json, Key, Object, at, defined_kind, is_built_in, of_kind
 from .plan import Plan
 from .terminal import agrees, counted, listed, say, show, wait_until_none
 from .volumes import Volumes, remove_own_pods
@@ -24,6 +24,7 @@ from .workloads import Workloads
 DEFAULT_IMAGE = "busybox:1"
 ADDRESS_TIMEOUT_S = 10
 CLEANUP_TIMEOUT_S = 60
+WHY_NOT_READY = "`shoal why KIND/NAME` tells the reason."
 
 
 @dataclasses.dataclass
@@ -252,6 +253,8 @@ class Import:
         """Goes on with an import whose application may have run at the target."""
         options = self._options
         options.skipped, options.storage_classes = state.skipped, state.storage_classes
+        self._old = options.workloads_in(self._source, successor=self._target)
+        self._new = options.workloads_in(self._target)
         made = self._make_plan()
         if running := [str(each) for each in made.workloads if not stopping.is_stopped(each)]:
             raise Failure(
@@ -260,7 +263,8 @@ class Import:
             )
         if state.phase == "done":
             say("The application has been imported already. Nothing was changed.")
-            return self._result(made, state.downtime_s)
+            self._new.await_ready(made.workloads, WHY_NOT_READY)
+            return self._result(made, state.downtime_s, self._old.running_pods())
         if options.dry_run or options.copy_only:
             raise Failure(f"only the start is left to do; run: {options.move_command()}")
         return self._start(made)
@@ -270,14 +274,15 @@ class Import:
         step(f"starting the application in {self._target.name}")
         state = State("starting", self._origins, options.skipped, options.storage_classes)
         try:
-            stopped_at = self._old.stopped_at()
+            # From here on, the import does not depend on the source.
+            stopped_at, left_running = self._old.stopped_at(), self._old.running_pods()
             creation.write_state(self._target, options.namespaces, state)
             Creation(self._target, made).create_active()
             try:
-                self._new.await_ready(made.workloads, "`shoal why KIND/NAME` tells the reason.")
+                self._new.await_ready(made.workloads, WHY_NOT_READY)
             except Failure:
                 # The rest of the application may serve.
-                say("\n".join(summary.record_lines(self._result(made, None)["dnsRecords"])))
+                say("\n".join(summary.record_lines(self._dns_records(made))))
                 raise
             downtime_s = None if stopped_at is None else round(time.time() - stopped_at, 1)
             state = state._replace(phase="done", downtime_s=downtime_s)
@@ -289,9 +294,9 @@ class Import:
             raise
         finally:
             self._remove_pods(self._source)
-        return self._result(made, downtime_s)
+        return self._result(made, downtime_s, left_running)
 
-    def _result(self, made: Plan, downtime_s: float | None) -> Json:
+    def _dns_records(self, made: Plan) -> list[Json]:
         originals = list(made.originals.values())
         keys = [each.key for each in of_kind(originals, *summary.EXPOSED_KINDS)]
         records: list[Json] = []
@@ -303,11 +308,12 @@ class Import:
 
         with contextlib.suppress(Failure):
             wait_until_none(pending, ADDRESS_TIMEOUT_S, "")
-        undo = self._options.undo_command()
-        running = list(map(str, self._old.running_pods()))
+        return records
+
+    def _result(self, made: Plan, downtime_s: float | None, left_running: list[Object]) -> Json:
         return {
             "downtimeSeconds": downtime_s,
-            "dnsRecords": records,
-            "stillAtSource": running,
-            "undo": undo,
+            "dnsRecords": self._dns_records(made),
+            "stillAtSource": list(map(str, left_running)),
+            "undo": self._options.undo_command(),
         }
