@@ -2,5 +2,5 @@
 # filter and score, listed in plugins/plugins.cpp. devices/ allocates ResourceClaims. runner/ has the actor.
 shoal_subfolders()
 shoal_module(scheduler PURE
-             LINKS base values descriptor kinds walk objects store registry log_format cel oci
+             LINKS base values descriptor kinds walk objects store registry obstacles log_format cel oci
              TEST_LINKS golden scheduler_testing scheduler_config)

@@ -1,11 +1,10 @@
 #include "actors/scheduler/model/storage.hpp"
 
+#include "actors/api/writes/obstacles/claim_rules.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 
 namespace shoal::scheduler {
 namespace {
-
-constexpr std::string_view class_annotation = "volume.beta.kubernetes.io/storage-class";
 
 template <class Named>
 std::string key_of(const Named& claim) {
@@ -13,16 +12,6 @@ std::string key_of(const Named& claim) {
 }
 
 }  // namespace
-
-std::string class_name(const core::PersistentVolumeClaim& claim) {
-  const auto* annotated = claim.metadata.annotations.get(class_annotation);
-  return annotated ? *annotated : claim.spec.storageClassName.value_or("");
-}
-
-std::string class_name(const core::PersistentVolume& volume) {
-  const auto* annotated = volume.metadata.annotations.get(class_annotation);
-  return annotated ? *annotated : volume.spec.storageClassName;
-}
 
 void Storage::put_volume(const std::string& name,
                          std::shared_ptr<const core::PersistentVolume> next) {
@@ -37,7 +26,7 @@ void Storage::put_volume(const std::string& name,
 }
 
 const storage::StorageClass* Storage::class_of(const core::PersistentVolumeClaim& claim) const {
-  return classes.find(class_name(claim));
+  return classes.find(api::storage_class_of(claim));
 }
 
 const core::PersistentVolume* Storage::reserved_for(

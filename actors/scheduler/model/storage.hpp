@@ -87,8 +87,4 @@ class Storage {
   std::map<std::string, AssumedChoice> assumed_;           // by the key of the claim
 };
 
-// The name of the storage class. The annotation that preceded the field takes precedence.
-std::string class_name(const core::PersistentVolumeClaim& claim);
-std::string class_name(const core::PersistentVolume& volume);
-
 }  // namespace shoal::scheduler

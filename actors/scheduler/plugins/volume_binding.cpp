@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/api/writes/obstacles/claim_rules.hpp"
 #include "actors/scheduler/model/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
@@ -65,8 +66,9 @@ bool suits(const Volume& volume, const Claim& claim) {
   const auto offered = [&](const auto& mode) {
     return std::ranges::count(volume.spec.accessModes, mode) > 0;
   };
-  return volume.status.phase == "Available" && class_name(volume) == class_name(claim) &&
-         can_hold(volume, claim) && std::ranges::all_of(claim.spec.accessModes, offered);
+  return volume.status.phase == "Available" &&
+         api::storage_class_of(volume) == api::storage_class_of(claim) && can_hold(volume, claim) &&
+         std::ranges::all_of(claim.spec.accessModes, offered);
 }
 
 bool provisions_for(const storage::StorageClass& storage_class, const NodeState& node) {
