@@ -284,8 +284,8 @@ void RaftActor::on(const PeerReached& m) {
   raft_->peer_link_up(m.peer);
 }
 
-// What a follower sends holds up no heartbeat of the leader, whose link confirms it even if its
-// Raft actor hangs.
+// A large message delays the heartbeats behind it, so its progress counts as one. A follower counts
+// only bytes that it receives: the leader's link confirms sent bytes even if its Raft actor hangs.
 void RaftActor::on(const PeerBusy& m) {
   if (!awake() || !(m.incoming || raft_->is_leader())) return;
   raft_->heard(m.peer);

@@ -1,5 +1,5 @@
 #pragma once
-// What a Service of type LoadBalancer asks for, and what the pool and the nodes can give it. Pure.
+// Compares the wishes of a Service of type LoadBalancer with the pool and the nodes. Pure.
 
 #include <set>
 #include <string>
