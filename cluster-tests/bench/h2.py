@@ -68,6 +68,13 @@ class H2:
         out = subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
         return self._read(out, log.name, requests)
 
+    def received_bytes(self, url, streams, connections, seconds):
+        """Keeps the streams open for so long. Returns the size of all their bodies."""
+        command = ["h2load", "-D", str(seconds), "-c", str(connections)]
+        command += ["-m", str(streams // connections), "-H", f"Authorization: Bearer {self.token}"]
+        out = subprocess.run([*command, url], check=True, stdout=subprocess.PIPE, text=True).stdout
+        return int(re.search(r"\((\d+)\) data", out)[1])
+
     def _file(self, data):
         file = tempfile.NamedTemporaryFile(dir=self.folder)
         file.write(data)
