@@ -76,6 +76,12 @@ bool Filter::may_match(std::string_view key) const {
   });
 }
 
+std::string Filter::only_key(const schema::Kind& kind, std::string_view namespace_) const {
+  const std::string* name = name_.empty() ? fields_.required_value("metadata.name") : &name_;
+  if (!name || (kind.namespaced && namespace_.empty())) return {};
+  return objects::key_of(kind, namespace_, *name);
+}
+
 bool Filter::needs_content() const {
   return !labels_.empty() || !std::ranges::all_of(fields_.requirements(), is_about_name);
 }

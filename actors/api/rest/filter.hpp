@@ -19,6 +19,9 @@ class Filter {
   bool matches(const schema::Kind& kind, const schema::Box& object) const;
   // False if the name in this key of the store rules the object out, which saves decoding it.
   bool may_match(std::string_view key) const;
+  // Returns the key of the only object that can match, or "" if there may be several. An empty
+  // `namespace_` stands for all of them.
+  std::string only_key(const schema::Kind& kind, std::string_view namespace_) const;
   // False if may_match() alone decides.
   bool needs_content() const;
   bool everything() const {

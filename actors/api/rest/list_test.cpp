@@ -135,6 +135,21 @@ TEST(List, of_an_earlier_state_is_the_same_as_it_was_then) {
   EXPECT_EQ(log.list(maps, as_json, exact), page);
 }
 
+TEST(List, of_one_name_shows_that_object_now_and_in_an_earlier_state) {
+  Listed log;
+  log.add_config_maps(3);
+  Query query{{"fieldSelector", "metadata.name=m101"}};
+  const std::string version = std::to_string(log.view().revision().value);
+  const std::string listed = log.list(config_maps, as_json, query);
+  EXPECT_NE(listed.find("m101"), listed.npos);
+  EXPECT_EQ(log.list("/api/v1/configmaps", as_json, query), listed);
+  for (const char* name : {"/m100", "/m101"})
+    log.write(testing::call("DELETE", std::string(config_maps) + name));
+  EXPECT_EQ(log.list(config_maps, as_json, query).find("m10"), listed.npos);
+  query.insert(query.end(), {{"resourceVersion", version}, {"resourceVersionMatch", "Exact"}});
+  EXPECT_EQ(log.list(config_maps, as_json, query), listed);
+}
+
 TEST(List, shows_the_present_version_of_each_object) {
   Listed log;
   log.add_config_maps(2);

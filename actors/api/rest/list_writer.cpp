@@ -68,8 +68,8 @@ Status ListWriter::open() {
   return {};
 }
 
-// Visits the objects after `after_`, as they were at the list's revision. Uses an index if the
-// field selector requires a value for its field, as in spec.nodeName=n1.
+// Visits the objects after `after_`, as they were at the list's revision. Skips the others if the
+// field selector requires a name, or a value of an indexed field, as in spec.nodeName=n1.
 void ListWriter::scan(const std::function<bool(const store::ObjectPtr&)>& visit) const {
   const std::string after = after_;
   bool going = true;
@@ -84,6 +84,10 @@ void ListWriter::scan(const std::function<bool(const store::ObjectPtr&)>& visit)
     visit_earlier(&object->key);
     return going = going && (earlier_.contains(object->key) || visit(object));
   };
+  if (const auto key = filter_.only_key(*call_.kind, call_.target.namespace_); !key.empty()) {
+    if (const auto object = view_.snapshot().get(key)) visit_current(object);
+    return visit_earlier(nullptr);
+  }
   const auto fields = schema::FieldSelector::parse(options_.field_selector);
   for (const auto& index : call_.kind->indexes) {
     const auto* value = fields.ok() ? fields->required_value(index.path) : nullptr;

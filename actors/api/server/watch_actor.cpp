@@ -134,14 +134,14 @@ void WatchActor::pump_all() {
   setup_->watches->store(watches_.size());
 }
 
-Result<std::string> WatchActor::next(Watch& watch) {
+Result<Bytes> WatchActor::next(Watch& watch) {
   return watch.session.next(setup_->store->window(), *setup_->cache, encoded_, watch_chunk_bytes,
                             context().wall());
 }
 
 // Returns an empty chunk until the webhook has answered. The same events are then computed again.
-Result<std::string> WatchActor::next_converted(uint64_t id, Watch& watch) {
-  if (watch.converting) return std::string();
+Result<Bytes> WatchActor::next_converted(uint64_t id, Watch& watch) {
+  if (watch.converting) return Bytes();
   if (!watch.webhook_calls) {
     watch.webhook_calls = setup_->webhooks.new_webhook_calls();
     watch.until = setup_->store->window().last();
@@ -162,7 +162,7 @@ Result<std::string> WatchActor::next_converted(uint64_t id, Watch& watch) {
       pump(id, found->second);
     };
     convert(session.call().caller.user, {watch.exchange, webhook_calls, converted});
-    return std::string();
+    return Bytes();
   }
   watch.webhook_calls = nullptr;
   if (!webhook_calls->conversions()->failure().ok()) return webhook_calls->conversions()->failure();
@@ -229,9 +229,9 @@ bool WatchActor::prepare_chunk(uint64_t id, Watch& watch) {
       needs_conversion(*setup_, watch.session.call()) ? next_converted(id, watch) : next(watch);
   if (watch.events) watch.events->add(watch.session.events() - before);
   watch.failed = !chunk.ok();
-  if (watch.failed) chunk = watch.session.error_chunk(chunk.status());
+  if (watch.failed) chunk = Bytes::copy(watch.session.error_chunk(chunk.status()));
   if (chunk->empty()) return false;
-  watch.unsent = Bytes::copy(*chunk);
+  watch.unsent = std::move(*chunk);
   return true;
 }
 

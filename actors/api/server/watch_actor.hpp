@@ -61,8 +61,8 @@ class WatchActor final : public Actor<WatchActor, WatchMail> {
   void start_conversions(const std::string& tenant);
   void open(const OpenWatch& m, const objects::View& view,
             const std::shared_ptr<webhook::WebhookCalls>& webhook_calls);
-  Result<std::string> next(Watch& watch);
-  Result<std::string> next_converted(uint64_t id, Watch& watch);
+  Result<Bytes> next(Watch& watch);
+  Result<Bytes> next_converted(uint64_t id, Watch& watch);
   bool prepare_chunk(uint64_t id, Watch& watch);
   void pump(uint64_t id, Watch& watch);
   void resume(uint64_t id);

@@ -24,9 +24,9 @@ bool is_of_another_restore(uint64_t version, const objects::View& view) {
 
 }  // namespace
 
-EventCache::Key EventCache::key_of(const Call& watch, Revision change, std::string_view type) {
+EventCache::Key EventCache::key_of(const Call& watch, Revision revision, std::string_view text) {
   const auto& [media, as, version] = watch.response_format;
-  return {change.value, watch.kind.get(), media, as, version, type};
+  return {revision.value, watch.kind.get(), media, as, version, text};
 }
 
 const std::string* EventCache::find(const Call& watch, Revision change,
@@ -42,12 +42,29 @@ void EventCache::add(const Call& watch, Revision change, std::string_view type,
   bytes_ += text.size();
 }
 
+const EventCache::Chunk* EventCache::find_chunk(const Call& watch, Revision after,
+                                                std::string_view selection) const {
+  const auto found = chunks_.find(key_of(watch, after, selection));
+  return found == chunks_.end() ? nullptr : &found->second.chunk;
+}
+
+void EventCache::add_chunk(const Call& watch, Revision after, std::string_view selection,
+                           Chunk chunk) {
+  if (bytes_ > bytes_max) *this = {};
+  bytes_ += selection.size() + chunk.text.size();
+  const Bytes own = Bytes::copy(selection);
+  chunks_.emplace(key_of(watch, after, own.view()), SharedChunk{watch.kind, own, std::move(chunk)});
+}
+
 Result<WatchSession> WatchSession::open(const Call& call, const objects::View& view) {
   SHOAL_ASSIGN(auto options, list_options(call.query, true));
   SHOAL_ASSIGN(auto filter, Filter::make(*call.kind, options));
   if (!call.target.name.empty()) filter.only(call.target.name);
   WatchSession session(call, std::move(options), std::move(filter));
   session.prefix_ = objects::prefix_of(*call.kind, call.target.namespace_);
+  for (const std::string& part : {session.prefix_, call.target.name,
+                                  session.options_.label_selector, session.options_.field_selector})
+    session.selection_ += std::to_string(part.size()) + ":" + part;
   SHOAL_ASSIGN(auto version, parse_version(session.options_.resource_version));
   if (is_of_another_restore(version, view))
     return expired("resource version " + std::to_string(version) +
@@ -67,10 +84,15 @@ Result<WatchSession> WatchSession::open(const Call& call, const objects::View& v
 }
 
 void WatchSession::take_initial(const objects::View& view) {
-  view.each(*call_.kind, call_.target.namespace_, [&](const objects::BoxPtr& box) {
-    if (filter_.matches(*call_.kind, *box)) initial_.push_back(box);
+  const auto take = [&](const objects::BoxPtr& box) {
+    if (box && filter_.matches(*call_.kind, *box)) initial_.push_back(box);
     return true;
-  });
+  };
+  const std::string& namespace_ = call_.target.namespace_;
+  if (const auto key = filter_.only_key(*call_.kind, namespace_); !key.empty())
+    take(view.get(*call_.kind, namespace_, objects::split_key(key).name));
+  else
+    view.each(*call_.kind, namespace_, take);
   std::reverse(initial_.begin(), initial_.end());
 }
 
@@ -130,9 +152,32 @@ void WatchSession::append_change(const store::Change& change, objects::Cache& ca
     encoded.add(call_, change.revision, type, std::string_view(out).substr(start));
 }
 
-Result<std::string> WatchSession::next(const store::WatchWindow& window, objects::Cache& cache,
-                                       EventCache& encoded, size_t bytes_max, WallTime now,
-                                       Revision until) {
+Result<Bytes> WatchSession::next(const store::WatchWindow& window, objects::Cache& cache,
+                                 EventCache& encoded, size_t bytes_max, WallTime now,
+                                 Revision until) {
+  const bool shares =
+      initial_.empty() && !initial_end_due_ && call_.response_format.as != As::table;
+  const auto* known = shares ? encoded.find_chunk(call_, position_, selection_) : nullptr;
+  if (known && known->through <= until) {
+    position_ = known->through;
+    events_ += known->events;
+    return known->text;
+  }
+
+  const Revision after = position_;
+  const uint64_t events_before = events_;
+  SHOAL_ASSIGN(const std::string text, encode_next(window, cache, encoded, bytes_max, now, until));
+  // An empty chunk says that there are no newer changes, which does not stay true.
+  if (text.empty()) return Bytes();
+  Bytes chunk = Bytes::copy(text);
+  if (shares)
+    encoded.add_chunk(call_, after, selection_, {chunk, events_ - events_before, position_});
+  return chunk;
+}
+
+Result<std::string> WatchSession::encode_next(const store::WatchWindow& window,
+                                              objects::Cache& cache, EventCache& encoded,
+                                              size_t bytes_max, WallTime now, Revision until) {
   std::string out;
   append_initial(out, bytes_max, now);
   if (!initial_.empty()) return out;

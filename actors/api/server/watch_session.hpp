@@ -21,14 +21,25 @@ namespace shoal::api {
 inline constexpr shoal::Duration watch_timeout_min = std::chrono::minutes(30);
 inline constexpr shoal::Duration bookmark_every = std::chrono::seconds(60);
 
-// Keeps encoded events, so that the watches of a node encode each of them only once.
+// Keeps encoded events, so that the watches of a node encode each of them only once. Watches that
+// ask for the same events, such as those of an agent on each node, also share whole chunks.
 class EventCache {
  public:
+  // All events of a watch from one position to another.
+  struct Chunk {
+    Bytes text;
+    uint64_t events = 0;
+    Revision through;
+  };
+
   static constexpr size_t bytes_max = 8u << 20;  // beyond this, the next event empties the cache
 
   // `type` must be a string literal. find() returns null for an unknown event.
   const std::string* find(const Call& watch, Revision change, std::string_view type) const;
   void add(const Call& watch, Revision change, std::string_view type, std::string_view text);
+  // `selection` is equal for watches of a kind that select the same objects.
+  const Chunk* find_chunk(const Call& watch, Revision after, std::string_view selection) const;
+  void add_chunk(const Call& watch, Revision after, std::string_view selection, Chunk chunk);
   size_t bytes() const { return bytes_; }
 
  private:
@@ -38,9 +49,15 @@ class EventCache {
     schema::KindPtr kind;  // keeps its address from being reused
     std::string text;
   };
-  static Key key_of(const Call& watch, Revision change, std::string_view type);
+  struct SharedChunk {
+    schema::KindPtr kind;
+    Bytes selection;  // the key points to it
+    Chunk chunk;
+  };
+  static Key key_of(const Call& watch, Revision revision, std::string_view text);
 
   std::map<Key, Event> events_;
+  std::map<Key, SharedChunk> chunks_;
   size_t bytes_ = 0;
 };
 
@@ -54,9 +71,8 @@ class WatchSession {
   // nothing to send. Returns `expired` if the client is too slow and events are not available any
   // more. Then send error_chunk() and end the watch.
   // Changes after `until` are left for later.
-  Result<std::string> next(const store::WatchWindow& window, objects::Cache& cache,
-                           EventCache& encoded, size_t bytes_max, WallTime now,
-                           Revision until = {UINT64_MAX});
+  Result<Bytes> next(const store::WatchWindow& window, objects::Cache& cache, EventCache& encoded,
+                     size_t bytes_max, WallTime now, Revision until = {UINT64_MAX});
   // Returns a bookmark with the current position, or an empty string if the client did not request
   // bookmarks.
   std::string bookmark(WallTime now);
@@ -72,6 +88,9 @@ class WatchSession {
  private:
   WatchSession(const Call& call, ListOptions options, Filter filter)
       : call_(call), options_(std::move(options)), filter_(std::move(filter)) {}
+  Result<std::string> encode_next(const store::WatchWindow& window, objects::Cache& cache,
+                                  EventCache& encoded, size_t bytes_max, WallTime now,
+                                  Revision until);
   void take_initial(const objects::View& view);
   void append_initial(std::string& out, size_t bytes_max, WallTime now);
   std::string_view event_type(const store::Change& change, objects::Cache& cache) const;
@@ -84,6 +103,7 @@ class WatchSession {
   ListOptions options_;
   Filter filter_;
   std::string prefix_;
+  std::string selection_;                 // the prefix, the name and the selectors
   Revision position_;                     // all changes up to here have been checked
   std::vector<objects::BoxPtr> initial_;  // not sent yet, in reverse order
   bool initial_end_due_ = false;          // a bookmark must be sent after the initial events

@@ -37,16 +37,23 @@ class SecretWatchTest : public ::testing::Test {
     log_.write(testing::call("DELETE", secrets + "/a"));
     log_.write(testing::call("POST", secrets, R"({"metadata":{"name":"b"}})"));
   }
-  std::string events(EventCache& encoded, const char* labels, const char* fields = "",
-                     ResponseFormat format = {}) {
-    Call watch = testing::call("GET", "/api/v1/secrets", "",
+  WatchSession open(const char* labels, const char* fields = "", ResponseFormat format = {},
+                    const char* path = "/api/v1/secrets") {
+    Call watch = testing::call("GET", path, "",
                                {{"watch", "true"},
                                 {"resourceVersion", start_},
                                 {"labelSelector", labels},
                                 {"fieldSelector", fields}});
     watch.response_format = format;
-    return *WatchSession::open(watch, log_.view())
-                ->next(log_.store().window(), *log_.cache(), encoded, SIZE_MAX, {});
+    return *WatchSession::open(watch, log_.view());
+  }
+  Bytes next(WatchSession& session, EventCache& encoded) {
+    return *session.next(log_.store().window(), *log_.cache(), encoded, SIZE_MAX, {});
+  }
+  std::string events(EventCache& encoded, const char* labels, const char* fields = "",
+                     ResponseFormat format = {}, const char* path = "/api/v1/secrets") {
+    WatchSession session = open(labels, fields, format, path);
+    return std::string(next(session, encoded).view());
   }
 
   testing::Log log_;
@@ -66,10 +73,32 @@ TEST_F(SecretWatchTest, other_watches_do_not_change_the_events_of_a_watch) {
     }
 }
 
-TEST_F(SecretWatchTest, a_second_watch_encodes_nothing) {
-  const std::string first = events(shared_, "");
-  EXPECT_EQ(events(shared_, ""), first);
-  EXPECT_EQ(shared_.bytes(), first.size());
+TEST_F(SecretWatchTest, equal_watches_share_a_chunk_and_then_see_later_changes) {
+  WatchSession first = open(""), second = open("");
+  const Bytes chunk = next(first, shared_);
+  EXPECT_TRUE(next(first, shared_).empty());
+  log_.write(testing::call("DELETE", "/api/v1/namespaces/default/secrets/b"));
+  EXPECT_EQ(static_cast<const void*>(next(second, shared_).data()), chunk.data());
+  EXPECT_EQ(second.events(), 5u);
+  EXPECT_EQ(std::ranges::count(next(second, shared_).view(), '\n'), 1);
+}
+
+TEST_F(SecretWatchTest, watches_of_other_namespaces_and_names_share_no_chunk) {
+  EXPECT_NE(events(shared_, "", "", {}, "/api/v1/namespaces/default/secrets"), "");
+  EXPECT_EQ(events(shared_, "", "", {}, "/api/v1/namespaces/other/secrets"), "");
+  EXPECT_EQ(events(shared_, "", "", {}, "/api/v1/watch/namespaces/default/secrets/c"), "");
+}
+
+TEST_F(SecretWatchTest, a_watch_of_one_name_reads_no_other_object) {
+  log::Transaction damage;
+  damage.writes.push_back({.key = "/secrets/default/c", .uid = "u", .body = Bytes::copy("x")});
+  ASSERT_TRUE(log_.commit(std::move(damage)).committed());
+  auto session =
+      WatchSession::open(testing::call("GET", "/api/v1/namespaces/default/secrets", "",
+                                       {{"watch", "true"}, {"fieldSelector", "metadata.name=b"}}),
+                         log_.view());
+  ASSERT_TRUE(session.ok());
+  EXPECT_EQ(std::ranges::count(next(*session, shared_).view(), '\n'), 1);
 }
 
 TEST_F(SecretWatchTest, a_name_selects_alone_and_with_other_requirements) {
