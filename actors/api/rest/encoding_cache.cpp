@@ -134,6 +134,12 @@ Bytes EncodingCache::item(const schema::Kind& kind, const store::ObjectPtr& obje
   return text;
 }
 
+bool EncodingCache::reserve(size_t bytes) {
+  const bool fits = (reserved_ += bytes) <= shard_bytes_max_ * shard_count / 4;
+  if (!fits) release(bytes);
+  return fits;
+}
+
 EncodingCache::Counters EncodingCache::counters() const {
   Counters sum;
   for (size_t i = 0; i < shard_count; ++i) {

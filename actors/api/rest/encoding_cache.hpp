@@ -2,6 +2,7 @@
 // EncodingCache keeps objects in their encoded form, so that lists do not encode the same object
 // again. Thread safe.
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -39,10 +40,16 @@ class EncodingCache {
 
   Counters counters() const;
 
+  // A list that keeps texts prevents them from being freed when they leave the cache. All lists
+  // together may therefore reserve only a quarter of the cache's size.
+  [[nodiscard]] bool reserve(size_t bytes);
+  void release(size_t bytes) { reserved_ -= bytes; }
+
  private:
   struct Shard;
   const size_t shard_bytes_max_;
   const std::unique_ptr<Shard[]> shards_;
+  std::atomic<size_t> reserved_{0};
 };
 
 }  // namespace shoal::api

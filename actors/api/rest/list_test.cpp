@@ -198,6 +198,24 @@ TEST(List, larger_than_the_cache_finds_a_part_of_its_objects) {
   EXPECT_GT(counters.found, 100u);
 }
 
+TEST(List, in_protobuf_looks_up_an_object_again_only_if_it_cannot_keep_its_text) {
+  constexpr size_t cache_bytes = 8u << 20, objects = 40, object_bytes = 60'000;
+  Listed log(cache_bytes);
+  for (size_t i = 0; i < objects; ++i)
+    log.write(testing::call("POST", config_maps,
+                            R"({"metadata":{"name":")" + numbered(int(i)) + R"("},"data":{"k":")" +
+                                std::string(object_bytes, 'v') + R"("}})"));
+  const auto lookups_of_a_list = [&] {
+    const auto before = log.encodings.counters();
+    EXPECT_TRUE(log.list(config_maps, as_protobuf) == encoded_at_once(log, as_protobuf, false));
+    const auto after = log.encodings.counters();
+    return after.found + after.missed - before.found - before.missed;
+  };
+  EXPECT_EQ(lookups_of_a_list(), objects);
+  ASSERT_TRUE(log.encodings.reserve(cache_bytes / 4));  // the list has released its part
+  EXPECT_GT(lookups_of_a_list(), objects);
+}
+
 TEST(List, needs_no_cache) {
   Listed log(0);
   log.add_config_maps(3);

@@ -11,7 +11,7 @@ namespace shoal::api {
 namespace {
 
 constexpr size_t visit_cost_bytes = 32;  // the work for an object that is not decoded
-constexpr size_t measured_bytes_max = 1u << 20;
+constexpr size_t unreserved_bytes_max = 1u << 20;
 
 // The client may continue in the newest state, with the token in the answer.
 Answer expired_page(const ResponseFormat& response_format, const std::string& after) {
@@ -29,6 +29,10 @@ ListWriter::ListWriter(Call call, const ListSources& sources, WallTime now)
       sources_{view_, sources.window, sources.cache, sources.encodings},
       print_{call_.response_format, include_object(call_.query), now} {
   output_.content_type = content_type(call_.response_format, false);
+}
+
+ListWriter::~ListWriter() {
+  sources_.encodings.release(reserved_bytes_);
 }
 
 Status ListWriter::step() {
@@ -151,7 +155,12 @@ void ListWriter::measure() {
     if (work_ >= list_step_bytes) return;
     Bytes text = item(page_[next_]);
     items_bytes_ += text.size();
-    if (items_bytes_ <= measured_bytes_max) measured_.push_back(std::move(text));
+    if (measured_.size() < next_) continue;  // an earlier item had no room
+    if (items_bytes_ > unreserved_bytes_max) {
+      if (!sources_.encodings.reserve(text.size())) continue;
+      reserved_bytes_ += text.size();
+    }
+    measured_.push_back(std::move(text));
   }
   begin_body();
 }
@@ -168,15 +177,16 @@ void ListWriter::begin_body() {
   output_bytes_ += frame.head.size();
   output_.body = std::move(frame.head);
   end_ = std::move(frame.end);
-  next_ = measured_.size();
-  for (Bytes& text : std::exchange(measured_, {})) append(std::move(text));
+  next_ = 0;
   phase_ = Phase::encode;
 }
 
 void ListWriter::encode() {
   for (; next_ < page_.size(); ++next_) {
     if (work_ >= list_step_bytes) return;
-    Bytes text = item(page_[next_]);
+    const bool is_kept = next_ < measured_.size();
+    Bytes text = is_kept ? std::exchange(measured_[next_], {}) : item(page_[next_]);
+    if (is_kept) work_ += text.size();
     if (text.empty()) continue;
     // The first item has no comma.
     if (!has_item_ && !is_protobuf_list(call_.response_format))

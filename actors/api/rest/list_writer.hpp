@@ -1,7 +1,8 @@
 #pragma once
 // ListWriter answers a list in steps of limited work, so that its caller can do other work between
 // them and send the output in pieces. All steps read the same view. Besides the output that has not
-// been taken, it keeps a pointer for each object of the page. Pure.
+// been taken, it keeps a pointer for each object of the page, and the texts that it has reserved in
+// the EncodingCache. Pure.
 
 #include <map>
 #include <optional>
@@ -20,6 +21,7 @@ class ListWriter {
   // Copies the view. The other sources must outlive the writer.
   ListWriter(Call call, const ListSources& sources, WallTime now);
   ListWriter(const ListWriter&) = delete;
+  ~ListWriter();
 
   const Call& call() const { return call_; }
   // Call this until done(). After an error the output is useless, but further steps are allowed.
@@ -58,9 +60,11 @@ class ListWriter {
   std::string after_;  // the last key that was considered
   std::vector<store::ObjectPtr> page_;
   int64_t remaining_ = 0;  // objects after the page
-  // Protobuf states the size of the list before its items, so a long one is encoded twice.
+  // Protobuf states the size of the list before its items, so there are two passes. The second one
+  // looks up only the items that the first one had no room to keep.
   size_t items_bytes_ = 0;
-  std::vector<Bytes> measured_;  // the first items
+  std::vector<Bytes> measured_;  // the first items of page_
+  size_t reserved_bytes_ = 0;    // for those of them beyond the first MiB
   size_t next_ = 0;              // in page_
   bool has_item_ = false;
   std::string end_;
