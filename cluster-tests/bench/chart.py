@@ -1,4 +1,4 @@
-"""Draws pairs of bars as SVG. Each pair has its own linear scale, which starts at zero."""
+"""Draws groups of bars as SVG. Each group has its own linear scale, which starts at zero."""
 
 import html
 
@@ -11,13 +11,14 @@ WIDTH, MARGIN, BARS_LEFT, BAR_WIDTH_MAX, BAR_HEIGHT, ROW_HEIGHT, LINE_HEIGHT = (
     56,
     18,
 )
-COLORS, TEXT, MUTED = ("#0b7285", "#adb5bd"), "#212529", "#5c636a"
+COLORS, TEXT, MUTED = ("#0b7285", "#adb5bd", "#dee2e6"), "#212529", "#5c636a"
 
 
 def quantity(value, unit):
     if unit == "s" and value < 1:
         value, unit = 1000 * value, "ms"
-    return f"{value:,.{1 if value < 10 else 0}f} {unit}"
+    digits = 1 if value < (10 if unit in ("ms", "MB") else 100) else 0
+    return f"{value:,.{digits}f}{'' if unit == '%' else ' '}{unit}"
 
 
 def text(x, y, words, size=13, color=TEXT, weight="normal"):
@@ -28,10 +29,13 @@ def text(x, y, words, size=13, color=TEXT, weight="normal"):
 
 
 def draw(title, rows, notes):
-    """Each row has a `title`, a `detail`, a `unit`, and two `values` by the name of their
-    system."""
+    """Each row has a `part`, a `title`, a `detail`, a `unit`, and two or three `values` by the name
+    of their system."""
     parts, top = [text(MARGIN, 32, title, 17, weight="bold")], 54
-    for row in rows:
+    for number, row in enumerate(rows):
+        if number == 0 or row["part"] != rows[number - 1]["part"]:
+            parts.append(text(MARGIN, top + 14, row["part"], 15, COLORS[0], "bold"))
+            top += 28
         parts += [
             text(MARGIN, top + 14, row["title"], 14, weight="bold"),
             text(MARGIN, top + 33, row["detail"], 12, MUTED),
@@ -46,7 +50,7 @@ def draw(title, rows, notes):
                 f'fill="{COLORS[place]}"/>',
                 text(BARS_LEFT + width + 6, y + 14, f"{system}: {quantity(value, row['unit'])}"),
             ]
-        top += ROW_HEIGHT
+        top += ROW_HEIGHT + (len(row["values"]) - 2) * (BAR_HEIGHT + 2)
     parts += [
         text(MARGIN, top + 8 + LINE_HEIGHT * line, note, 12, MUTED)
         for line, note in enumerate(notes)

@@ -27,6 +27,8 @@ from recording.client import TOKENS
 from recording.node import write_credentials
 
 CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
+# The default rate limits would allow only 20 pods a second.
+NO_RATE_LIMIT = ("--kube-api-qps=10000", "--kube-api-burst=10000")
 
 
 def version_of(program):
@@ -216,13 +218,11 @@ class Kubernetes(ControlPlane):
                 }
             )
         )
-        # The default rate limits would allow only 20 pods a second.
         flags = [
             f"--kubeconfig={kubeconfig}",
             "--secure-port=0",
             "--leader-elect=false",
-            "--kube-api-qps=10000",
-            "--kube-api-burst=10000",
+            *NO_RATE_LIMIT,
         ]
         self.spawn(0, [self.programs / "kube-scheduler", *flags])
         self.spawn(

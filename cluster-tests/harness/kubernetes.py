@@ -45,6 +45,12 @@ class KubernetesCluster(contextlib.ExitStack):
     network      the path of the node's network namespace
     folder       contains the volumes, the images and PROGRAM.log, and is deleted at the end"""
 
+    def __init__(self, flags=None, volumes=DEFAULT_VOLUMES):
+        """`flags` has further flags by the name of their program. `volumes` is the number of claims
+        that the default StorageClass can serve."""
+        super().__init__()
+        self._flags, self._volumes = flags or {}, volumes
+
     def __enter__(self):
         if os.geteuid() != 0:
             raise AssertionError("Run this as root: a kubelet needs namespaces and cgroups.")
@@ -87,7 +93,7 @@ class KubernetesCluster(contextlib.ExitStack):
 
         def start(*names):
             for name in names:
-                self._spawn(name, self.on_node(name, *flags[name]))
+                self._spawn(name, self.on_node(name, *flags[name], *self._flags.get(name, ())))
 
         start("etcd", "containerd")
         self.add_images("pause", "busybox")
@@ -137,7 +143,7 @@ class KubernetesCluster(contextlib.ExitStack):
         return is_ready(node) and not node["spec"].get("taints")
 
     def _add_classes(self):
-        self.add_storage_class("local-path", "rancher.io/local-path", DEFAULT_VOLUMES, default=True)
+        self.add_storage_class("local-path", "rancher.io/local-path", self._volumes, default=True)
         self.api.call(
             "POST",
             "/apis/networking.k8s.io/v1/ingressclasses",

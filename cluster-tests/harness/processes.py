@@ -1,6 +1,7 @@
 """Finds processes of this machine, and reads what they have used."""
 
 import os
+import time
 
 TICK_S = os.sysconf("SC_CLK_TCK")
 
@@ -42,6 +43,16 @@ class Process:
         """Returns the user and system time, with a resolution of 10 ms."""
         fields = self._file("stat").rpartition(")")[2].split()
         return (int(fields[11]) + int(fields[12])) / TICK_S
+
+    def cpu_with_children_s(self):
+        """Also counts the children that have ended. The time of the process itself is exact."""
+        own_clock = ~self.pid << 3 | 2  # the result of clock_getcpuclockid(), which Python lacks
+        fields = self._file("stat").rpartition(")")[2].split()
+        return time.clock_gettime(own_clock) + (int(fields[13]) + int(fields[14])) / TICK_S
+
+    def program(self):
+        """Returns the first 15 characters of the name of the program."""
+        return self._file("comm").strip()
 
     def resident_mb(self, field="VmRSS"):
         """With the field RssAnon, leaves out the pages of files, which processes share and the

@@ -90,7 +90,7 @@ struct Baseline {
 int main(int argc, char** argv) {
   if (argc != 6) {
     std::cerr << "usage: shoal-cri-baseline SOCKET LOG_FOLDER CGROUP IMAGE SCRIPT\n"
-                 "cluster-tests/bench/node runs this program.\n";
+                 "cluster-tests/bench/cri_baseline.py runs this program.\n";
     return 2;
   }
   const auto loop = std::make_shared<IoLoop>();
