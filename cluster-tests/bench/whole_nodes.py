@@ -152,12 +152,26 @@ def measure(node, trials, idle_s):
     time.sleep(idle_s)
     figures["share"] = 100 * (node.cpu_s() - before_s) / idle_s
     figures["node_memory"] = node.total(Process.resident_mb)
+    figures["ingress_memory"] = node.total(ingress_mb)
     return figures
 
 
-def containerd_alone_s(programs):
-    """Returns the seconds in which the containers of many pods start without an orchestrator. These
-    pods have no volumes, probes or status."""
-    with ShoalNode(programs) as node:
-        with contextlib.closing(Baseline(node.cluster, programs, BUSYBOX, SCRIPT)) as baseline:
-            return max(baseline.start(MANY_PODS)) / 1000
+def ingress_mb(process):
+    return process.resident_mb() if process.program() == "haproxy" else 0
+
+
+def measure_containerd_alone(programs, trials):
+    """Returns the seconds in which the containers start without an orchestrator. These pods have no
+    volumes, probes or status."""
+    with (
+        ShoalNode(programs) as node,
+        contextlib.closing(Baseline(node.cluster, programs, BUSYBOX, SCRIPT)) as baseline,
+    ):
+        one_pod_ms = []
+        for _ in range(trials):
+            time.sleep(1)
+            one_pod_ms += baseline.start(1)
+        baseline.remove_all()
+        time.sleep(1)
+        many_pods_ms = max(baseline.start(MANY_PODS))
+    return {"one_pod": median(one_pod_ms) / 1000, "many_pods": many_pods_ms / 1000}
