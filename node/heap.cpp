@@ -6,10 +6,14 @@
 #include <fstream>
 
 // jemalloc reads this variable before main(). The environment variable MALLOC_CONF takes
-// precedence.
+// precedence. With the default sizes, the caches of about 60 threads would hold 15 MB of free
+// blocks, because a thread that sleeps does not shrink its cache.
 extern "C" {
 // NOLINTNEXTLINE: the library requires this name
-const char* malloc_conf = "thp:always,narenas:4,retain:false";
+const char* malloc_conf =
+    "thp:always,narenas:4,retain:false,tcache_max:1024,tcache_nslots_small_max:64";
+// Builds with a sanitizer lack jemalloc.
+[[gnu::weak]] int mallctl(const char*, void*, size_t*, void*, size_t) noexcept;
 }
 
 namespace shoal::node {
@@ -25,6 +29,11 @@ void forbid_huge_pages(int, char**, char**) {
 [[gnu::used, gnu::section(".preinit_array")]] const auto before_libraries = &forbid_huge_pages;
 
 }  // namespace
+
+void return_unused_pages() {
+  // 4096 stands for all arenas.
+  if (mallctl) (void)mallctl("arena.4096.decay", nullptr, nullptr, nullptr, 0);
+}
 
 bool allow_huge_pages_if_large() {
   size_t mapped = 0, resident = 0, shared = 0;  // in pages

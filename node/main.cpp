@@ -59,6 +59,7 @@ int wait_for_signal(const sigset_t& signals, const options::Options& options) {
   constexpr timespec check_every{.tv_sec = 3};
   bool huge_pages = false;
   while (!daemon::has_lost_own_address(options)) {
+    return_unused_pages();
     huge_pages = huge_pages || allow_huge_pages_if_large();
     if (const int signal = sigtimedwait(&signals, nullptr, &check_every); signal > 0) return signal;
   }
