@@ -22,6 +22,8 @@ namespace {
 
 constexpr Duration retry_after = 1s;
 constexpr Duration leader_retry_after = 50ms;  // an election may take several of these
+// From this number of pending pods on, a start takes so long that a later report hardly matters.
+constexpr ptrdiff_t many_pending_pods = 16;
 
 // Admits pods to the node. It treats a quarantined pod like one that cannot be read.
 constexpr const char* admission_component = "node-admission";
@@ -335,8 +337,16 @@ void AgentActor::sync_pods(const objects::View& view) {
     see_pod(*pod, view.snapshot().get(
                       objects::key_of(pods(), pod->metadata.namespace_, pod->metadata.name)));
   found_.clear();
+  count_pending_pods();
   if (parts_->runs_images)
     for (const auto& pod : changed) allocate(*pod);
+}
+
+// A simulated pod starts at once, so it has nothing to gain.
+void AgentActor::count_pending_pods() {
+  if (setup().simulated) return;
+  const auto is_pending = [](const auto& each) { return each.second.is_pending; };
+  table_->set_starts_many_pods(std::ranges::count_if(seen_, is_pending) >= many_pending_pods);
 }
 
 // A deferred resize is checked again after each relist.
@@ -380,6 +390,7 @@ void AgentActor::see_pod(const core::Pod& pod, const store::ObjectPtr& stored) {
   bool first = seen.uid != name.uid;
   seen.uid = name.uid;
   seen.revision = stored->revision;
+  seen.is_pending = pod.status.phase == "Pending";
   if (setup().static_pods && is_mirror_pod(pod)) return see_mirror(pod, id);
   auto runtime_status = found_.find(name.uid);
   auto rejection = admission_.see(pod, runtime_status != found_.end());

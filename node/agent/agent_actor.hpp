@@ -52,7 +52,8 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
     Uid uid;
     Revision revision;
     std::vector<std::string> references;  // keys of the objects that configure the pod
-    bool is_new = false;                  // its actor is new, and reads these objects anyway
+    bool is_pending = false;
+    bool is_new = false;  // its actor is new, and reads these objects anyway
   };
 
   void start_pod_actor(const PodName& name, RuntimeStatusPtr runtime_status,
@@ -69,6 +70,7 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
   void finish_adoption(NodeEpoch epoch);
   void allocate(const core::Pod& pod);
   void sync_pods(const objects::View& view);
+  void count_pending_pods();
   bool is_seen(std::string_view id, const store::Object& object) const;
   void see_pod(const core::Pod& pod, const store::ObjectPtr& stored);
   void see_unreadable(const store::ObjectPtr& stored);

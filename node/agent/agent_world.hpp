@@ -45,6 +45,7 @@ struct World {
       auto made =
           make_simulated_node(host, node, "10.1." + std::to_string(++number) + ".0/24", clock);
       made.setup->static_pods = static_pods;
+      setups.push_back(made.setup);
       runtimes.push_back(made.setup->runtime.ref);
       replica.agents.push_back(made.agent);
       children.push_back(simulated_node(made.setup, made.agent));
@@ -78,6 +79,7 @@ struct World {
   bool node_writes_fail = false;
   ManualClock clock;
   Replica replica;
+  std::vector<std::shared_ptr<AgentSetup>> setups;
   std::vector<runtime::RuntimeRef> runtimes;
   std::vector<std::string> crashes;
   std::vector<std::string> reported;  // Events, in order

@@ -91,6 +91,57 @@ TEST_P(PodActors, of_a_simulated_pod_pass_init_containers_and_the_initial_delay)
   EXPECT_TRUE(w.replica.is_ready("web"));
 }
 
+// A real node whose pods start one after the other, 70 ms apart.
+class ManyPods : public testing::Test {
+ protected:
+  void create(int count, int first_start_ms) {
+    w.setups.at(0)->simulated = false;
+    w.pass(1s);
+    for (int i = 0; i < count; ++i) {
+      const std::string start_ms = std::to_string(first_start_ms + 70 * i);
+      w.create(name(i), "", "shoal.dev/simulated-start-ms: '" + start_ms + "'");
+    }
+  }
+  static std::string name(int number) { return "web-" + std::to_string(number); }
+  // Returns at how many different times something was written.
+  int moments_with_writes(Duration time) {
+    int moments = 0;
+    for (const MonoTime end = w.clock.mono() + time; w.clock.mono() < end;) {
+      const size_t before = w.replica.writes();
+      w.pass(10ms);
+      moments += w.replica.writes() != before;
+    }
+    return moments;
+  }
+
+  World w{1};
+};
+
+TEST_F(ManyPods, report_their_progress_together_once_a_second) {
+  create(100, 1500);
+  w.pass(2500ms);
+  EXPECT_EQ(moments_with_writes(3s), 3);
+  w.pass(3s);  // the last container has just started, and its pod has not waited
+  for (int i = 0; i < 100; ++i) EXPECT_TRUE(w.replica.is_ready(name(i))) << i;
+}
+
+TEST_F(ManyPods, do_not_wait_if_they_start_quickly) {
+  create(100, 300);
+  w.pass(800ms);
+  EXPECT_TRUE(w.replica.is_ready(name(6)));
+}
+
+TEST_F(ManyPods, do_not_delay_the_loss_of_readiness) {
+  create(20, 60'000);
+  w.create("crashing", "", "shoal.dev/simulated-exit-after-ms: '3300'");
+  w.pass(3200ms);
+  ASSERT_TRUE(w.replica.is_ready("crashing"));
+  w.pass(150ms);
+  EXPECT_GT(w.replica.pod("crashing")->status.containerStatuses.at(0).restartCount +
+                !w.replica.is_ready("crashing"),
+            0);
+}
+
 TEST_P(PodActors, of_a_successor_with_the_same_name_are_new) {
   w.create("web", "    readinessProbe: {tcpSocket: {port: 80}}\n");
   w.pass(1s);

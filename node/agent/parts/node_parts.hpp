@@ -68,11 +68,14 @@ class PodTable {
   std::optional<NodeEpoch> adopted() const { return *adopted_.get(); }
   // Whether the static pods that an earlier process has left running have got their actors.
   bool static_pods_adopted() const { return *static_pods_adopted_.get(); }
+  // Whether so many pods are pending that they report their progress together (PodReporter).
+  bool starts_many_pods() const { return *starts_many_pods_.get(); }
 
   void put(const std::string& id, Entry entry);
   void erase(const std::string& id);  // also releases the pod's address
   void adopt(NodeEpoch epoch) { adopted_.publish(epoch); }
   void mark_static_pods_adopted() { static_pods_adopted_.publish(true); }
+  void set_starts_many_pods(bool many) { starts_many_pods_.publish(many); }
   AddressPool& addresses() { return addresses_; }
 
  private:
@@ -90,7 +93,7 @@ class PodTable {
 
   Published<Index> index_;
   Published<std::optional<NodeEpoch>> adopted_;
-  Published<bool> static_pods_adopted_;
+  Published<bool> static_pods_adopted_, starts_many_pods_;
   AddressPool addresses_;
 };
 

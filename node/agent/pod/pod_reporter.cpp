@@ -7,6 +7,7 @@
 #include "node/agent/lifecycle/status.hpp"
 #include "node/agent/parts/agent_metrics.hpp"
 #include "node/base/conditions.hpp"
+#include "schema/actor/poll_delay.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "storage/objects/pod_move.hpp"
@@ -112,14 +113,33 @@ bool PodReporter::waits_for_answer() {
 }
 
 // It has a timer of its own, which is cancelled if the status is sent earlier.
-void PodReporter::reconcile_after_delay() {
-  if (delay_) return;
-  delay_ = pod_.self.send_later(report_after_ - pod_.context.now(), PodTimer{PodWait::report});
+void PodReporter::reconcile_at(MonoTime time) {
+  if (delay_ && delay_->first <= time) return;
+  if (delay_) pod_.context.cancel(*delay_);
+  delay_ = pod_.self.send_later(time - pod_.context.now(), PodTimer{PodWait::report});
 }
 
 void PodReporter::end_delay() {
-  delay_.reset();
+  if (delay_) pod_.context.cancel(*std::exchange(delay_, std::nullopt));
+  has_waited_ = true;
   pod_.reconcile();
+  has_waited_ = false;
+}
+
+// Only progress waits for other pods. A problem, an end or the loss of readiness does not.
+MonoTime PodReporter::earliest_report(const core::Pod& pod, const core::PodStatus& status) const {
+  const bool is_first =
+      pod.status.startTime.is_zero() && status.phase == "Pending" && !has_trouble(status);
+  const bool is_repeated = reported_ && !is_terminal(status.phase);
+  const MonoTime now = pod_.context.now();
+  const MonoTime earliest = is_first || is_repeated ? std::max(report_after_, now) : now;
+
+  const bool is_progress = !node::has_true_condition(pod.status, "Ready") &&
+                           !is_terminal(status.phase) && !has_trouble(status);
+  const bool is_young = earliest < began_ + progress_report_period;
+  if (!is_progress || is_young || !pod_.node.table->starts_many_pods()) return earliest;
+  if (has_waited_ && earliest == now) return now;
+  return earliest + poll_delay(earliest, progress_report_period);
 }
 
 void PodReporter::report(const core::Pod& pod, bool address_is_urgent) {
@@ -135,12 +155,9 @@ void PodReporter::report(const core::Pod& pod, bool address_is_urgent) {
     pod_.setup().metrics->pod_start.observe(pod_.context.now() -
                                             *std::exchange(starting_since_, {}));
   if (status == pod.status) return;
-  bool starting =
-      pod.status.startTime.is_zero() && status.phase == "Pending" && !has_trouble(status);
-  bool often = reported_ && !is_terminal(status.phase);
   const bool urgent = address_is_urgent && status.podIP != pod.status.podIP;
-  if ((starting || often) && !urgent && pod_.context.now() < report_after_)
-    return reconcile_after_delay();
+  if (const MonoTime time = earliest_report(pod, status); !urgent && pod_.context.now() < time)
+    return reconcile_at(time);
   send(std::make_shared<const core::PodStatus>(std::move(status)), pod.metadata.resourceVersion);
 }
 
