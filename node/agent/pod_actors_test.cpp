@@ -142,6 +142,32 @@ TEST_F(ManyPods, do_not_delay_the_loss_of_readiness) {
             0);
 }
 
+TEST_P(PodActors, routine_requests_of_probes_are_sent_together_but_commands_are_not) {
+  w.pass(1s);
+  for (const char* name : {"a", "b", "c"}) {
+    w.pass(230ms);
+    w.create(name,
+             "    readinessProbe: {tcpSocket: {port: 80}, periodSeconds: 1}\n"
+             "    livenessProbe: {exec: {command: [ok]}, periodSeconds: 1}\n");
+  }
+  w.pass(2s);
+  const auto messages_of = [&](const std::string& probe) {
+    uint64_t sum = 0;
+    for (const auto& actor : w.system->tree())
+      if (actor.path.ends_with(probe)) sum += actor.handled;
+    return sum;
+  };
+  int requests = 0, commands = 0;  // the times at which at least one was sent
+  for (int step = 0; step < 20; ++step) {
+    const uint64_t readiness = messages_of("/readiness"), liveness = messages_of("/liveness");
+    w.pass(100ms);
+    requests += messages_of("/readiness") != readiness;
+    commands += messages_of("/liveness") != liveness;
+  }
+  EXPECT_EQ(requests, 2);
+  EXPECT_EQ(commands, 6);
+}
+
 TEST_P(PodActors, of_a_successor_with_the_same_name_are_new) {
   w.create("web", "    readinessProbe: {tcpSocket: {port: 80}}\n");
   w.pass(1s);

@@ -7,6 +7,7 @@ namespace shoal::agent {
 namespace {
 
 constexpr Duration unknown_readiness_max = 1min;
+constexpr Duration probe_grid = 1s;  // every period is a multiple of it
 
 // For Events and metrics.
 std::string title_of(ProbeKind kind) {
@@ -74,7 +75,14 @@ void ProbeActor::on(const ProbeAnswered& m) {
     note_error(m);
   }
   report();
-  probe_at(m.next);
+  probe_at(is_routine(m) ? m.next - m.next.time_since_epoch() % probe_grid : m.next);
+}
+
+// A request costs less than waking the threads for it, so routine requests of all pods are sent
+// together at whole seconds. This makes one try early by less than a second. It never follows a
+// failure, so a failing container gets all its time. Commands are costly, and stay spread out.
+bool ProbeActor::is_routine(const ProbeAnswered& m) const {
+  return plan_->check.network && m.status.ok() && m.value.success && streak_.verdict.passed;
 }
 
 // An error says nothing about the container, so it never causes a restart. But a container is ready

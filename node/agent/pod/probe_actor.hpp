@@ -18,6 +18,7 @@ class ProbeActor final : public Actor<ProbeActor, ProbeMail>, public WorksOnObje
 
  private:
   void probe_at(MonoTime time);
+  bool is_routine(const ProbeAnswered& m) const;
   void count(const CheckOutcome& outcome);
   void note_error(const ProbeAnswered& m);
   void report();
