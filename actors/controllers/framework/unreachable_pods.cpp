@@ -20,13 +20,12 @@ objects::Unit suspend_lease(core::Pod pod, WallTime now) {
 }  // namespace
 
 void remove_after_lease(const core::Pod& pod, std::optional<WallTime> leaves, const Inputs& inputs,
-                        objects::Plan& plan) {
+                        objects::Plan& plan, Duration wait) {
   const auto& metadata = pod.metadata;
   if (!core::is_lease_suspended(pod)) return plan.units.push_back(suspend_lease(pod, inputs.now));
   if (!leaves || awaits_only_finalizers(pod)) return;
   const WallTime expired =
-      inputs.times->seen("lease of " + metadata.uid + " " + metadata.resourceVersion) +
-      core::pod_lease_duration + core::pod_lease_margin;
+      inputs.times->seen("lease of " + metadata.uid + " " + metadata.resourceVersion) + wait;
   if (const Duration left = std::max(*leaves, expired) - inputs.now; left > Duration::zero()) {
     plan.requeue_after = std::min(plan.requeue_after.value_or(left), left);
     return;

@@ -8,14 +8,20 @@
 
 namespace shoal::controllers {
 
+// A pod that Ceph fences has no lease, so it waits only for the end of a short outage. A shorter
+// wait gains little, because Ceph needs about as long to go on without the node's disk.
+inline constexpr std::chrono::seconds fenced_by_storage_wait{4};
+
 // Plans the next step for a lease-bound pod: suspend the lease, wait, or remove the pod. The pod is
 // removed at `leaves` at the earliest, and never if `leaves` is empty.
 //
 // A node renews a lease only after it has read the current pod and found the lease not suspended.
 // If one version of the pod has been suspended for longer than a lease lasts, every earlier lease
 // has therefore expired. The removal is refused if the pod has another version by then.
+// `wait` replaces that time for a pod that has no lease.
 void remove_after_lease(const core::Pod& pod, std::optional<WallTime> leaves, const Inputs& inputs,
-                        objects::Plan& plan);
+                        objects::Plan& plan,
+                        Duration wait = core::pod_lease_duration + core::pod_lease_margin);
 
 // A node that has left the cluster has given up its range of pod addresses, but its pods may stay
 // for minutes. If they kept their addresses, NetworkPolicies and Services would mistake the pods of

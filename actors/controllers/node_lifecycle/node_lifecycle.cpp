@@ -159,7 +159,7 @@ struct Reconciliation {
     const int64_t usual_s = inputs.failover.default_toleration / std::chrono::seconds(1);
     for (auto& each : tolerations)
       if (each.key == unreachable_taint && each.tolerationSeconds == usual_s)
-        each.tolerationSeconds = std::min<int64_t>(usual_s, core::pod_lease_duration.count());
+        each.tolerationSeconds = std::min<int64_t>(usual_s, fenced_by_storage_wait.count());
     return tolerations;
   }
 
@@ -309,8 +309,10 @@ struct Reconciliation {
     pods_wait |= leaves || given_up;
     if (full()) return requeue_at(now);
     if (observed.has_left && drop_stale_address(pod, now, plan)) return;
-    if (readiness == Readiness::lost && is_lease_bound(pod))
+    if (readiness == Readiness::lost && core::is_lease_bound(pod))
       return remove_after_lease(pod, leaves, inputs, plan);
+    if (readiness == Readiness::lost && is_lease_bound(pod))
+      return remove_after_lease(pod, leaves, inputs, plan, fenced_by_storage_wait);
     if (leaves && *leaves <= now) return evict(pod);
     mark(planted::Mark::lost_node_tolerated,
          leaves && readiness == Readiness::lost && !is_terminating(pod.metadata));
