@@ -20,6 +20,7 @@ from harness.shoald_node import MAPS, RAFT, USAGE, Node
 
 SHOAL = ""
 BEFORE = ("--feature-level-max", "1")  # makes shoald behave like the old version
+NEWEST = 3
 NAMES = ("n1", "n2", "n3")
 
 
@@ -136,7 +137,7 @@ class Upgrade(unittest.TestCase):
         code, output = node.refused(*flags, *BEFORE)
         self.assertEqual(USAGE, code, output)
         self.assertIn(
-            "the cluster is at feature level 2, and this shoald knows levels 1 to 1: "
+            f"the cluster is at feature level {NEWEST}, and this shoald knows levels 1 to 1: "
             "start a newer shoald",
             output,
         )
@@ -156,13 +157,13 @@ class Upgrade(unittest.TestCase):
         self.assertEqual([1, 1, 1], [self.level(name) for name in NAMES])
         self.restart("n1")
         for name in NAMES:
-            self.nodes[name].until(lambda: self.level(name) == 2)
-        self.assertEqual(2, self.upgrade("status", "n2")["level"])
+            self.nodes[name].until(lambda: self.level(name) == NEWEST)
+        self.assertEqual(NEWEST, self.upgrade("status", "n2")["level"])
         self.nodes["n1"].until(lambda: len(writer.acknowledged) > 100)
         writer.stop()
 
         n3 = self.nodes["n3"]
-        n3.until(lambda: "level 2" in (n3.data / "VERSION").read_text())
+        n3.until(lambda: f"level {NEWEST}" in (n3.data / "VERSION").read_text())
         self.assertEqual(0, n3.end())
         before = files(n3.data)
         self.check_refused(n3)

@@ -105,7 +105,7 @@ struct ImageRegistry {
   # authorities of the machine.
   plainHTTP @4 :Bool $Api.proto(5);
   # If true, nodes contact the registry itself without TLS.
-  logins @5 :List(ImageLogins) $Api.proto(6) $Api.max(8);
+  logins @5 :List(ImageLogins) $Api.proto(6) $Api.max(8) $Api.since(3);
   # The logins with which nodes pull from this registry and its mirrors, after those of the pod. At
   # most 8.
 }

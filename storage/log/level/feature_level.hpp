@@ -6,7 +6,7 @@
 // refuse them. A program that does not know the cluster's level stops. Pure.
 //
 // To add a level, add a row to level_table and return the level for its new parts in
-// log::level_of().
+// log::level_of(). A new field of a stored kind names its level with $Api.since.
 
 #include <cstdint>
 #include <string_view>
@@ -22,6 +22,7 @@ struct LevelRow {
 inline constexpr LevelRow level_table[] = {
     {1, "the first log format"},
     {2, "the guard `level at most`: who joins knows the level the cluster has when it is let in"},
+    {3, "the logins of the ImageConfig, which 0.1.0 would drop"},
 };
 
 // The level of a state that contains no record of its level.
