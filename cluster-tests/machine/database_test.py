@@ -92,6 +92,17 @@ class InstalledMachines(Machines):
         assert not empty, f"the loss of power has damaged an image on {node}: {empty}"
 
 
+def check_journals(fleet, folder):
+    """Appends the journal of each machine to a file in the folder. Fails if one shows a crash."""
+    crashes = []
+    for machine in filter(lambda each: each.pid(), fleet.machines):
+        journal = machine.run("journalctl --no-pager --output short-precise", errors="replace")
+        with open(folder / f"{machine.name}.log", "a") as file:
+            print(journal, file=file)
+        crashes += filter(CRASH.search, journal.splitlines())
+    assert not crashes, crashes
+
+
 class Postgres(unittest.TestCase):
     def setUp(self):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -100,7 +111,7 @@ class Postgres(unittest.TestCase):
         self.fleet = Fleet()
         self.fleet.wipe()
         self.addCleanup(self.fleet.discard)
-        self.addCleanup(self.check_journals)
+        self.addCleanup(check_journals, self.fleet, self.out)
         self.fleet.create("--storage", "--set", "allow-faults=true")
         self.fleet.shoal("storage", "enable", "--size", "3Gi")
         self.fleet.shoal("push", self.fleet.postgres_archive, "--as", "postgres:1")
@@ -110,15 +121,6 @@ class Postgres(unittest.TestCase):
         self.cluster = InstalledMachines(self.fleet, self.folder)
         self.addCleanup(lambda: self.cluster.api.close())
         self.database = self.enterContext(contextlib.closing(Database(self.cluster, "postgres:1")))
-
-    def check_journals(self):
-        crashes = []
-        for machine in filter(lambda each: each.pid(), self.fleet.machines):
-            journal = machine.run("journalctl --no-pager --output short-precise", errors="replace")
-            with open(self.out / f"{machine.name}.log", "a") as file:
-                print(journal, file=file)
-            crashes += filter(CRASH.search, journal.splitlines())
-        self.assertEqual(crashes, [])
 
     def restore_from_a_backup_under_load(self):
         server = S3Server(self.folder, GATEWAY)
@@ -136,7 +138,7 @@ class Postgres(unittest.TestCase):
         )
         self.fleet.shoal("volume", "backup", "--timeout", "8m")
         self.database.close()
-        self.check_journals()
+        check_journals(self.fleet, self.out)
         self.fleet.restore_on_new_machines(server, "--storage")
         self.fleet.shoal("storage", "enable", "--new")
         self.fleet.shoal("volume", "restore", "--all", "--timeout", "8m")

@@ -107,6 +107,18 @@ def fetch_postgres():
         output("tar", "-cf", Fleet.postgres_archive, "-C", folder, ".")
 
 
+def fetch_previous_release():
+    """Unpacks its package, and installs its Python SDK, whose dependencies need a network."""
+    files = Fleet.previous_files
+    shutil.rmtree(files, ignore_errors=True)
+    shutil.copy(
+        output(ROOT / "tools/dev/release/previous_package", timeout=None), Fleet.previous_package
+    )
+    output("dpkg-deb", "--extract", Fleet.previous_package, files)
+    output("/usr/bin/python3", "-m", "venv", files / ".venv")
+    output(files / ".venv/bin/pip", "install", files / "usr/share/shoal/sdk/python")
+
+
 def on_workstation(*words):
     """Returns a command line that runs a program as the workstation."""
     if not Path("/run/netns", NAME).exists():
@@ -149,6 +161,7 @@ class Fleet:
     package = (
         STATE / f"usr/shoal_{own_architecture()}.deb"
     )  # where the workstation's `shoal create` finds it
+    previous_package, previous_files = STATE / "previous.deb", STATE / "previous"
     postgres_archive = STATE / "postgres.tar"
     kubeconfig = HOME / ".kube/config"
 

@@ -214,6 +214,36 @@ GATE = [
         f"{MACHINES} --nodes 3 --debian 13 database_test -k explore",
         EXPLORED,
     ),
+    Judge(
+        "moving",
+        10,
+        "applications move from a real Kubernetes: PostgreSQL and 1 GB under load, "
+        "and imports that are interrupted or refused",
+        "tools/setup --for clients; " + on_package("cluster-tests/clients/moving/run"),
+        r"^moved \d+ MB with [1-9]\d* orders and [1-9]\d* uploads; the clients waited [\d.]+ s",
+    ),
+    Judge(
+        "sites-kernel",
+        6,
+        "the tunnel between nodes, with the kernel's WireGuard",
+        f"{MACHINES} wireguard_test",
+        UNITTEST,
+    ),
+    Judge(
+        "sites-machines",
+        6,
+        "machines at three providers and one at home, with encryption and NAT",
+        f"{MACHINES} --sites 3",
+        UNITTEST,
+    ),
+    Judge(
+        "upgrade",
+        20,
+        "a cluster of the previous release, with a worker, PostgreSQL and a controller, "
+        "is upgraded under load, goes back, is upgraded again, and returns from a backup",
+        f"{MACHINES} --nodes 4 previous_release_test",
+        r"two upgrades and a rollback kept [1-9]\d* commits",
+    ),
 ]
 
 SCHEDULED = [
@@ -316,14 +346,6 @@ SCHEDULED = [
         for name in ADDONS
     ),
     Judge(
-        "moving",
-        10,
-        "applications move from a real Kubernetes: PostgreSQL and 1 GB under load, "
-        "and imports that are interrupted or refused",
-        "tools/setup --for clients; " + on_package("cluster-tests/clients/moving/run"),
-        r"^moved \d+ MB with [1-9]\d* orders and [1-9]\d* uploads; the clients waited [\d.]+ s",
-    ),
-    Judge(
         "soak",
         62,
         "an hour of steady load, in which the use of resources must stop growing",
@@ -382,20 +404,6 @@ SCHEDULED = [
     ),
     *(tutorial(release, release, f"Debian {release}") for release in ("12", "13", "testing")),
     tutorial("mixed", "12,13,testing,13", "Debian 12, 13 and testing in one cluster", nodes=4),
-    Judge(
-        "sites-kernel",
-        6,
-        "the tunnel between nodes, with the kernel's WireGuard",
-        f"{MACHINES} wireguard_test",
-        UNITTEST,
-    ),
-    Judge(
-        "sites-machines",
-        6,
-        "machines at three providers and one at home, with encryption and NAT",
-        f"{MACHINES} --sites 3",
-        UNITTEST,
-    ),
     Judge(
         "releases-ceph",
         10,
