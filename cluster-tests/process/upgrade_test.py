@@ -95,7 +95,7 @@ class Upgrade(unittest.TestCase):
     def restart(self, name, *flags):
         self.assertEqual(0, self.nodes[name].end(), name)
         self.start(name, *flags)
-        highest = 1 if flags else 2
+        highest = 1 if flags else NEWEST
         self.nodes[name].until(lambda: self.links[name].get("/readyz"))
         self.nodes[name].until(lambda: self.knows(name) == highest)
 
