@@ -123,13 +123,13 @@ def machines(release):
         for name, minutes, about, topics in (
             (
                 "install",
-                26,
+                20,
                 "apt, `shoal create`, the doctor and `install.sh`",
                 "apt create doctor install",
             ),
             (
                 "operate",
-                25,
+                19,
                 "backups, DNS, images, the Ingress, storage, failures and upgrades",
                 "backup dns images ingress kubectl trouble upgrade storage",
             ),
@@ -148,10 +148,10 @@ def tutorial(name, releases, title, nodes=3):
 
 
 GATE = [
-    Judge("tests-default", 6, "the default tests", TESTS, CTEST),
+    Judge("tests-default", 10, "the default tests", TESTS, CTEST),
     Judge(
         "tests-long-storage",
-        37,
+        35,
         "the long tests of volumes",
         f"{TESTS} --label-regex '^long$' -R '{OF_VOLUMES}'",
         CTEST,
@@ -165,7 +165,7 @@ GATE = [
     ),
     Judge(
         "conformance-kubernetes",
-        30,
+        33,
         "the conformance tests of Kubernetes, except for that of image volumes, "
         "which needs containerd 2.2",
         on_package(
@@ -177,7 +177,7 @@ GATE = [
     ),
     Judge(
         "conformance-gateway",
-        6,
+        3,
         "the conformance tests of the Gateway API",
         on_package('cluster-tests/gateway-api/run --output "$OUT"'),
         SUITE,
@@ -186,7 +186,7 @@ GATE = [
     *machines(13),
     Judge(
         "debian12-vm",
-        30,
+        18,
         "a virtual machine with Debian 12, cgroup v2, swap and reboots, "
         "with the default runtime and cgroup driver",
         f"{MACHINES} --debian 12 machine_test.{{CgroupfsDriver,KernelNbd,Netem,Nfs}}",
@@ -194,14 +194,14 @@ GATE = [
     ),
     Judge(
         "installed-faults",
-        15,
+        10,
         "each type of fault, in a virtual machine with Debian 13 and cgroup v2",
         f"{MACHINES} --debian 13 every_fault_test",
         UNITTEST,
     ),
     Judge(
         "installed-volumes",
-        10,
+        8,
         "PostgreSQL on three machines loses no commit in 20 faults, "
         "and returns from a backup on new machines",
         f"{MACHINES} --nodes 3 database_test -k trials",
