@@ -88,12 +88,12 @@ class WithApplication(ClusterTest):
         )
         return next(each for each in self.fleet.machines if each.name == names[0])
 
-    def deploy(self, replicas):
+    def deploy(self, replicas, node=None):
         self.fleet.shoal("push", self.fleet.busybox_archive(IMAGE, APPLICATION))
         self.addCleanup(self.fleet.kubectl, "delete", "deployment,service,ingress", "upgraded")
-        self.fleet.kubectl(
-            "create", "deployment", "upgraded", f"--image={IMAGE}", f"--replicas={replicas}"
-        )
+        self.fleet.kubectl("create", "deployment", "upgraded", f"--image={IMAGE}", "--replicas=0")
+        spec = {"replicas": replicas, "template": {"spec": {"nodeName": node}}}
+        self.fleet.kubectl("patch", "deployment/upgraded", "-p", json.dumps({"spec": spec}))
         self.fleet.kubectl("expose", "deployment", "upgraded", "--port=8080")
         self.fleet.kubectl("create", "ingress", "upgraded", f"--rule={HOST}/*=upgraded:8080")
         self.fleet.kubectl("rollout", "status", "deployment/upgraded", "--timeout=2m")
@@ -115,9 +115,9 @@ class WithApplication(ClusterTest):
         }
 
     @contextlib.contextmanager
-    def undisturbed(self):
+    def undisturbed(self, node=None):
         """No request to the API, to DNS or to the Ingress fails, and no pod restarts."""
-        self.deploy(replicas=1)
+        self.deploy(replicas=1, node=node)
         before = self.pods()
         reader, writer = (self.enterContext(contextlib.closing(self.fleet.api())) for _ in range(2))
 

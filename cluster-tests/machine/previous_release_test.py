@@ -1,8 +1,8 @@
 """A cluster of the previous release is upgraded under load, goes back, and is upgraded again. Then
 new machines restore a backup of the previous release.
 
-The last of the four machines is a worker. The cluster runs PostgreSQL on a replicated volume, a web
-application, and a controller that was built with the previous SDK."""
+The last of the four machines is a worker. It runs a web application. The cluster also runs
+PostgreSQL on a replicated volume, and a controller that was built with the previous SDK."""
 
 import contextlib
 import json
@@ -125,11 +125,13 @@ class PreviousRelease(fleet_upgrade_test.WithApplication):
 
     def test_upgrade_go_back_and_upgrade_again(self):
         fleet, old_level = self.fleet, self.level()
-        with self.undisturbed():
+        with self.undisturbed(node=fleet.machines[-1].name):
             with previous_shoal():
                 self.change_to(fleet.package, "--hold")
             self.back_up_everything()
             self.assertEqual(self.level(), old_level)
+            with self.assertRaisesRegex(OSError, "encryption needs feature level 3"):
+                fleet.create("--workers", 1, "--encrypt")
 
             self.change_to(fleet.previous_package)
             with previous_shoal():

@@ -28,7 +28,7 @@ Result<std::vector<ListedMember>> list_members(remote::Machine& first);
 Status write_user_credentials(remote::Machine& first, const CreateRequest& request,
                               const ProgressCallback& say, CreatedCluster& cluster);
 
-// Fails if a replica of the first machine's cluster has no key for the tunnel.
+// Fails while the first machine's cluster may have, or go back to, a version without the tunnel.
 Status check_can_encrypt(remote::Machine& first);
 // Fails unless `machines` has all replicas of the first machine's cluster.
 Status check_replicas_named(remote::Machine& first, FactsList machines);

@@ -2,18 +2,21 @@
 
 #include <fmt/format.h>
 
+#include "schema/base/json/lookup.hpp"
 #include "tools/machines/install/creation_steps.hpp"
 #include "tools/machines/install/own_machine.hpp"
 
 namespace shoal::install {
 
 Status check_can_encrypt(remote::Machine& first) {
-  SHOAL_ASSIGN(const auto members, saved_members_of(first));
-  for (const auto& [name, member] : members)
-    if (member.has_replica() && member.tunnel_key.empty())
-      return {Code::conflict,
-              "the node " + name + " cannot encrypt yet; run `shoal upgrade apply` first"};
-  return {};
+  constexpr int64_t level_with_tunnel = 3;
+  SHOAL_ASSIGN(const auto status, first.run("shoal upgrade status -o json"));
+  const int64_t level = json::integer_at(json::parse_or_null(status), "level");
+  if (level >= level_with_tunnel) return {};
+  return {Code::conflict,
+          fmt::format("encryption needs feature level {}, and the cluster is at level {}; upgrade "
+                      "all nodes, and run `shoal upgrade finalize`",
+                      level_with_tunnel, level)};
 }
 
 Status check_replicas_named(remote::Machine& first, FactsList machines) {
