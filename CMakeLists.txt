@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(shoal VERSION 0.1.0 LANGUAGES C CXX)
+project(shoal VERSION 0.2.0 LANGUAGES C CXX)
 
 # What is built, from left to right: a folder links only what stands to its left (tools/dev/cmake/shoal.cmake).
 include(tools/dev/cmake/shoal.cmake)

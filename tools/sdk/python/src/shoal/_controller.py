@@ -23,7 +23,7 @@ from ._objects import Kind, Object, Resource, to_text
 from ._reviews import Conversion, Defaults, Reviews, Validate
 from ._session import Goodbye, Session
 
-VERSION = "0.1.0"  # that of shoal; tools/dev/site/site_test.py compares them
+VERSION = "0.2.0"  # that of shoal; tools/dev/site/site_test.py compares them
 BACKOFF_S_MIN = 0.05
 BACKOFF_S_MAX = 2.0
 STOP_ACTORS_S = 1.0
