@@ -10,8 +10,12 @@ namespace shoal::install {
 
 Status check_can_encrypt(remote::Machine& first) {
   constexpr int64_t level_with_tunnel = 3;
-  SHOAL_ASSIGN(const auto status, first.run("shoal upgrade status -o json"));
-  const int64_t level = json::integer_at(json::parse_or_null(status), "level");
+  const auto status = first.run("shoal upgrade status -o json");
+  if (!status.ok())
+    return {status.status().code(),
+            "the first machine cannot tell the feature level; name a running replica first: " +
+                status.status().message()};
+  const int64_t level = json::integer_at(json::parse_or_null(*status), "level");
   if (level >= level_with_tunnel) return {};
   return {Code::conflict,
           fmt::format("encryption needs feature level {}, and the cluster is at level {}; upgrade "
