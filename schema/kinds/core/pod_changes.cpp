@@ -115,8 +115,8 @@ void validate_nodes(const core::PodSpec& next, const core::PodSpec& old, FieldEr
 void keep_nodes(core::PodSpec& spec, const core::PodSpec& old) {
   spec.nodeSelector = old.nodeSelector;
   const bool had = old.affinity && old.affinity->nodeAffinity;
-  if (!spec.affinity && had) spec.affinity.emplace();
-  if (!spec.affinity) return;
+  if (!had && !(spec.affinity && spec.affinity->nodeAffinity)) return;
+  if (!spec.affinity) spec.affinity.emplace();
   spec.affinity->nodeAffinity.reset();
   if (had) spec.affinity->nodeAffinity = old.affinity->nodeAffinity;
   if (!old.affinity && *spec.affinity == core::Affinity()) spec.affinity.reset();
