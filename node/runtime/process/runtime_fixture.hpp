@@ -62,7 +62,9 @@ class RealShims : public testing::Test {
   }
   // `pid` is a number as a shell prints it. A zombie does not run.
   static bool runs(const std::string& pid) {
-    return !shim::read_file("/proc/" + std::to_string(std::stoi(pid)) + "/cmdline").empty();
+    const auto status = shim::read_file("/proc/" + std::to_string(std::stoi(pid)) + "/status");
+    return !status.empty() && status.find("State:\tZ") == status.npos &&
+           status.find("State:\tX") == status.npos;
   }
 
   // Sends a message to the runtime and waits for its answer.
