@@ -22,7 +22,7 @@ struct LevelRow {
 inline constexpr LevelRow level_table[] = {
     {1, "the first log format"},
     {2, "the guard `level at most`: who joins knows the level the cluster has when it is let in"},
-    {3, "the logins of the ImageConfig, which 0.1.0 would drop"},
+    {3, "the logins of the ImageConfig, which 0.1.0 would drop, and encryption between nodes"},
 };
 
 // The level of a state that contains no record of its level.
