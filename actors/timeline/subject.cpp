@@ -84,8 +84,8 @@ Result<Subject> find_subject(const objects::View& view, const api::Caller& calle
   subject.family = existing_family(view.snapshot(), stored);
   subject.created = stored->created;
   if (const auto object = view.get(*kind, parts[1], name.substr(prefix)))
-    subject.created_at = WallTime(
-        std::chrono::seconds(objects::metadata_of(*kind, *object).creationTimestamp.unix_s()));
+    subject.created_at =
+        bounded_wall(objects::metadata_of(*kind, *object).creationTimestamp.unix_s());
   return subject;
 }
 

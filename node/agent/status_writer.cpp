@@ -1,7 +1,5 @@
 #include "node/agent/status_writer.hpp"
 
-#include <csignal>
-
 #include "node/agent/lifecycle/status_cause.hpp"
 
 namespace shoal::agent {
@@ -61,10 +59,9 @@ Result<std::optional<node::NodeWrite>> StatusWriter::plan(const PodStatusReport&
     if (pod->metadata.resourceVersion != report.based_on)
       return Status(Code::conflict, "the pod has changed");
     operation.verb = objects::Operation::Verb::update_status;
-    cause = status_cause(*pod, *report.status, [&](const auto& container, const auto& ended) {
-      if (!setup().find_killing_fault || ended.exitCode != 128 + SIGKILL) return std::string();
-      return setup().find_killing_fault(report.uid, container,
-                                        WallTime(1s * ended.finishedAt.unix_s()));
+    cause = status_cause(*pod, *report.status, [&](const auto& container, WallTime ended) {
+      if (!setup().find_killing_fault) return std::string();
+      return setup().find_killing_fault(report.uid, container, ended);
     });
     core::Pod next;  // a status update takes everything else from the stored pod
     next.metadata.name = report.name;

@@ -3,6 +3,7 @@
 // and log entries; MonoTime is used for measuring durations and for timers. Decisions receive both
 // as values. Only actors have a Clock.
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 
@@ -31,6 +32,12 @@ inline int64_t to_unix_ns(WallTime t) {
 }
 inline WallTime wall_from_unix_ns(int64_t ns) {
   return WallTime(Duration(ns));
+}
+
+// Objects can hold the years 0 to 9999, but a WallTime cannot. Times before 1970 or after 2106
+// become the nearest limit, which leaves room to add or subtract a hundred years.
+constexpr WallTime bounded_wall(int64_t unix_s) {
+  return WallTime(std::chrono::seconds(std::clamp<int64_t>(unix_s, 0, UINT32_MAX)));
 }
 
 // Returns Unix time, rounded down to whole seconds.

@@ -12,7 +12,6 @@
 #include <string>
 #include <vector>
 
-#include "actors/controllers/framework/seconds.hpp"
 #include "schema/base/time.hpp"
 #include "schema/codec/mail/described.hpp"
 

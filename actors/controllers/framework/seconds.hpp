@@ -14,10 +14,4 @@ constexpr Duration bounded_seconds(int64_t seconds) {
   return std::chrono::seconds(std::clamp<int64_t>(seconds, 0, seconds_max));
 }
 
-// Objects can hold the years 0 to 9999, but a WallTime cannot. Times before 1970 or after 2106
-// become the nearest limit, which leaves room to add or subtract bounded_seconds().
-constexpr WallTime bounded_wall(int64_t unix_s) {
-  return WallTime(std::chrono::seconds(std::clamp<int64_t>(unix_s, 0, UINT32_MAX)));
-}
-
 }  // namespace shoal::controllers

@@ -287,7 +287,7 @@ Duration creation_back_off(const std::vector<objects::Typed<core::Pod>>& owned, 
     failed_s = std::max(failed_s, created_s);
   }
   if (delay == Duration::zero()) return delay;
-  Duration passed = now - wall_from_unix_ns(failed_s * 1'000'000'000);
+  Duration passed = now - bounded_wall(failed_s);
   return delay - std::clamp<Duration>(passed, Duration::zero(), delay);
 }
 

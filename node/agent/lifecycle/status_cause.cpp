@@ -1,5 +1,7 @@
 #include "node/agent/lifecycle/status_cause.hpp"
 
+#include <csignal>
+
 #include "node/base/conditions.hpp"
 
 namespace shoal::agent {
@@ -18,12 +20,19 @@ const core::ContainerStateTerminated* last_end(const core::ContainerStatus& stat
   return status.lastState.terminated ? &*status.lastState.terminated : nullptr;
 }
 
+// A container that the runtime has lost has the exit code of SIGKILL too, but no time.
+std::string killing_fault(const std::string& container, const core::ContainerStateTerminated& ended,
+                          const FindFault& find_fault) {
+  if (!find_fault || ended.exitCode != 128 + SIGKILL || ended.finishedAt.is_zero()) return "";
+  return find_fault(container, bounded_wall(ended.finishedAt.unix_s()));
+}
+
 void compare(const core::ContainerStatus& before, const core::ContainerStatus& after,
              Changes& changes) {
   const auto *ended = last_end(after), *ended_before = last_end(before);
   if (ended && (!ended_before || ended_before->containerID != ended->containerID)) {
     changes.add("container " + after.name + " exited with " + std::to_string(ended->exitCode));
-    const std::string fault = changes.find_fault ? changes.find_fault(after.name, *ended) : "";
+    const std::string fault = killing_fault(after.name, *ended, changes.find_fault);
     if (!fault.empty()) changes.text += " (killed by the Fault " + fault + ")";
     changes.failure |= ended->exitCode != 0 || before.ready;
   }

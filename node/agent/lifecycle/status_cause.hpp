@@ -6,9 +6,8 @@
 
 namespace shoal::agent {
 
-// Returns the name of the Fault that has ended this container, or an empty text.
-using FindFault =
-    std::function<std::string(const std::string& container, const core::ContainerStateTerminated&)>;
+// Returns the name of the Fault that killed this container at that time, or an empty text.
+using FindFault = std::function<std::string(const std::string& container, WallTime ended)>;
 
 // The reason is, for example, "container app started, ready". If a container fails or the pod stops
 // being ready, the cause is an observation of the node, unless the pod was changed or is being

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/controllers/framework/seconds.hpp"
 #include "node/agent/lifecycle/containers.hpp"
 
 namespace shoal::agent {
@@ -124,7 +123,7 @@ TrackedPod track_pod(const core::Pod& pod, const runtime::SandboxStatus* runtime
   TrackedPod tracked;
   const auto& began = pod.status.startTime;
   tracked.active_since =
-      began.is_zero() ? mono : mono - time_since(controllers::bounded_wall(began.unix_s()), now);
+      began.is_zero() ? mono : mono - time_since(bounded_wall(began.unix_s()), now);
   tracked.containers.reserve(pod.spec.initContainers.size() + pod.spec.containers.size());
   for (const auto* list : {&pod.spec.initContainers, &pod.spec.containers})
     for (const auto& container : *list) {

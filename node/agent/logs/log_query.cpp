@@ -30,8 +30,7 @@ Result<LogOptions> log_options(const api::Query& query, WallTime now) {
   if (time.empty()) return options;
   auto since = api::Time::parse(time);
   if (!since.ok()) return api::bad_request(since.status().message());
-  options.since =
-      WallTime(std::chrono::seconds(std::clamp<int64_t>(since->unix_s(), 0, UINT32_MAX)));
+  options.since = bounded_wall(since->unix_s());
   return options;
 }
 
