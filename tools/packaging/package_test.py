@@ -97,6 +97,16 @@ class Contents(unittest.TestCase):
         self.assertIn("cannot tell the commit", ended.stderr)
         self.assertFalse((FILES / "other.deb").exists())
 
+    def test_another_compiler_leads_to_the_chroot(self):
+        ended = subprocess.run(
+            ["unshare", "--user", ROOT / "tools/package", FILES / "other.deb"],
+            env=os.environ | {"CXX": "/bin/false", "SHOAL_BUILD_DIR": ""},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        self.assertIn("a chroot needs root", ended.stderr)
+
     def test_bad_arguments_are_refused(self):
         for words in (
             ["--arch", "riscv64"],
