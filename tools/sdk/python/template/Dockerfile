@@ -1,5 +1,5 @@
 # docker build --build-context sdk=/usr/share/shoal/sdk/python -t IMAGE .
-FROM python:3.13-slim
+FROM python:3.14-slim
 COPY --from=sdk . /tmp/sdk
 RUN pip install --no-cache-dir /tmp/sdk && rm -r /tmp/sdk
 COPY *.py *.capnp /app/
