@@ -1,6 +1,6 @@
 module shoal/cluster-tests/gateway-api
 
-go 1.26.0
+go 1.27.0
 
 tool sigs.k8s.io/gateway-api/conformance/echo-basic
 
