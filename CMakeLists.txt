@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.25...4.4)
 project(shoal VERSION 0.2.0 LANGUAGES C CXX)
 
 # What is built, from left to right: a folder links only what stands to its left (tools/dev/cmake/shoal.cmake).

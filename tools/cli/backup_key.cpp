@@ -53,9 +53,8 @@ Status print_recovery_key(ApiSession& session, const Arguments& arguments, bool 
   SHOAL_ASSIGN(const auto pem, session.send("POST", std::string(backup::recovery_key_path)));
   SHOAL_ASSIGN(const auto key, tls::PrivateKey::from_pem(pem));
   const std::string id = cluster::recovery_key_id(key.public_key());
-  print_secret(arguments.json()
-                   ? json::print(json::Members{{"recovery_key", id}, {"pem", pem}}) + "\n"
-                   : pem);
+  const json::Members result{{"recovery_key", id}, {"pem", pem}};
+  print_secret(arguments.json() ? json::print(result) + "\n" : pem);
   if (std::fflush(stdout) != 0 || std::ferror(stdout))
     return {Code::internal, "the key could not be written; check the disk, and try again"};
   say(

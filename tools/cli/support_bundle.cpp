@@ -254,8 +254,8 @@ Status run_support_bundle(const Arguments& arguments) {
   std::filesystem::remove_all(work, error);
   SHOAL_TRY(packed);
   const json::Array problems(bundle.problems.begin(), bundle.problems.end());
-  print(arguments.json() ? json::print(json::Members{{"file", file}, {"problems", problems}}) + "\n"
-                         : file + "\n");
+  const json::Members result{{"file", file}, {"problems", problems}};
+  print((arguments.json() ? json::print(result) : file) + "\n");
   say("the bundle has no secrets, but it has names and addresses; look at it before you share it");
   return {};
 }

@@ -79,7 +79,7 @@ TEST_F(KeptPods, match_a_fresh_read_for_any_view_and_any_arguments) {
   for (int i = 0; i < 2000; ++i) {
     for (uint64_t changes = random_.below(4); changes > 0; --changes) change_something();
     views.push_back(model_.view());
-    const auto& view = views.rbegin()[random_.below(std::min<size_t>(views.size(), 3))];
+    const auto& view = views[views.size() - 1 - random_.below(std::min<size_t>(views.size(), 3))];
     if (random_.below(10) == 0) selector = &selectors[random_.below(4)];
     if (random_.below(20) == 0) owner = random_.below(2) ? "a" : "b";
     if (random_.below(20) == 0) suffices = random_.below(2) ? is_bound : always;

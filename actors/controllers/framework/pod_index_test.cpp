@@ -50,7 +50,7 @@ TEST_F(IndexedPods, match_a_scan_in_new_and_old_views) {
     views.push_back(model_.view());
     expired_ = random.below(30) == 0;
     behind_ = random.below(10) == 0;
-    const auto& view = views.rbegin()[random.below(std::min<size_t>(views.size(), 5))];
+    const auto& view = views[views.size() - 1 - random.below(std::min<size_t>(views.size(), 5))];
     const std::string namespace_ = namespaces[random.below(2)];
     const auto selector = *schema::LabelSelector::parse(selectors[random.below(6)]);
     std::vector<uint64_t> expected, found;

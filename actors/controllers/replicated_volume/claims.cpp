@@ -24,7 +24,8 @@ int64_t requested_bytes(const Claim& claim) {
 
 // The plan is empty if the message is.
 Plan warning(const char* reason, const std::string& message) {
-  return message.empty() ? Plan() : Plan{.reports = {{true, reason, message}}};
+  if (message.empty()) return {};
+  return {.reports = {{true, reason, message}}};
 }
 
 Plan provisioning_failed(const std::string& message) {

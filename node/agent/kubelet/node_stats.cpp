@@ -79,7 +79,8 @@ Value node_summary(const NodeStats& node, const std::string& time) {
   const auto add_disk = [&](Signal signal, const char* all, const char* free, const char* taken) {
     const auto level = node.levels.of.find(signal);
     if (level == node.levels.of.end()) return;
-    Value& disk = out.find("fs") ? *out.find("fs") : out.set("fs", Members{{"time", time}});
+    if (!out.find("fs")) out.set("fs", Members{{"time", time}});
+    Value& disk = *out.find("fs");
     disk.set(all, level->second.capacity);
     disk.set(free, level->second.available);
     disk.set(taken, level->second.capacity - level->second.available);

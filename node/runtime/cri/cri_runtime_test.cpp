@@ -82,7 +82,8 @@ class FakeRuntime : public testing::Test {
 TEST_F(FakeRuntime, lists_that_are_too_large_for_the_node_are_read_pod_by_pod) {
   on(method::list_sandboxes, [](const v1::FilteredRequest& request) {
     const std::string* uid = request.filter.labels.get(uid_label);
-    return uid ? encode(v1::SandboxList{{{*uid, {.uid = *uid}}}}) : too_large;
+    if (!uid) return too_large;
+    return encode(v1::SandboxList{{{*uid, {.uid = *uid}}}});
   });
   on(method::list_containers, [](const v1::ContainerListRequest& request) {
     const std::string* uid = request.filter.labels.get(uid_label);

@@ -92,7 +92,8 @@ Status run_ui(const Arguments& arguments) {
   EndSignals signals;
   const auto link = fmt::format("http://127.0.0.1:{}/#token={}", options.port, token);
   say("the link below acts with your permissions, so keep it private; Ctrl-C ends the server");
-  print((arguments.json() ? json::print(json::Members{{"url", link}}) : link) + "\n");
+  const json::Members result{{"url", link}};
+  print((arguments.json() ? json::print(result) : link) + "\n");
   std::fflush(stdout);
   ui::BrowserLauncher browser;
   if (!arguments.has("no-open") && !browser.open(link).ok())

@@ -1,8 +1,8 @@
 #pragma once
-// The headers of Cap'n Proto 0.9 compare a C string with a kj::StringPtr, for which clang finds no
-// operator in C++20. Each source gets this file together with the standard headers.
+// The headers of Cap'n Proto 0.9 compare a C string with a kj::StringPtr, for which compilers that
+// follow P2468 find no operator. Each source gets this file together with the standard headers.
 
-#ifdef __clang__
+#if defined(__clang__) || __GNUC__ >= 13
 #include <concepts>
 
 namespace kj {

@@ -2,9 +2,10 @@
 # module above it. The *.cpp of a module go into a library, and its *_test.cpp into the test program of that library
 # (libraries.cmake). docs/decisions/0014-batches.md has the reasons and the measurements.
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and a scan would preprocess each source twice
 set(CMAKE_POSITION_INDEPENDENT_CODE OFF)
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Develop CACHE STRING "Develop (default), Release, Debug, Asan, Tsan, Coverage" FORCE)
@@ -93,6 +94,7 @@ include_directories(${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/generated)
 
 find_package(Threads REQUIRED)
 find_package(GTest REQUIRED)
+set(Python3_FIND_UNVERSIONED_NAMES FIRST)  # the tests use the same python3 as the scripts
 
 # Third-party libraries by the name the modules use. Why each is there: docs/decisions/0001-dependencies.md
 function(shoal_external NAME)
@@ -423,7 +425,7 @@ function(shoal_program NAME)
   if(P_SMALL)
     target_compile_options(${NAME} PRIVATE -Os -fno-rtti -fno-sanitize=all)
     target_compile_options(${NAME} PRIVATE  # the others get it with the precompiled headers
-                           $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-include${PROJECT_SOURCE_DIR}/tools/dev/cmake/kj_operators.hpp>)
+                           $<$<COMPILE_LANGUAGE:CXX>:-include${PROJECT_SOURCE_DIR}/tools/dev/cmake/kj_operators.hpp>)
     target_link_options(${NAME} PRIVATE -static -fno-sanitize=all)
   else()
     shoal_use_precompiled_header(${NAME})

@@ -33,7 +33,10 @@ json::Array resources_in(const std::string& text) {
 
   json::Array found;
   const auto add = [&](const json::Value& one) {
-    found.push_back(one.is_object() ? one : json::Value(json::Members{{"value", one}}));
+    if (one.is_object())
+      found.push_back(one);
+    else
+      found.push_back(json::Members{{"value", one}});
   };
   if (all.is_array()) {
     for (const auto& one : all.elements()) add(one);

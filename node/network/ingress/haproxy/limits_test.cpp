@@ -111,7 +111,8 @@ class IncompleteHosts : public Rendering {
 
   static std::string rules_for(const routing::Table& table, const std::string& host) {
     std::string text;
-    for (const auto& [rule, match] : table.candidates({}, host))
+    const routing::ListenerPort port;  // g++ 16 crashes on {} in the range of the loop
+    for (const auto& [rule, match] : table.candidates(port, host))
       text += rule->object + (rule->access && rule->access->closed ? " (closed) " : " ");
     return text;
   }

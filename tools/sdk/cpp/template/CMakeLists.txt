@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.25...4.4)
 project(website LANGUAGES CXX)
 
 find_package(shoal REQUIRED)

@@ -95,7 +95,7 @@ Result<std::vector<ProjectFile>> files_of(const NewController& controller) {
 
 ProjectFile workspace_file() {
   return {"CMakeLists.txt", R"(# Builds the controllers in the folders next to this file.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.25...4.4)
 project(controllers LANGUAGES CXX)
 
 file(GLOB lists CONFIGURE_DEPENDS */CMakeLists.txt)
