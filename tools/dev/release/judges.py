@@ -60,7 +60,7 @@ TESTS = 'tools/test --package "$PACKAGE"'
 OF_VOLUMES = "^(storage_|volume|databases)"
 RELEASE_SIM = "tools/build --release sim; export SHOAL_BUILD=build-release"
 
-CTEST = r"0 tests failed out of [1-9]\d*"
+CTEST = r"^100% tests passed(?:, 0 tests failed)? out of [1-9]\d*"  # CTest 4.4 omits the middle
 UNITTEST = r"^Ran [1-9]\d* tests?"
 SUITE = r"^[1-9]\d* passed, 0 failed"
 EXPLORED = r"[1-9]\d* properties held under [\d,]+ faults"

@@ -13,7 +13,7 @@ import tempfile
 import time
 import unittest
 
-from judges import GATE, JUDGES, ROOT
+from judges import CTEST, GATE, JUDGES, ROOT
 from page import PAGE, render_page
 from results import FOLDER, git, read_result
 
@@ -323,6 +323,15 @@ class RealJudges(unittest.TestCase):
         names = {judge.name for judge in JUDGES}
         self.assertEqual(len(names), len(JUDGES))
         self.assertLessEqual({path.stem for path in (ROOT / FOLDER).glob("*.json")}, names)
+
+    def test_the_proof_of_tests_matches_what_the_installed_ctest_prints(self):
+        for command, is_proof in (("true", True), ("false", False)):
+            with tempfile.TemporaryDirectory() as folder:
+                pathlib.Path(folder, "CTestTestfile.cmake").write_text(f"add_test(one {command})\n")
+                ended = subprocess.run(
+                    ["ctest"], cwd=folder, capture_output=True, text=True, check=False
+                )
+            self.assertEqual(bool(re.search(CTEST, ended.stdout, re.MULTILINE)), is_proof)
 
     def test_the_scripts_exist(self):
         for judge in JUDGES:
