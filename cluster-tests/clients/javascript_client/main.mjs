@@ -97,7 +97,7 @@ async function writeAndObserve() {
   const labelSelector = 'part';
   const informer = k8s.makeInformer(config, `/api/v1/namespaces/${namespace}/configmaps`,
     () => core.listNamespacedConfigMap({ namespace, labelSelector }), labelSelector);
-  informer.on('error', (error) => { if (error.type !== 'aborted') throw error; });
+  informer.on('error', (error) => { if (error.name !== 'AbortError') throw error; });
   await informer.start();
 
   let next = 0;
