@@ -198,7 +198,7 @@ struct Void {
   static constexpr bool takes = std::is_empty_v<T>;
   static constexpr Type none{.form = Form::none};  // g++ 16 crashes if this is in the template
   template <class T>
-  static constexpr const Type& type = none;
+  static constexpr Type type = none;
 };
 
 // T is a number of the same size, or a type that only wraps one, such as LogIndex and Duration.
