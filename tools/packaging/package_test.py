@@ -97,10 +97,10 @@ class Contents(unittest.TestCase):
         self.assertIn("cannot tell the commit", ended.stderr)
         self.assertFalse((FILES / "other.deb").exists())
 
-    def test_another_compiler_leads_to_the_chroot(self):
+    def test_a_compiler_of_no_package_leads_to_the_chroot(self):
         ended = subprocess.run(
             ["unshare", "--user", ROOT / "tools/package", FILES / "other.deb"],
-            env=os.environ | {"CXX": "/bin/false", "SHOAL_BUILD_DIR": ""},
+            env=os.environ | {"CXX": str(ROOT / "tools/build"), "SHOAL_BUILD_DIR": ""},
             capture_output=True,
             text=True,
             check=False,

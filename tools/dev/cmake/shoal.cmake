@@ -89,7 +89,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT SHOAL_BATCH_KB EQUAL 0)
                       -fpch-preprocess  # names the precompiled header in preprocessed text, which ccache reads
                       --param=ggc-min-heapsize=${heap_kb})
 endif()
-add_link_options(-Wl,--gc-sections -Wl,-z,relro,-z,now)
+add_link_options(-Wl,--gc-sections -Wl,-z,relro,-z,now -Wl,--build-id)
 include_directories(${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/generated)
 
 find_package(Threads REQUIRED)
