@@ -41,11 +41,13 @@ list(APPEND tests helm)
 set(bin ${CMAKE_CURRENT_BINARY_DIR})
 add_test(NAME python_build CONFIGURATIONS Clients
          COMMAND ${Python3_EXECUTABLE} -m pip install --quiet --upgrade --target ${bin}/python kubernetes==37.0.3)
+# npm would keep its old copy of the program, and Maven the old versions of the libraries.
+set(into_empty_folder sh -c "rm -rf \"$0\" && exec \"$@\"")
 add_test(NAME javascript_build CONFIGURATIONS Clients
-         COMMAND npm install --silent --install-links --prefix ${bin}/javascript
+         COMMAND ${into_empty_folder} ${bin}/javascript npm install --silent --install-links --prefix ${bin}/javascript
                  ${CMAKE_CURRENT_SOURCE_DIR}/javascript_client)
 add_test(NAME java_build CONFIGURATIONS Clients
-         COMMAND mvn --quiet --batch-mode --file ${CMAKE_CURRENT_SOURCE_DIR}/java_client/pom.xml
+         COMMAND ${into_empty_folder} ${bin}/java mvn --quiet --batch-mode --file ${CMAKE_CURRENT_SOURCE_DIR}/java_client/pom.xml
                  dependency:copy-dependencies -DoutputDirectory=${bin}/java)
 foreach(name java javascript python)
   set_tests_properties(${name}_build PROPERTIES FIXTURES_SETUP libraries TIMEOUT 900)
