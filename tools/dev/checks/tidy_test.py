@@ -6,6 +6,7 @@ import batches
 import closures
 import conditions
 import doc_names
+import emulation
 import error_texts
 import includes
 import layout
@@ -64,6 +65,17 @@ class Rules(unittest.TestCase):
             "if (g([&] { b = EXCHANGE; })) return;",
         ):
             self.keeps(conditions.no_exchange_in_conditions, "a.cpp", function(body))
+
+    def test_tests_that_are_not_emulated_exist(self):
+        def stale(entries):
+            return faults(
+                emulation.excluded_tests_exist,
+                (emulation.LIST, f"set(TESTS\n  # not Old.*\n  {entries})\n"),
+                ("a_test.cpp", "TEST_F(Pods,\n  start) {}\nTEST(Logs, rotate) {}\n"),
+            )
+
+        self.assertEqual([], stale("Pods.* Logs.rotate"))
+        self.assertEqual(2, len(stale("Pod.* Pods.start Logs.start")))
 
     def test_standard_mutexes_are_refused_outside_their_header(self):
         rule = mutexes.only_annotated_types

@@ -3,8 +3,8 @@ if(CMAKE_LIBRARY_ARCHITECTURE AND NOT CMAKE_LIBRARY_ARCHITECTURE MATCHES "^${CMA
   set(SHOAL_EMULATED ON)
   # ctest leaves out these tests, because qemu-user 7.2 lacks what they test. They need a kernel of that architecture.
   set(SHOAL_TESTS_NOT_EMULATED
-    # clone() into new namespaces
-    InheritedState.* Isolated.* RealPods.* RealShims.* OlderShims.are_replaced_when_nothing_runs_in_the_pod
+    # mount_setattr(), without which no container starts
+    AsRoot.* InheritedState.* RealPods.* RealShims.* OlderShims.are_replaced_when_nothing_runs_in_the_pod
     # openat2()
     ContainerPath.follows_no_link_that_could_leave_the_root
     Volumes.a_sub_path_follows_links_only_within_its_volume
