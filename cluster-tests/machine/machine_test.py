@@ -306,6 +306,20 @@ class SystemdDriver(Containerd, NodeTest):
             f"/{'-'.join(names[: end + 1])}.slice" for end in range(len(names))
         )
 
+    def test_an_oom_kill_is_reported_although_containerd_has_missed_it(self):
+        """Stops the shim of containerd until systemd has removed the cgroup of the container."""
+        script = "until [ -e /dev/shm/go ]; do sleep 1; done; dd if=/dev/zero bs=100M count=1"
+        self.start(pod("hog", script, limits("1", "48Mi"), restartPolicy="Never"))
+        guest.run(
+            """hog=$(pgrep -of '^[^ ]*sh -c until .* bs=100M'); shim=$(ps -o ppid= $hog)
+            cgroup=/sys/fs/cgroup$(cut -d: -f3 /proc/$hog/cgroup)
+            kill -STOP $shim; trap "kill -CONT $shim" EXIT
+            touch /proc/$hog/root/dev/shm/go
+            for i in $(seq 60); do [ -e $cgroup ] || exit 0; sleep 1; done; exit 1"""
+        )
+        status = self.node.wait_container("hog", lambda c: c["state"]["terminated"])
+        self.assertEqual("OOMKilled", status["state"]["terminated"]["reason"])
+
 
 class ProcessRuntime(AnyRuntime, NodeTest):
     settings = ["runtime = process"]

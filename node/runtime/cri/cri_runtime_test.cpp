@@ -107,6 +107,44 @@ TEST_F(FakeRuntime, lists_that_are_too_large_for_the_node_are_read_pod_by_pod) {
   EXPECT_EQ(run(pods_.inspect({}, "c", Pods::Detail::with_pid))->state, ContainerState::running);
 }
 
+TEST_F(FakeRuntime, an_oom_kill_that_the_runtime_has_missed_is_found_in_the_cgroup_of_the_pod) {
+  const PodFiles files(options_, {.version = shim::CgroupVersion::v2, .memory = folder_});
+  v1::SandboxConfig config;
+  config.onLinux.cgroupParent = "/cgroup";
+  config.logFolder = folder_ + "/logs/a";
+  ASSERT_TRUE(
+      write_driver_file(folder_ + "/pods/a/cri", "config", protobuf::print(config), 0600).ok());
+  const auto set_kills = [&](const std::string& count) {
+    const std::string events = "oom 9\noom_kill " + count + "\n";
+    EXPECT_TRUE(write_driver_file(folder_ + "/cgroup", "memory.events", events, 0600).ok());
+  };
+  const auto is_oom = [&](const std::string& name, const Exit& reported = {.code = 137}) {
+    Container exited;
+    exited.status.exit = reported;
+    return files.complete_exit({"a", name, 0}, exited).oom_killed;
+  };
+
+  set_kills("2");
+  EXPECT_FALSE(is_oom("of-an-older-release"));
+  ContainerSpec spec;
+  spec.name = "app";
+  ASSERT_EQ(files.prepare_container("a", spec, {}, {}).status().message(), "");
+  EXPECT_FALSE(is_oom("stopped"));
+
+  set_kills("4");
+  EXPECT_FALSE(is_oom("failed", {.code = 1}));
+  EXPECT_FALSE(is_oom("lost", {.code = 137, .lost = true}));
+  EXPECT_FALSE(is_oom("stopped"));
+  EXPECT_TRUE(is_oom("app"));
+  EXPECT_TRUE(is_oom("app"));
+  EXPECT_FALSE(is_oom("stopped-later"));
+
+  set_kills("5");
+  EXPECT_TRUE(is_oom("reported", {.code = 137, .oom_killed = true}));
+  EXPECT_FALSE(is_oom("stopped-last"));
+  EXPECT_TRUE(is_oom("reported-too", {.code = 137, .oom_killed = true}));
+}
+
 TEST_F(FakeRuntime, the_list_of_one_pod_is_bounded) {
   on(method::list_containers, [](auto) {
     return v1::ContainerList{std::vector<v1::ContainerSummary>(containers_of_pod_max)};

@@ -167,6 +167,7 @@ Result<v1::CreateContainerRequest> PodFiles::prepare_container(
     return Status(Code::internal, shim::with_errno("cannot create the folder for the log"));
   spec.log_path = log_folder + "/" + spec.name + "/" + std::to_string(spec.attempt) + ".log";
   place.cgroup_files = container_cgroup_files(cgroups_, place.sandbox.onLinux.cgroupParent);
+  oom_kills(uid).dismiss_earlier();
   return create_container_request(spec, place);
 }
 
@@ -187,7 +188,21 @@ std::string PodFiles::termination_message(const ContainerKey& key, const Contain
   return json::repair_utf8(message);
 }
 
+OomKills PodFiles::oom_kills(const Uid& uid) const {
+  const auto config = stored_config(uid);
+  const bool has_cgroup = config.ok() && !config->onLinux.cgroupParent.empty();
+  return {folder(uid), has_cgroup ? shim::oom_file(cgroups_, config->onLinux.cgroupParent) : ""};
+}
+
+Exit PodFiles::complete_exit(const ContainerKey& key, const Container& exited) const {
+  Exit exit = exited.status.exit;
+  exit.message = termination_message(key, exited);
+  exit.oom_killed = oom_kills(key.pod_uid).have_ended(key, exit);
+  return exit;
+}
+
 Status PodFiles::remove_container(const ContainerKey& key, const std::string& log_path) const {
+  oom_kills(key.pod_uid).forget(key);
   unlink((folder(key.pod_uid) + "/" + message_file(key.name, key.attempt)).c_str());
   remove_container_log(log_path);
   return {};

@@ -2,10 +2,12 @@
 // PodFiles keeps the files and cgroups that the driver has for each pod. The driver's folder of a
 // pod contains the file "config", which CreateContainer needs again, the file "handler", and the
 // file "hosts". "hosts" is written last; if it is missing, the creation of the sandbox was
-// interrupted. All functions block. Thread safe for different pods.
+// interrupted. OomKills has its files there, too. All functions block. Thread safe for different
+// pods.
 
 #include "node/runtime/cri/cri_runtime.hpp"
 #include "node/runtime/cri/messages/requests.hpp"
+#include "node/runtime/cri/oom_kills.hpp"
 #include "node/runtime/shim/host/cgroup.hpp"
 #include "schema/base/mutex.hpp"
 
@@ -19,7 +21,8 @@ struct RuntimeFacts {
 
 class PodFiles {
  public:
-  explicit PodFiles(CriOptions options) : options_(std::move(options)) {}
+  explicit PodFiles(CriOptions options, shim::CgroupLayout cgroups = shim::host_cgroups())
+      : options_(std::move(options)), cgroups_(std::move(cgroups)) {}
 
   Result<std::set<Uid>> pods() const;  // includes those whose sandbox is being created
   bool has_sandbox(const Uid& uid) const;
@@ -38,7 +41,8 @@ class PodFiles {
       const Uid& uid, ContainerSpec spec, ContainerPlace place,
       const std::optional<RuntimeFacts>& runtime) const;
   Status link_log(const v1::CreateContainerRequest& created, const std::string& id) const;
-  std::string termination_message(const ContainerKey& key, const Container& exited) const;
+  // Adds the termination message, and an OOM kill that the runtime has missed.
+  Exit complete_exit(const ContainerKey& key, const Container& exited) const;
   Status remove_container(const ContainerKey& key, const std::string& log_path) const;
 
  private:
@@ -47,9 +51,11 @@ class PodFiles {
   Result<uint32_t> free_ids() const;
   Result<v1::SandboxConfig> store_config(const SandboxSpec& spec) const EXCLUDES(ids_mutex_);
   Status add_own_mounts(const Uid& uid, ContainerSpec& spec) const;
+  std::string termination_message(const ContainerKey& key, const Container& exited) const;
+  OomKills oom_kills(const Uid& uid) const;
 
   const CriOptions options_;
-  const shim::CgroupLayout cgroups_ = shim::host_cgroups();
+  const shim::CgroupLayout cgroups_;
   // Serializes the choice of a pod's IDs and the storing of its config. It guards no memory.
   mutable Mutex ids_mutex_;
 };

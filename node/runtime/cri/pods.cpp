@@ -205,8 +205,8 @@ Task<Result<ContainerStatus>> Pods::inspect(ContainerKey key, std::string id, De
   Container container = read_container(*response);
   container.status.id = public_id(id);
   if (container.status.state == ContainerState::exited) {
-    auto message = co_await on_disk(key.pod_uid, &PodFiles::termination_message, key, container);
-    container.status.exit.message = std::move(message);
+    auto exit = co_await on_disk(key.pod_uid, &PodFiles::complete_exit, key, container);
+    container.status.exit = std::move(exit);
   }
   co_return std::move(container.status);
 }
