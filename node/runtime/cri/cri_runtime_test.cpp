@@ -108,7 +108,8 @@ TEST_F(FakeRuntime, lists_that_are_too_large_for_the_node_are_read_pod_by_pod) {
 }
 
 TEST_F(FakeRuntime, an_oom_kill_that_the_runtime_has_missed_is_found_in_the_cgroup_of_the_pod) {
-  const PodFiles files(options_, {.version = shim::CgroupVersion::v2, .memory = folder_});
+  const shim::CgroupLayout cgroups{.version = shim::CgroupVersion::v2, .memory = folder_};
+  const PodFiles files(options_, cgroups);
   v1::SandboxConfig config;
   config.onLinux.cgroupParent = "/cgroup";
   config.logFolder = folder_ + "/logs/a";
@@ -143,6 +144,18 @@ TEST_F(FakeRuntime, an_oom_kill_that_the_runtime_has_missed_is_found_in_the_cgro
   EXPECT_TRUE(is_oom("reported", {.code = 137, .oom_killed = true}));
   EXPECT_FALSE(is_oom("stopped-last"));
   EXPECT_TRUE(is_oom("reported-too", {.code = 137, .oom_killed = true}));
+
+  set_kills("6");  // in a nested cgroup; its container keeps running
+  on(method::list_containers, [](auto) {
+    v1::ContainerList list;
+    auto& only = list.containers.emplace_back();
+    only.labels[uid_label] = "a";
+    only.metadata.name = "unhealthy";
+    return list;
+  });
+  Pods pods(client_, options_, cgroups);
+  ASSERT_EQ(run(pods.stop_container({"a", "unhealthy", 0}, 0s)).message(), "");
+  EXPECT_FALSE(is_oom("unhealthy"));
 }
 
 TEST_F(FakeRuntime, the_list_of_one_pod_is_bounded) {

@@ -1,8 +1,9 @@
 #pragma once
 // containerd can miss an OOM kill, because systemd removes the cgroup of a container as soon as it
-// is empty. With cgroup v2, the cgroup of the pod counts the kill too, and each kill ends a whole
-// container. So a container that SIGKILL has ended ran out of memory if that count has risen, and
-// no other container explains it. With cgroup v1, the count of the pod stays 0.
+// is empty. With cgroup v2, the cgroup of the pod counts the kill too, and a kill ends the whole
+// container, unless it is in a nested cgroup. So a container that SIGKILL has ended ran out of
+// memory if that count has risen since the driver last created or stopped a container of the pod,
+// and no other container explains it. With cgroup v1, the count of the pod stays 0.
 //
 // The state is in files, so a restart does not change an answer. All functions block. If a file
 // cannot be read or written, the reason that the runtime reports stands.

@@ -194,6 +194,11 @@ OomKills PodFiles::oom_kills(const Uid& uid) const {
   return {folder(uid), has_cgroup ? shim::oom_file(cgroups_, config->onLinux.cgroupParent) : ""};
 }
 
+Status PodFiles::prepare_stop(const Uid& uid) const {
+  oom_kills(uid).dismiss_earlier();
+  return {};
+}
+
 Exit PodFiles::complete_exit(const ContainerKey& key, const Container& exited) const {
   Exit exit = exited.status.exit;
   exit.message = termination_message(key, exited);

@@ -41,6 +41,8 @@ class PodFiles {
       const Uid& uid, ContainerSpec spec, ContainerPlace place,
       const std::optional<RuntimeFacts>& runtime) const;
   Status link_log(const v1::CreateContainerRequest& created, const std::string& id) const;
+  // Keeps the SIGKILL at the end of a grace period from being mistaken for an earlier OOM kill.
+  Status prepare_stop(const Uid& uid) const;
   // Adds the termination message, and an OOM kill that the runtime has missed.
   Exit complete_exit(const ContainerKey& key, const Container& exited) const;
   Status remove_container(const ContainerKey& key, const std::string& log_path) const;

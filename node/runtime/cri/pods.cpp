@@ -267,6 +267,7 @@ Task<Status> Pods::start_container(Uid uid, ContainerSpec spec, std::string& id)
 
 Task<Status> Pods::stop_container(ContainerKey key, Duration grace) {
   SHOAL_CO_ASSIGN(const std::string id, co_await find(key));
+  SHOAL_CO_TRY(co_await on_disk(key.pod_uid, &PodFiles::prepare_stop, key.pod_uid));
   grace = std::clamp(grace, Duration::zero(), grace_max);
   const auto stopped = co_await client_.call(method::stop_container, stop_request(id, grace),
                                              grace + change_timeout);

@@ -16,8 +16,11 @@ inline constexpr size_t containers_of_pod_max = 1000, image_mounts_of_container_
 
 class Pods {
  public:
-  Pods(Client& client, const CriOptions& options)
-      : client_(client), options_(options), files_(std::make_shared<const PodFiles>(options)) {}
+  Pods(Client& client, const CriOptions& options,
+       const shim::CgroupLayout& cgroups = shim::host_cgroups())
+      : client_(client),
+        options_(options),
+        files_(std::make_shared<const PodFiles>(options, cgroups)) {}
 
   Task<Result<std::string>> run_sandbox(SandboxSpec spec);
   Task<Status> limit_sandbox(Uid uid, Resources limits);
