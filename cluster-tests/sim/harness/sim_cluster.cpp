@@ -12,6 +12,20 @@
 namespace shoal::sim {
 namespace {
 
+// Applies the changes that follow `index` in the log to `membership`, which is that of `index`.
+raft::Membership newest_membership(const log::LogStore& log, LogIndex index,
+                                   raft::Membership membership) {
+  if (log.last_index() <= index) return membership;
+  for (const auto& entry : log.entries(index.next(), log.last_index().next(), SIZE_MAX)) {
+    if (entry.kind != raft::EntryKind::conf_change) continue;
+    const auto change = raft::decode_conf_change(entry.data);
+    if (!change.ok()) continue;
+    if (const auto after = raft::change_membership(membership, *change); after.ok())
+      membership = *after;
+  }
+  return membership;
+}
+
 constexpr Duration unconfirmed_max = 1s;
 constexpr Duration worker_lag_max = 1500ms;
 constexpr uint64_t appended_ahead_max = 64;  // entries; a later change cannot have been known yet
@@ -226,7 +240,15 @@ bool SimCluster::is_majority(const std::function<bool(size_t node)>& counts) {
       if (nodes_[i]->id() == id) return counts(i);
     return false;
   };
-  return raft::quorum_vote(replicas_.membership_at(committed_), votes) == raft::VoteResult::won;
+  const auto wins = [&](const raft::Membership& membership) {
+    return raft::quorum_vote(membership, votes) == raft::VoteResult::won;
+  };
+  const raft::Membership& committed = replicas_.membership_at(committed_);
+  for (size_t i = 0; i < nodes_.size(); ++i)
+    if (counts(i) && nodes_[i]->serves() &&
+        !wins(newest_membership(nodes_[i]->log(), committed_, committed)))
+      return false;
+  return wins(committed);
 }
 
 // Entries that change nothing for a worker reach it only about once a second.

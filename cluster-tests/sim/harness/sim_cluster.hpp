@@ -38,7 +38,8 @@ class SimCluster {
   // Returns a view of all committed changes, or nothing if no running replica has applied them all.
   std::optional<objects::View> newest_view();
   objects::Cache& cache() { return *cache_; }  // of such views
-  // Whether the nodes for which `counts` is true are a majority of the voters.
+  // Whether the nodes for which `counts` is true are a majority of the voters. A change of the
+  // voters takes effect before it commits, so those in the logs of these nodes count, too.
   bool is_majority(const std::function<bool(size_t node)>& counts);
   uint64_t deaths() const { return deaths_; }
   uint64_t snapshots() const { return snapshots_; }  // installed

@@ -59,6 +59,30 @@ TEST(Simulator, a_broken_invariant_is_a_violation_although_the_actor_recovers) {
   EXPECT_EQ(cluster.violations().all()[0].what, "n1/proposer: " + proposer().last_crash->reason);
 }
 
+TEST(Simulator, a_change_of_voters_that_cannot_commit_takes_the_majority_away) {
+  SimCluster cluster(1, 3, 0, 0);
+  cluster.start();
+  ASSERT_TRUE(cluster.run_until(
+      5s, [&] { return cluster.converged() && cluster.leader()->store().applied() > LogIndex{}; }));
+  SimNode& leader = *cluster.leader();
+  std::vector<SimNode*> followers;
+  for (size_t i = 0; i < cluster.size(); ++i)
+    if (&cluster.node(i) != &leader) followers.push_back(&cluster.node(i));
+  const auto runs = [&](size_t i) { return !cluster.node(i).paused(); };
+  followers[0]->pause(2s);
+  EXPECT_TRUE(cluster.is_majority(runs));
+
+  const raft::ConfChange demotion{
+      raft::Transition::joint_implicit, {{raft::ChangeKind::add_learner, followers[1]->id()}}, {}};
+  leader.raft().send_unbounded(replica::ChangeMembers{demotion, {}});
+  ASSERT_TRUE(leader.status().membership.joint());
+  cluster.run_for(1s);
+  EXPECT_FALSE(cluster.leader());
+  EXPECT_FALSE(cluster.is_majority(runs));
+  cluster.run_for(2s);
+  EXPECT_TRUE(cluster.is_majority(runs));
+}
+
 // A simulated node runs the table of services of shoald, except for the rows that need a real
 // machine.
 TEST(Wiring, a_simulated_node_has_the_actors_of_shoald_that_need_no_real_machine) {
