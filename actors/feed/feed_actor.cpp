@@ -131,12 +131,18 @@ void FeedActor::drop_idle() {
   context().later(session_idle_max / 2, [this] { drop_idle(); }, "drop idle");
 }
 
+// A poll that opens a session may arrive twice, and the worker takes only one of the answers. Both
+// are part 1, so the count of parts alone does not show that the worker has what was sent.
+bool FeedActor::Subscriber::accepts(const WorkerPoll& m) const {
+  if (m.poll.received == 0) return m.poll.session != session || sent == 0;
+  return m.poll.session == session && m.poll.received == sent && m.worker.pin == member.pin &&
+         (transfer || m.poll.applied == sent_through);
+}
+
 // A worker has one open poll. An earlier one gets an error, which the worker ignores.
 void FeedActor::on(const WorkerPoll& m) {
   Subscriber& subscriber = hear(m.worker.name);
-  if (m.poll.received != 0 &&
-      (m.poll.session != subscriber.session || m.poll.received != subscriber.sent ||
-       m.worker.pin != subscriber.member.pin))
+  if (!subscriber.accepts(m))
     return m.poll.reply.answer(Status(Code::expired, "this replica does not have the session"));
   subscriber.member = m.worker;
   subscriber.poll = m.poll;
@@ -215,6 +221,7 @@ void FeedActor::send_part(Subscriber& subscriber) {
       setup_.handle.compute([&] { return subscriber.transfer->take_part(router_->view().keys()); });
   if (part.end) {
     subscriber.transfer.reset();
+    subscriber.sent_through = part.end->applied;
     part.end->leader = setup_.leadership->leader();
     part.end->term = setup_.leadership->term();
   }

@@ -96,11 +96,14 @@ class FeedActor final : public Actor<FeedActor, FeedMail> {
     cluster::Member member;
     std::optional<Poll> poll;  // has no answer yet
     uint64_t session = 0, sent = 0;
+    LogIndex sent_through;  // the position of the last whole batch
     std::optional<Transfer> transfer;
     LogIndex wanted;
     MonoTime heard_at{};
     RateLimiter opens;
     bool opens_later = false;
+
+    bool accepts(const WorkerPoll& m) const;
   };
   Subscriber& hear(const NodeName& worker);
   void advance();

@@ -23,9 +23,8 @@ class Opening : public ::testing::Test, public TestReplica {
     clock_.advance(std::exchange(cost_, {}));
     return TestReplica::view();
   }
-  void open(LogIndex applied = {}) {
-    Poll poll;
-    poll.applied = applied;
+  void open(LogIndex applied = {}) { send({.session = ++session_, .applied = applied}); }
+  void send(Poll poll) {
     poll.cluster_epoch = TestReplica::view().snapshot().cluster_epoch().value;
     poll.reply = Reply<Part>([this](const Result<Part>& part) { answer_ = part.status().code(); });
     answer_.reset();
@@ -39,6 +38,7 @@ class Opening : public ::testing::Test, public TestReplica {
   FeedMetrics metrics_{registry_};
   replica::Leadership leadership_;
   FeedHandle handle_{clock_};
+  uint64_t session_ = 0;
   std::optional<Code> answer_;
   std::unique_ptr<System> system_;
 };
@@ -70,6 +70,33 @@ TEST_F(Opening, reads_are_refused_while_the_actor_does_not_run_but_not_while_it_
   });
   EXPECT_FALSE(refused_while_computing);
   EXPECT_FALSE(is_refused());
+}
+
+TEST_F(Opening, a_late_copy_of_the_first_poll_takes_no_change_from_the_worker) {
+  clock_.advance(1min);
+  const LogIndex first = view().snapshot().applied();
+  open();
+  put("/namespaces/a");
+  handle_.state_advanced();
+  run_for(*system_, clock_, 10ms);
+  send({.session = session_});
+  EXPECT_EQ(answer_, Code::expired);
+  send({.session = session_, .received = 1, .applied = first});
+  EXPECT_EQ(answer_, Code::ok);
+}
+
+TEST_F(Opening, a_session_that_a_late_copy_has_opened_again_does_not_continue) {
+  clock_.advance(1min);
+  const LogIndex first = view().snapshot().applied();
+  send({.session = 2});
+  put("/namespaces/a");
+  handle_.state_advanced();
+  run_for(*system_, clock_, 10ms);
+  send({.session = 1});  // the replica forgets session 2
+  send({.session = 2});
+  ASSERT_EQ(answer_, Code::ok);
+  send({.session = 2, .received = 1, .applied = first});
+  EXPECT_EQ(answer_, Code::expired);
 }
 
 TEST_F(Opening, no_session_is_computed_for_a_worker_that_has_left) {
