@@ -131,12 +131,11 @@ void FeedActor::drop_idle() {
   context().later(session_idle_max / 2, [this] { drop_idle(); }, "drop idle");
 }
 
-// A poll that opens a session may arrive twice, and the worker takes only one of the answers. Both
-// are part 1, so the count of parts alone does not show that the worker has what was sent.
+// A late copy of the first poll must not open its session again, because nobody gets that answer.
+// If this actor has forgotten the session, the worker notices that by Part::opened_at.
 bool FeedActor::Subscriber::accepts(const WorkerPoll& m) const {
   if (m.poll.received == 0) return m.poll.session != session || sent == 0;
-  return m.poll.session == session && m.poll.received == sent && m.worker.pin == member.pin &&
-         (transfer || m.poll.applied == sent_through);
+  return m.poll.session == session && m.poll.received == sent && m.worker.pin == member.pin;
 }
 
 // A worker has one open poll. An earlier one gets an error, which the worker ignores.
@@ -212,6 +211,7 @@ void FeedActor::open(const NodeName& worker, Subscriber& subscriber) {
   setup_.metrics.opened.add();
   subscriber.session = poll.session;
   subscriber.sent = 0;
+  subscriber.opened_at = state.applied();
   subscriber.transfer = std::move(*transfer);
   send_part(subscriber);
 }
@@ -219,9 +219,9 @@ void FeedActor::open(const NodeName& worker, Subscriber& subscriber) {
 void FeedActor::send_part(Subscriber& subscriber) {
   Part part =
       setup_.handle.compute([&] { return subscriber.transfer->take_part(router_->view().keys()); });
+  part.opened_at = subscriber.opened_at;
   if (part.end) {
     subscriber.transfer.reset();
-    subscriber.sent_through = part.end->applied;
     part.end->leader = setup_.leadership->leader();
     part.end->term = setup_.leadership->term();
   }

@@ -96,7 +96,7 @@ class FeedActor final : public Actor<FeedActor, FeedMail> {
     cluster::Member member;
     std::optional<Poll> poll;  // has no answer yet
     uint64_t session = 0, sent = 0;
-    LogIndex sent_through;  // the position of the last whole batch
+    LogIndex opened_at;
     std::optional<Transfer> transfer;
     LogIndex wanted;
     MonoTime heard_at{};

@@ -1,5 +1,6 @@
 #include "actors/feed/feed_actor.hpp"
 
+#include "actors/cluster/feed/receiver.hpp"
 #include "actors/feed/rules/test_replica.hpp"
 #include "actors/runtime/supervision/system.hpp"
 
@@ -26,7 +27,10 @@ class Opening : public ::testing::Test, public TestReplica {
   void open(LogIndex applied = {}) { send({.session = ++session_, .applied = applied}); }
   void send(Poll poll) {
     poll.cluster_epoch = TestReplica::view().snapshot().cluster_epoch().value;
-    poll.reply = Reply<Part>([this](const Result<Part>& part) { answer_ = part.status().code(); });
+    poll.reply = Reply<Part>([this](const Result<Part>& part) {
+      answer_ = part.status().code();
+      if (part.ok()) part_ = *part;
+    });
     answer_.reset();
     handle_.actor().send_unbounded(WorkerPoll{worker_named("w1"), std::move(poll)});
     system_->run_ready();
@@ -40,6 +44,7 @@ class Opening : public ::testing::Test, public TestReplica {
   FeedHandle handle_{clock_};
   uint64_t session_ = 0;
   std::optional<Code> answer_;
+  Part part_;  // of the last answer that had one
   std::unique_ptr<System> system_;
 };
 
@@ -85,18 +90,24 @@ TEST_F(Opening, a_late_copy_of_the_first_poll_takes_no_change_from_the_worker) {
   EXPECT_EQ(answer_, Code::ok);
 }
 
-TEST_F(Opening, a_session_that_a_late_copy_has_opened_again_does_not_continue) {
+TEST_F(Opening, a_worker_refuses_a_session_that_a_late_copy_has_opened_again) {
   clock_.advance(1min);
-  const LogIndex first = view().snapshot().applied();
-  send({.session = 2});
-  put("/namespaces/a");
-  handle_.state_advanced();
-  run_for(*system_, clock_, 10ms);
+  const auto change = [&](const std::string& key) {
+    put(key);
+    handle_.state_advanced();
+    run_for(*system_, clock_, 10ms);
+  };
+  FeedReceiver receiver(2, view().snapshot());
+  const Poll first = receiver.next_poll({});
+  send(first);
+  ASSERT_TRUE(receiver.take(part_).ok());
+  change("/namespaces/lost");
   send({.session = 1});  // the replica forgets session 2
-  send({.session = 2});
+  send(first);
+  change("/namespaces/later");
+  send(receiver.next_poll({}));
   ASSERT_EQ(answer_, Code::ok);
-  send({.session = 2, .received = 1, .applied = first});
-  EXPECT_EQ(answer_, Code::expired);
+  EXPECT_EQ(receiver.take(part_).status().code(), Code::expired);
 }
 
 TEST_F(Opening, no_session_is_computed_for_a_worker_that_has_left) {

@@ -35,6 +35,7 @@ struct Part {
   objects @0 :List(SentObject);  # New and changed objects.
   removed @1 :List(Text);  # The keys of objects that were deleted or have left the worker's set.
   end @2 :BatchEnd $Mail.optional;  # Present in the last part.
+  openedAt @3 :Mail.LogIndex;  # The replica's position when it opened the session. 0.1.0 sends 0.
 }
 
 struct BatchEnd {

@@ -50,6 +50,9 @@ Poll FeedReceiver::next_poll(LogIndex wanted) const {
 }
 
 Result<std::optional<store::Batch>> FeedReceiver::take(Part part) {
+  if (received_ == 0) opened_at_ = part.opened_at;
+  if (part.opened_at != opened_at_)
+    return Status(Code::expired, "the replica has opened the session a second time");
   ++received_;
   for (SentObject& sent : part.objects) batch_.objects.push_back(received_object(std::move(sent)));
   std::ranges::move(part.removed, std::back_inserter(batch_.removed));

@@ -39,6 +39,7 @@ class FeedReceiver {
 
   uint64_t session_;
   uint64_t received_ = 0;
+  LogIndex opened_at_;  // of the first part
   LogIndex applied_;
   ClusterEpoch cluster_epoch_;
   // Until the first batch is complete: the state, and the fingerprints that the replica gets.
