@@ -117,10 +117,11 @@ class SupervisedChild final : public Child {
   }
 
   Status check(const std::vector<std::string>& command, Duration timeout) override {
-    const auto process = spawn(command, ++last_serial_);
+    auto process = spawn(command, ++last_serial_);
     unlink(control_path(last_serial_).c_str());
     close_unserved_sockets();
     SHOAL_TRY(process);
+    process->release();  // it needs no record, because it ends by itself
     const auto end = process->wait(timeout);
     return end == "exit code 0" ? Status() : failed(*process, command, end);
   }
@@ -271,9 +272,10 @@ class SupervisedChild final : public Child {
 
   // Forgets the newest process unless it becomes ready.
   Status wait_until_ready(const std::vector<std::string>& command) {
-    const auto& process = processes_.back();
+    auto& process = processes_.back();
     Status status = write_processes(folder_, processes_);
     if (status.ok()) {
+      process.release();
       const auto answer = ask_at(control_path(process.serial), spec_.ready_request, start_timeout);
       if (answer.ok() && !answer->empty()) return {};
       status = failed(process, command, process.wait(std::chrono::seconds(1)));

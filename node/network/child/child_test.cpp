@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 #include <netinet/in.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <future>
@@ -112,6 +114,25 @@ TEST_F(Children, are_adopted_with_their_sockets_and_drained_by_a_successor) {
   const auto second = process();
   remove_child(spec_.data_dir, spec_.name);
   EXPECT_FALSE(guard::state_of(second));
+}
+
+TEST_F(Children, end_if_shoald_dies_before_it_has_recorded_them) {
+  const pid_t shoald = fork();
+  if (shoald == 0) {
+    // The kernel kills this process when it writes the record.
+    const rlimit nothing{};
+    for (const auto resource : {RLIMIT_CORE, RLIMIT_FSIZE}) setrlimit(resource, &nothing);
+    signal(SIGXFSZ, SIG_DFL);
+    (void)start("a");
+    _exit(0);
+  }
+  int status = 0;
+  waitpid(shoald, &status, 0);
+  ASSERT_TRUE(WIFSIGNALED(status) && WTERMSIG(status) == SIGXFSZ) << status;
+  reopen();
+  for (int i = 0; !open_socket(spec_.sockets[0]).ok(); ++i, std::this_thread::sleep_for(10ms))
+    ASSERT_LT(i, 3000) << "a process that nothing supervises still listens";
+  EXPECT_EQ(start("b").message(), "");
 }
 
 TEST_F(Children, move_to_another_address_of_the_same_port) {

@@ -2,6 +2,7 @@
 
 #include <poll.h>
 #include <pwd.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -37,6 +38,11 @@ std::vector<std::string> without_privileges(const std::vector<std::string>& comm
   return words;
 }
 
+std::vector<std::string> held_until_released(std::vector<std::string> command) {
+  command.insert(command.begin(), {"/bin/sh", "-c", R"(read -r _ && exec "$@" </dev/null)", "sh"});
+  return command;
+}
+
 std::vector<std::string> child_environment() {
   std::vector<std::string> variables;
   for (const char* name : inherited_variables)
@@ -45,6 +51,11 @@ std::vector<std::string> child_environment() {
 }
 
 }  // namespace
+
+void ChildProcess::release() {
+  send(hold.get(), "\n", 1, MSG_NOSIGNAL);  // after a failure, the process exits
+  hold.reset();
+}
 
 std::optional<std::string> ChildProcess::wait(Duration timeout) const {
   pollfd ended{pidfd.get(), POLLIN, 0};
@@ -78,19 +89,25 @@ Result<ChildAccount> account_of(const ChildUser& user) {
 
 Result<ChildProcess> spawn_child(const std::vector<std::string>& command, ChildAccount account,
                                  const std::string& folder, const std::vector<int>& descriptors) {
-  std::vector<int> files{node::null_device};
+  int ends[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
+    return failure_to("start " + command[0]);
+  Fd hold(ends[0]), input(ends[1]);
+  std::vector<int> files{input.get()};
   files.insert(files.end(), descriptors.begin(), descriptors.end());
-  const auto started = node::spawn_program({.command = without_privileges(command, account),
-                                            .files = files,
-                                            .environment = child_environment(),
-                                            .folder = folder,
-                                            .leads = node::Spawn::Leads::session});
+  const auto started =
+      node::spawn_program({.command = held_until_released(without_privileges(command, account)),
+                           .files = files,
+                           .environment = child_environment(),
+                           .folder = folder,
+                           .leads = node::Spawn::Leads::session});
   if (!started.ok())
     return Status(Code::unavailable,
                   "cannot start " + command[0] + ": " + started.status().message());
   const pid_t pid = *started;
   ChildProcess process{.id = guard::identify(pid),
-                       .pidfd = Fd(int(syscall(SYS_pidfd_open, pid, 0)))};
+                       .pidfd = Fd(int(syscall(SYS_pidfd_open, pid, 0))),
+                       .hold = std::move(hold)};
   if (!process.pidfd) {
     const Status status = failure_to("watch " + command[0]);
     ::kill(pid, SIGKILL);

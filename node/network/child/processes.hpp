@@ -30,7 +30,10 @@ struct ChildProcess {
   std::string version;       // empty unless it serves
   int64_t drain_end_ms = 0;  // on CLOCK_MONOTONIC; 0: it does not drain
   Fd pidfd;
+  Fd hold;  // a new process waits at the other end of this socket
 
+  // Lets a new process run its command.
+  void release();
   // Waits for the end of the process, and returns how it has ended, such as "exit code 1".
   std::optional<std::string> wait(Duration timeout) const;
   void signal(int number) const { guard::send_signal(id, number); }
@@ -45,7 +48,8 @@ struct ChildAccount {
 };
 Result<ChildAccount> account_of(const ChildUser& user);
 
-// `descriptors` become 1, 2, 3 and so on.
+// `descriptors` become 1, 2, 3 and so on. The process waits for release(), and exits if shoald dies
+// first. Otherwise a process that is not recorded yet could serve forever, with outdated files.
 Result<ChildProcess> spawn_child(const std::vector<std::string>& command, ChildAccount account,
                                  const std::string& folder, const std::vector<int>& descriptors);
 
