@@ -124,8 +124,7 @@ class Story(unittest.TestCase):
         """Starts `shoal`. The kubeconfig has the contexts of both clusters, and the current one is
         that of the new cluster."""
         environment = {
-            # As after an installation: the commands of the package look for shoald there.
-            "PATH": f"{os.path.dirname(clusters.shoal_program())}:{os.environ['PATH']}",
+            "PATH": os.environ["PATH"],
             "HOME": str(self.home),
             "TMPDIR": str(self.home),
             "KUBECONFIG": f"{self.new.kubeconfig}:{self.old.kubeconfig}",

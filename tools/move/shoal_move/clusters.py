@@ -128,9 +128,9 @@ def free_port() -> int:
 def temporary_shoald() -> Iterator[Api]:
     """Starts an empty cluster that runs no pods, but admits objects as nodes with containerd do.
     It stores its objects on this machine's disk, so send it Secrets only as dry runs."""
-    program = os.environ.get("SHOALD") or str(Path(__file__).resolve().parents[1] / "shoald")
-    if not os.path.exists(program):
-        program = shutil.which("shoald") or program
+    own = Path(__file__).resolve().parents[1]  # in the package, this is usr/lib/shoal
+    folders = os.pathsep.join([str(own), str(own.parent.parent / "bin"), *os.get_exec_path()])
+    program = os.environ.get("SHOALD") or shutil.which("shoald", path=folders) or "shoald"
 
     with tempfile.TemporaryDirectory(prefix="shoal-") as name:
         folder, port, token = Path(name), free_port(), secrets.token_hex()

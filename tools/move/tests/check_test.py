@@ -12,8 +12,6 @@ import unittest
 
 SHOAL = sys.argv.pop(1)
 CASES = pathlib.Path(__file__).with_name("testdata") / "check"
-# As after an installation: the command of the package looks for shoald there.
-os.environ["PATH"] = f"{os.path.dirname(SHOAL)}:{os.environ['PATH']}"
 
 
 def check(*words, text=""):
