@@ -15,7 +15,6 @@
 namespace shoal::sdk {
 namespace {
 
-constexpr Duration silence_max = 10s;
 constexpr long review_threads_max = 256;
 constexpr size_t received_bytes_max = 64 << 20;  // of a message from shoald
 constexpr size_t token_bytes_max = 16384;
@@ -37,7 +36,7 @@ Session::~Session() {
   stand_by();
 }
 
-SessionEnd Session::run(const std::string& replica, std::string token_file) {
+SessionEnd Session::run(const std::string& replica, std::string token_file, Duration silence_max) {
   token_file_ = std::move(token_file);
   send_queue_->answer(external::Hello{external::protocol_version, replica, "c++/" SHOAL_SDK_VERSION,
                                       reviews_->added_to(describe(program_.controller))});
@@ -49,12 +48,14 @@ SessionEnd Session::run(const std::string& replica, std::string token_file) {
     pollfd waits[] = {{channel_.socket(), static_cast<short>(POLLIN | (blocked ? POLLOUT : 0)), 0},
                       {send_queue_->signal(), static_cast<short>(blocked ? 0 : POLLIN), 0}};
     if (flushed.ok()) poll(waits, 2, 1000);
+    // A debugger can stop this thread after the read, and the node is not silent in that time.
+    const MonoTime read_at = std::chrono::steady_clock::now();
     const Status received = receive();
     if (!end_.why.empty()) break;
     if (!flushed.ok() || !received.ok())
       end_.why = (received.ok() ? flushed : received).message();
-    else if (!local_ && std::chrono::steady_clock::now() - heard_ > silence_max)
-      end_.why = "the node has been silent for 10 s";
+    else if (!local_ && read_at - heard_ > silence_max)
+      end_.why = "the node has been silent for " + std::to_string(silence_max / 1s) + " s";
   }
   return end_;
 }

@@ -24,7 +24,8 @@ class Session {
   ~Session();
 
   // Returns when the session has ended. Each new content of the file renews its token.
-  SessionEnd run(const std::string& replica, std::string token_file = "");
+  SessionEnd run(const std::string& replica, std::string token_file = "",
+                 Duration silence_max = 10s);
 
  private:
   Status receive();

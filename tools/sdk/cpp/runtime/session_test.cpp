@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "runtime_test.capnp.hpp"
+#include "schema/base/files.hpp"
 #include "schema/codec/mail/mail.hpp"
 #include "schema/kinds/core/core.hpp"
 
@@ -177,6 +178,24 @@ TEST_F(RenewingSessionTest, each_new_token_is_sent) {
     next<uint64_t>();
     EXPECT_EQ(next<external::RenewToken>().token.size(), 36u);
   }
+}
+
+// Without any tolerance, each step of the session lasts too long, as if a debugger had stopped it.
+TEST(Session, ends_by_silence_only_if_no_input_waits) {
+  const auto end_after = [](const std::vector<external::ToProgram>& input) {
+    int pair[2];
+    EXPECT_EQ(socketpair(AF_UNIX, SOCK_STREAM, 0, pair), 0);
+    const Fd shoald(pair[0]);
+    Channel channel(pair[1]);
+    for (const auto& message : input)
+      EXPECT_TRUE(write_all(pair[0], mail::encode(message).bytes.view()));
+    const Program made = program("test", reconcile_map);
+    const auto pool = std::make_shared<ReconcilePool>(made.controller);
+    return Session(made, *pool, channel, false).run("replica", "", 0s).why;
+  };
+  EXPECT_EQ(end_after({}), "the node has been silent for 0 s");
+  const external::Objects needs_two_reads{1, {std::string(70'000, 'x')}};
+  EXPECT_EQ(end_after({needs_two_reads, external::Goodbye{"Test", "bye"}}), "Test: bye");
 }
 
 TEST_F(SessionTest, a_standby_drops_its_reconciles_and_stops_its_actors) {

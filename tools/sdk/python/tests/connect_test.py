@@ -7,6 +7,7 @@ import ssl
 import subprocess
 import tempfile
 import unittest
+from unittest import mock
 
 from fake_shoald import PATIENCE_S, SDK, Peer, Program
 from shoal._actor import ActorTable
@@ -122,6 +123,19 @@ class SettingsTest(unittest.TestCase):
     def test_a_silent_server_ends_the_session(self):
         ours, theirs = socket.socketpair()
         with ours, self.assertRaisesRegex(SessionError, "silent"):
+            Session(theirs, dict, ActorTable({}), None).run(encode(hello={}), silence_s_max=0)
+
+    def test_input_that_arrives_while_the_program_is_stopped_is_not_silence(self):
+        ours, theirs = socket.socketpair()
+
+        def while_stopped(connected):
+            Peer(ours).send(goodbye={"reason": "Test", "message": "bye"})
+
+        with (
+            ours,
+            mock.patch("shoal._probes.note_progress", while_stopped),
+            self.assertRaisesRegex(SessionError, "bye"),
+        ):
             Session(theirs, dict, ActorTable({}), None).run(encode(hello={}), silence_s_max=0)
 
 

@@ -122,6 +122,8 @@ class Session:
                 )
                 now = time.monotonic()
                 _probes.note_progress(connected=self._welcomed)
+                if not received and now - heard_at > silence_s_max:
+                    received = self._channel.exchange(0)  # A debugger may have stopped this thread.
                 if received:
                     heard_at = now
                     self._handle(frames, received)
