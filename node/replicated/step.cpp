@@ -7,6 +7,7 @@
 #include "node/base/spawn/spawn.hpp"
 #include "node/base/sync/writer.hpp"
 #include "schema/base/backoff.hpp"
+#include "schema/base/socket_pair.hpp"
 #include "schema/kinds/core/core.hpp"
 
 namespace shoal::replicated {
@@ -30,11 +31,8 @@ Result<Fd> spawn_step(const StorageSetup& setup, const std::string& name,
   if (!write_all(file.get(), input)) return file_status(setup.program);
   if (lseek(file.get(), 0, SEEK_SET) != 0) return file_status(setup.program);
 
-  int ends[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    return file_status(setup.program);
-  Fd ours(ends[0]);
-  const Fd theirs(ends[1]);
+  auto [ours, theirs] = socket_pair();
+  if (!ours) return file_status(setup.program);
 
   // setsid forks and ends at once. So the program is no child of shoald, and outlives it.
   SHOAL_ASSIGN(
@@ -42,7 +40,7 @@ Result<Fd> spawn_step(const StorageSetup& setup, const std::string& name,
       node::spawn_program({.command = {"setsid", "--fork", setup.program, name, setup.volumes_dir},
                            .files = {file.get(), theirs.get(), node::null_device}}));
   TEMP_FAILURE_RETRY(waitpid(parent, nullptr, 0));
-  return ours;
+  return std::move(ours);
 }
 
 }  // namespace

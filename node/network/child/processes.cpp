@@ -11,6 +11,7 @@
 
 #include "node/base/folder_entries.hpp"
 #include "node/base/spawn/spawn.hpp"
+#include "schema/base/socket_pair.hpp"
 
 namespace shoal::network {
 namespace {
@@ -89,10 +90,8 @@ Result<ChildAccount> account_of(const ChildUser& user) {
 
 Result<ChildProcess> spawn_child(const std::vector<std::string>& command, ChildAccount account,
                                  const std::string& folder, const std::vector<int>& descriptors) {
-  int ends[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    return failure_to("start " + command[0]);
-  Fd hold(ends[0]), input(ends[1]);
+  auto [hold, input] = socket_pair();
+  if (!hold) return failure_to("start " + command[0]);
   std::vector<int> files{input.get()};
   files.insert(files.end(), descriptors.begin(), descriptors.end());
   const auto started =

@@ -22,6 +22,7 @@
 #include "schema/base/json/parse.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/sha256.hpp"
+#include "schema/base/socket_pair.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::runtime::cri {
@@ -190,10 +191,8 @@ Result<std::vector<std::string>> local_transfer(const CtrCall& call, const std::
 Status ctr_import(const CtrCall& call, const oci::Loadable& image) {
   SHOAL_ASSIGN(auto words, local_transfer(call, "import"));
   words.push_back("-");
-  int ends[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    return ctr_error("cannot run ctr");
-  Fd own(ends[0]), other(ends[1]);
+  auto [own, other] = socket_pair();
+  if (!own) return ctr_error("cannot run ctr");
   CtrProcess ctr(call);
   SHOAL_TRY(ctr.start(ctr_command(call, words), {.input = other.get()}));
   other.reset();

@@ -12,6 +12,7 @@
 
 #include "node/base/spawn/spawn.hpp"
 #include "schema/base/escaping.hpp"
+#include "schema/base/socket_pair.hpp"
 
 namespace shoal::chaos {
 namespace {
@@ -43,10 +44,9 @@ void read_tail(Fd& pipe, std::string& tail) {
 
 // stdin is a socket, because a write to it can fail without SIGPIPE.
 void CommandShell::start_shell() {
-  int ends[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return;
-  in_.reset(ends[0]);
-  const Fd in(ends[1]);
+  auto [ours, in] = socket_pair();
+  if (!ours) return;
+  in_ = std::move(ours);
   const Fd out = open_output_pipe(out_);
   const Fd err = open_output_pipe(err_);
 

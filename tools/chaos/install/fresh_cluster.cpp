@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 #include <signal.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 
 #include <filesystem>
@@ -12,6 +11,7 @@
 #include "node/base/spawn/spawn.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/random.hpp"
+#include "schema/base/socket_pair.hpp"
 #include "tools/client/poll.hpp"
 #include "tools/machines/local/containerd.hpp"
 #include "tools/machines/local/record.hpp"
@@ -56,11 +56,9 @@ Result<std::string> FreshCluster::reserve() {
 }
 
 Status FreshCluster::bring_up(const std::string& name, int64_t nodes) {
-  int ends[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    return local::errno_status("cannot start the cluster");
-  lifeline_.reset(ends[0]);
-  Fd keepers_end(ends[1]);
+  auto [ours, keepers_end] = socket_pair();
+  if (!ours) return local::errno_status("cannot start the cluster");
+  lifeline_ = std::move(ours);
 
   SHOAL_ASSIGN(keeper_,
                node::spawn_program({.command = {"/bin/sh", "-c", keeper_script, shoal_program(),

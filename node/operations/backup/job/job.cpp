@@ -12,6 +12,7 @@
 
 #include "node/base/message_json/message_json.hpp"
 #include "node/base/spawn/spawn.hpp"
+#include "schema/base/socket_pair.hpp"
 
 namespace shoal::backup {
 namespace {
@@ -44,11 +45,9 @@ Job::Job(const std::string& program, const std::string& request) {
 }
 
 Status Job::spawn(const std::string& program, const std::string& request) {
-  int ends[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    return {Code::internal, std::strerror(errno)};
-  socket_.reset(ends[0]);
-  const Fd end_of_job(ends[1]);
+  auto [ours, end_of_job] = socket_pair();
+  if (!ours) return {Code::internal, std::strerror(errno)};
+  socket_ = std::move(ours);
 
   // The limits of the settings make the request fit into the socket's buffer.
   if (!send_whole_line(socket_, request)) return {Code::internal, "its task is too long"};

@@ -14,6 +14,7 @@
 #include "node/operations/backup/volume_rules/snapshots.hpp"
 #include "node/replicated/messages/steps.hpp"
 #include "schema/base/files.hpp"
+#include "schema/base/socket_pair.hpp"
 
 namespace shoal::backup {
 namespace {
@@ -145,18 +146,18 @@ Result<CephSnapshot> CephSnapshot::take(const Order& order) {
   if (!write_all(input.get(), text)) return file_status(program);
   if (lseek(input.get(), 0, SEEK_SET) != 0) return file_status(program);
 
-  int ends[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return file_status(program);
+  auto [ours, theirs] = socket_pair();
+  if (!ours) return file_status(program);
   CephSnapshot snapshot;
-  snapshot.socket_.reset(ends[0]);
+  snapshot.socket_ = std::move(ours);
   snapshot.folder_ = request.target + "/mount/data";
 
   // In a session of its own, it survives this job and cleans up.
   const auto pid =
       node::spawn_program({.command = {program, "hold_snapshot", path(order.work).parent_path()},
-                           .files = {input.get(), ends[1], node::null_device},
+                           .files = {input.get(), theirs.get(), node::null_device},
                            .leads = node::Spawn::Leads::session});
-  close(ends[1]);
+  theirs.reset();
   if (!pid.ok())
     return Status(Code::internal, "cannot run " + program + ": " + pid.status().message());
   SHOAL_TRY(snapshot.read_answer());
