@@ -163,8 +163,9 @@ class Postgres(unittest.TestCase):
     def test_explore(self):
         self.fleet.shoal("push", self.fleet.busybox_archive("busybox:1", ["sh"]))
         self.cluster.await_health()
+        explore = ["shoal", "chaos", "explore", "-", "--for", f"{EXPLORE_MINUTES}m"]
         done = subprocess.run(
-            ["shoal", "chaos", "explore", "-", "--for", f"{EXPLORE_MINUTES}m", "--out", self.out],
+            [*explore, "--probe", self.database.probe(), "--out", self.out],
             input=GAME_DAY,
             text=True,
             check=False,

@@ -2,6 +2,7 @@
 
 import collections
 import contextlib
+import shlex
 import socket
 import subprocess
 import threading
@@ -109,6 +110,23 @@ class Database:
         return self.client(
             "psql", "--no-psqlrc", "--tuples-only", "--no-align", "--command", text, **options
         ).split()
+
+    def probe(self):
+        """Returns a probe for `shoal chaos` that succeeds if the server answers, on any node.
+
+        The pod stays ready while PostgreSQL handles a crash. Without the probe, a run takes that
+        for a recovery, and no longer blames the fault if the server exits some seconds later."""
+        psql = [
+            "nsenter",
+            f"--net={self.cluster.network('switch')}",
+            f"{program_folder()}/psql",
+            "--no-psqlrc",
+            f"--host={','.join(self.cluster.ips.values())}",
+            "--username=postgres",
+            "--command=SELECT 1",
+            f"{CONNECTION} connect_timeout=2",
+        ]
+        return f"{shlex.join(psql)} gap<6m timeout=15s"
 
     def _load(self, node):
         command = self._command(
