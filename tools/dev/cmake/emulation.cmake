@@ -5,6 +5,8 @@ if(CMAKE_LIBRARY_ARCHITECTURE AND NOT CMAKE_LIBRARY_ARCHITECTURE MATCHES "^${CMA
   set(SHOAL_TESTS_NOT_EMULATED
     # mount_setattr(), without which no container starts
     AsRoot.* InheritedState.* RealPods.* RealShims.* OlderShims.are_replaced_when_nothing_runs_in_the_pod
+    # the netlink protocol of nftables
+    LinkFamily.*
     # openat2()
     ContainerPath.follows_no_link_that_could_leave_the_root
     Volumes.a_sub_path_follows_links_only_within_its_volume

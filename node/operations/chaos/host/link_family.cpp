@@ -44,11 +44,13 @@ class LinkFamily final : public Family {
   Status begin(ActiveFault& fault) override {
     const live::FaultSpec& spec = fault.spec;
     if (fault.memo == by_packet_filter) {
-      const cluster::Members members = setup_.members();
-      if (auto why = why_packets_are_ambiguous(spec, members, {}); !why.empty())
-        return {Code::conflict, "the members have changed: " + why};
-      return filter_.install(
-          fault, [&](Duration left) { return link_script(fault.id, spec, members, left); });
+      // Only a new table needs the members. A shoald that has just started may not know them all.
+      return filter_.install(fault, [&](Duration left) -> Result<std::string> {
+        const cluster::Members members = setup_.members();
+        if (auto why = why_packets_are_ambiguous(spec, members, {}); !why.empty())
+          return Status(Code::conflict, "the members have changed: " + why);
+        return link_script(fault.id, spec, members, left);
+      });
     }
     for (const auto& peer : spec.peers)
       setup_.link_faults->set(peer, {.began = fault.armed,

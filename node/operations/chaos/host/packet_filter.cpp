@@ -41,11 +41,12 @@ Status PacketFilter::inside(const std::function<Status()>& work) const {
 }
 
 Status PacketFilter::install(const ActiveFault& fault,
-                             const std::function<std::string(Duration)>& script) const {
-  return inside([&] {
-    if (dropped_packets(fault).ok()) return Status();
+                             const std::function<Result<std::string>(Duration)>& script) const {
+  return inside([&]() -> Status {
     const Duration left = fault.ends - system_clock().mono();
-    return left > 0s ? network::run_nft(script(left)) : Status();
+    if (left <= 0s || dropped_packets(fault).ok()) return {};
+    SHOAL_ASSIGN(const std::string text, script(left));
+    return network::run_nft(text);
   });
 }
 

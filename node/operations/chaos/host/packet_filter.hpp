@@ -16,7 +16,7 @@ class PacketFilter {
 
   // Creates the table, unless it exists or the fault is over. `script` gets the time that is left.
   Status install(const ActiveFault& fault,
-                 const std::function<std::string(Duration)>& script) const;
+                 const std::function<Result<std::string>(Duration)>& script) const;
   void observe(ActiveFault& fault) const;
   // Also updates the evidence.
   Status remove(ActiveFault& fault) const;
