@@ -82,19 +82,19 @@ class Database:
     def node(self):
         return self.cluster.writer_of(self.volume)["node"]
 
-    def _command(self, node, program, *words):
+    def _command(self, nodes, program, *words, connection=CONNECTION):
         return [
             f"{program_folder()}/{program}",
             "--host",
-            self.cluster.ips[node],
+            ",".join(self.cluster.ips[node] for node in nodes),
             "--username",
             "postgres",
             *map(str, words),
-            CONNECTION,
+            connection,
         ]
 
     def client(self, program, *words, timeout_s=600):
-        command = self._command(self.node(), program, *words)
+        command = self._command([self.node()], program, *words)
         with inside(self.cluster.network("switch")):
             done = subprocess.run(
                 ["timeout", "--verbose", str(timeout_s), *command],
@@ -116,21 +116,19 @@ class Database:
 
         The pod stays ready while PostgreSQL handles a crash. Without the probe, a run takes that
         for a recovery, and no longer blames the fault if the server exits some seconds later."""
-        psql = [
-            "nsenter",
-            f"--net={self.cluster.network('switch')}",
-            f"{program_folder()}/psql",
+        psql = self._command(
+            self.cluster.ips,
+            "psql",
             "--no-psqlrc",
-            f"--host={','.join(self.cluster.ips.values())}",
-            "--username=postgres",
             "--command=SELECT 1",
-            f"{CONNECTION} connect_timeout=2",
-        ]
-        return f"{shlex.join(psql)} gap<6m timeout=15s"
+            connection=f"{CONNECTION} connect_timeout=2",
+        )
+        command = ["nsenter", f"--net={self.cluster.network('switch')}", *psql]
+        return f"{shlex.join(command)} gap<6m timeout=15s"
 
     def _load(self, node):
         command = self._command(
-            node,
+            [node],
             "pgbench",
             "--no-vacuum",
             "--client",
