@@ -32,7 +32,7 @@ while True:
 class Children : public testing::Test {
  protected:
   void SetUp() override {
-    const auto free = open_socket({{INADDR_LOOPBACK, 0}});
+    const auto free = open_socket({{INADDR_ANY, 0}});  // a test moves to all addresses
     sockaddr_in at{};
     socklen_t size = sizeof at;
     getsockname(free->get(), reinterpret_cast<sockaddr*>(&at), &size);
