@@ -107,6 +107,8 @@ class PoisonedEntry(group.Group):
         self.assertEqual({3}, set(self.deaths.values()), "nobody died any more")
 
     def check_what_is_not_skipped(self, entry):
+        # A restarted node learns only from a leader that the last entries are committed.
+        self.eventually(lambda: self.status_of("n1")[1]["log"]["applied"] >= entry - 1)
         for index, code, word in (
             (entry + 1, 1, "is held before entry"),
             (entry - 1, 1, "has applied entry"),
