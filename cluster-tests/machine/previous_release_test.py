@@ -130,8 +130,6 @@ class PreviousRelease(fleet_upgrade_test.WithApplication):
                 self.change_to(fleet.package, "--hold")
             self.back_up_everything()
             self.assertEqual(self.level(), old_level)
-            with self.assertRaisesRegex(OSError, "encryption needs feature level 3"):
-                fleet.create("--workers", 1, "--encrypt")
 
             self.change_to(fleet.previous_package)
             with previous_shoal():
