@@ -39,7 +39,7 @@ class PoisonedEntry(group.Group):
                     self.start(name)
             return condition()
 
-        self.until("the expected state of the nodes", read_state, PATIENCE_S)
+        return self.until("the expected state of the nodes", read_state, PATIENCE_S)
 
     def served_by(self, name):
         return self.names(self.link(name))
@@ -82,8 +82,9 @@ class PoisonedEntry(group.Group):
         self.eventually(lambda: all(self.logged(name, "replica_held") for name in NAMES))
         entry = int(re.search(r"entry=(\d+)", self.logged("n1", "replica_held")[0]).group(1))
         for name in NAMES:
-            self.eventually(lambda: kept <= self.served_by(name))
-            self.assertNotIn("poison-1", self.served_by(name))
+            first_answer = self.eventually(lambda: self.served_by(name))
+            self.assertLessEqual(kept, first_answer)
+            self.assertNotIn("poison-1", first_answer)
             ready = self.refusal(lambda: self.link(name).get("/readyz/apply"))
             self.assertEqual(503, ready.status)
             self.assertIn(f"`shoal raft skip {entry}`", str(ready))
@@ -107,8 +108,6 @@ class PoisonedEntry(group.Group):
         self.assertEqual({3}, set(self.deaths.values()), "nobody died any more")
 
     def check_what_is_not_skipped(self, entry):
-        # A restarted node learns only from a leader that the last entries are committed.
-        self.eventually(lambda: self.status_of("n1")[1]["log"]["applied"] >= entry - 1)
         for index, code, word in (
             (entry + 1, 1, "is held before entry"),
             (entry - 1, 1, "has applied entry"),

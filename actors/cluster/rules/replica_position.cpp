@@ -64,9 +64,11 @@ HeldDecision decide_held(const NodeName& self, const std::vector<ReplicaPosition
   if (const auto* one = first_that_applied(own->held_at, reachable)) verdict.applied_by = one->node;
   verdict.rebuild = verdict.applied_by && !somebody_goes_first(self, reachable) &&
                     is_quorum(group, reachable, [&](const auto& one) { return one.node != self; });
-  verdict.readable = !verdict.applied_by && is_quorum(group, reachable, [&](const auto& one) {
-    return one.held_at == own->held_at;
-  });
+  // After a restart, a replica may learn only from a leader that its last entries are committed.
+  const bool has_caught_up = own->applied.next() == own->held_at;
+  verdict.readable =
+      has_caught_up && !verdict.applied_by &&
+      is_quorum(group, reachable, [&](const auto& one) { return one.held_at == own->held_at; });
   return verdict;
 }
 

@@ -33,8 +33,9 @@ struct HeldDecision {
   // Rebuild this replica now. This deletes its log, so replicas are rebuilt one after the other, by
   // name, and only while the other members that answer are a quorum.
   bool rebuild = false;
-  // Reads are allowed. A quorum is held before the same entry, so no later change can have been
-  // acknowledged, except by a member that does not answer now.
+  // Reads are allowed. This replica has applied all earlier entries. A quorum is held before the
+  // same entry, so no later change can have been acknowledged, except by a member that does not
+  // answer now.
   bool readable = false;
 };
 // `self` was held when it asked, and must be contained in `reachable`. The entry in question is

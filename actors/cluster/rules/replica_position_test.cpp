@@ -38,6 +38,9 @@ TEST(ReplicaPosition, decides_what_a_held_replica_does) {
       {"n1", "n1@56!57", "", false, false},
       {"n1", "n1@56!57 n2@56!57", "", false, true},
       {"n1", "n1@56!57 n2@56!57 n3@56!57", "", false, true},
+      // It has not yet applied entry 56, which may have been acknowledged.
+      {"n1", "n1@55!57 n2@56!57 n3@56!57", "", false, false},
+      {"n1", "n1@56!57 n2@55!57", "", false, true},
       {"n1", "n1@56!57 n2@40", "", false, false},
       {"n1", "n1@56!57 n2@40!41", "", false, false},
       {"n1", "n1@56!57 n9@56!57", "", false, false},  // not a voter
