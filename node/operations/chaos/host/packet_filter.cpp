@@ -43,8 +43,9 @@ Status PacketFilter::inside(const std::function<Status()>& work) const {
 Status PacketFilter::install(const ActiveFault& fault,
                              const std::function<Result<std::string>(Duration)>& script) const {
   return inside([&]() -> Status {
+    if (dropped_packets(fault).ok()) return {};
     const Duration left = fault.ends - system_clock().mono();
-    if (left <= 0s || dropped_packets(fault).ok()) return {};
+    if (left <= 0s) return {};
     SHOAL_ASSIGN(const std::string text, script(left));
     return network::run_nft(text);
   });
