@@ -28,6 +28,19 @@ inline Address listen_on(const Fd& socket) {
   return {INADDR_LOOPBACK, ntohs(at.sin_port)};
 }
 
+// A port that is free at 127.0.0.1 can be in use at 127.0.0.2, so this reserves one at all IPv4 and
+// IPv6 addresses. The socket does not listen, so a server with SO_REUSEADDR can.
+inline uint16_t reserve_port_at_all_addresses(const Fd& socket) {
+  const int on = 1, off = 0;
+  EXPECT_EQ(setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on), 0);
+  EXPECT_EQ(setsockopt(socket.get(), IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off), 0);
+  sockaddr_in6 at{AF_INET6};
+  socklen_t size = sizeof at;
+  EXPECT_EQ(bind(socket.get(), reinterpret_cast<sockaddr*>(&at), size), 0);
+  getsockname(socket.get(), reinterpret_cast<sockaddr*>(&at), &size);
+  return ntohs(at.sin6_port);
+}
+
 inline std::string receive_until(const Fd& link, std::string_view end) {
   std::string text;
   char buffer[4096];
@@ -114,8 +127,7 @@ class RealHaproxy : public ::testing::Test {
       ASSERT_EQ(stage_.run("given\n" + read_file("testdata/" + file + ".yaml")), "");
     for (const std::string id : {"default/one", "default/two", "default/three", "other/four"})
       wanted_.services[id] = {{.number = 80, .endpoints = {servers_.emplace_back(id).address}}};
-    // Last, because a server could otherwise get the same free port.
-    setup_.addresses[{}] = listen_on(Fd(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)));
+    setup_.addresses[{}] = {INADDR_LOOPBACK, reserve_port_at_all_addresses(reservation_)};
   }
   void TearDown() override {
     proxy_.reset();
@@ -227,6 +239,7 @@ class RealHaproxy : public ::testing::Test {
   metrics::Registry registry_;
   HaproxySetup setup_{.data_dir = "/tmp/shoal-haproxy-test-" + std::to_string(getpid()),
                       .metrics = &registry_};
+  const Fd reservation_{socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0)};
   std::list<EchoServer> servers_;
   Haproxy::Wanted wanted_;
   std::unique_ptr<Haproxy> proxy_;

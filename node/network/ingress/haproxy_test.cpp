@@ -233,22 +233,8 @@ TEST_F(RealHaproxy, believes_the_proxy_protocol_only_from_the_load_balancers) {
   EXPECT_EQ(ask("near.test", "/"), "");
 }
 
-// A port that is free at 127.0.0.1 can be in use at 127.0.0.2, so this reserves one at all IPv4 and
-// IPv6 addresses. The socket does not listen, so a server with SO_REUSEADDR can.
-Address reserve_port_at_all_addresses(const Fd& socket) {
-  const int on = 1, off = 0;
-  EXPECT_EQ(setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on), 0);
-  EXPECT_EQ(setsockopt(socket.get(), IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off), 0);
-  sockaddr_in6 at{AF_INET6};
-  socklen_t size = sizeof at;
-  EXPECT_EQ(bind(socket.get(), reinterpret_cast<sockaddr*>(&at), size), 0);
-  getsockname(socket.get(), reinterpret_cast<sockaddr*>(&at), &size);
-  return {INADDR_ANY, ntohs(at.sin6_port)};
-}
-
 TEST_F(RealHaproxy, serves_a_gateway_with_an_address_only_there) {
-  const Fd reservation(socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  setup_.addresses[{}] = reserve_port_at_all_addresses(reservation);
+  setup_.addresses[{}].ip = INADDR_ANY;
   setup_.proxies = {"127.0.0.2"};
   ASSERT_NO_FATAL_FAILURE(update());
   const auto outcomes = [&] {
@@ -274,8 +260,7 @@ TEST_F(RealHaproxy, serves_a_gateway_with_an_address_only_there) {
 }
 
 TEST_F(RealHaproxy, listens_on_ipv6_too) {
-  const Fd reservation(socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  setup_.addresses[{}] = reserve_port_at_all_addresses(reservation);
+  setup_.addresses[{}].ip = INADDR_ANY;
   for (int start = 0; start < 2; ++start) {
     proxy_.reset();
     ASSERT_NO_FATAL_FAILURE(update());
