@@ -33,6 +33,7 @@ case $last in
   *'shoal init'*external-address=203.0.113.9*) printf 'nat ' >> steps; exit 1 ;;
   *'shoal init'*) echo '{"join":"10.0.0.97:7443","token":"node","tokenId":"1"}' ;;
   *'shoal status'*) cat status ;;
+  *'shoal upgrade status'*) cat upgrade ;;
   *'token create --role worker'*) echo '{"token":"worker","id":"2"}' ;;
   *'token create --role node --pin 6262'*) echo '{"token":"node-b","id":"3"}' ;;
   *'token create --role witness --pin 6464'*) echo '{"token":"witness-d","id":"4"}' ;;
@@ -345,6 +346,16 @@ TEST_F(CreationTest, other_settings_of_the_cluster_are_refused_before_any_change
   write("refusal", "shoal: another address");
   EXPECT_EQ(create("ab"), "");
   EXPECT_EQ(error, "a: another address\nNo machine was changed");
+}
+
+TEST_F(CreationTest, a_running_cluster_is_encrypted_only_from_feature_level_3) {
+  set_cluster("aLeader");
+  request.cluster_settings = {{"encrypt", "true"}};
+  write("upgrade", R"({"level":2})");
+  EXPECT_EQ(create("a"), "");
+  EXPECT_TRUE(error_has("encryption needs feature level 3")) << error;
+  write("upgrade", R"({"level":3})");
+  EXPECT_NE(create("a"), "") << error;
 }
 
 }  // namespace
